@@ -27,7 +27,8 @@ export default defineConfig(({ mode }) => {
     resolve: {
       alias: [
         { find: /^tutti$/, replacement: source('index.ts') },
-        { find: /^tutti\/(contract|bytes)$/, replacement: source('$1/index.ts') },
+        { find: /^tutti\/contract$/, replacement: source('contract/index.ts') },
+        { find: /^tutti\/bytes$/, replacement: source('contract/bytes/index.ts') },
         { find: /^tutti\/(.+)$/, replacement: source('$1.ts') },
       ],
     },

@@ -26,8 +26,8 @@ export {
   shrink,
   simulate,
 } from './api/index.ts';
-export * from './bytes/index.ts';
 export type { AnomalyCounts, MessageCounts, Persistence } from './checker/messages/events.ts';
+export * from './contract/bytes/index.ts';
 export * from './contract/index.ts';
 export type { ChangedScenario } from './failures/changed-scenario.ts';
 export type {
@@ -40,16 +40,7 @@ export type {
   NodeCounts,
 } from './failures/failure.ts';
 export type { Replay, ReplayDivergence, ReplayOutcome } from './failures/replay.ts';
-export type { ChosenProtocol as LoadedProtocol } from './loader/prepare.ts';
-export { registry } from './loader/registry.ts';
-export {
-  type FaultTime,
-  type Override,
-  type Schedule,
-  type ScheduledFault,
-  type ScheduledOperation,
-  scheduleOfSeed,
-} from './random/index.ts';
+export type { ShrinkOptions, ShrinkProgress } from './failures/shrink/index.ts';
 export type { Colors } from './report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from './report/index.ts';
 export type { Batch, BatchDimension, BatchProblem } from './run/batch.ts';
@@ -67,7 +58,16 @@ export type {
 } from './run/result.ts';
 export type { DescribedEvent, EventWindow, FirstDifference, NonDeterminism, SelfCheck } from './run/self-check.ts';
 export type { ScenarioError, SourceLocation } from './scenario/errors.ts';
+export type { ChosenProtocol as LoadedProtocol } from './scenario/loader/prepare.ts';
+export { registry } from './scenario/loader/registry.ts';
 export type * from './scenario/types.ts';
-export type { ShrinkOptions, ShrinkProgress } from './shrink/index.ts';
+export {
+  type FaultTime,
+  type Override,
+  type Schedule,
+  type ScheduledFault,
+  type ScheduledOperation,
+  scheduleOfSeed,
+} from './simulator/random/index.ts';
 
 installNondeterminismGuard();

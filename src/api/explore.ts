@@ -3,13 +3,13 @@
  * case, with a batch of runs.
  */
 
-import { batchOf } from '../batch/records.ts';
-import { SeedLoop } from '../batch/seed-loop.ts';
-import type { TestCaseSource } from '../explore/workers/tasks.ts';
-import type { PreparedScenario, ScenarioInput } from '../loader/prepare.ts';
-import { toolVersion } from '../loader/version.ts';
-import { scheduleOfSeed } from '../random/index.ts';
 import { type Batch, signatureOf } from '../run/index.ts';
+import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
+import { toolVersion } from '../scenario/loader/version.ts';
+import { batchOf } from '../search/batch/records.ts';
+import { SeedLoop } from '../search/batch/seed-loop.ts';
+import type { TestCaseSource } from '../search/workers/tasks.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
 import {
   InputError,
   type LoadOptions,
@@ -90,7 +90,7 @@ export async function explore(
     seedList.map((seed, seedIndex) => ({ testCase, seed, seedIndex })),
   );
   // Imported here, so that programs which only simulate do not load it.
-  const { openPool, seedWorkersOf } = await import('../explore/workers/pool.ts');
+  const { openPool, seedWorkersOf } = await import('../search/workers/pool.ts');
   const ignore = () => undefined;
   const pool = openPool(sourcesFor(prepared, workers), {
     workers,

@@ -4,10 +4,10 @@ import { type Failure, failureFileName } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
-import { createFolder, writeAtomically } from '../files/write.ts';
-import { isProtocolFile, type PreparedScenario, prepare } from '../loader/prepare.ts';
-import { registry } from '../loader/registry.ts';
-import { type ShrinkOptions, shrink as shrinkFailure } from '../shrink/index.ts';
+import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
+import { createFolder, writeAtomically } from '../scenario/files/write.ts';
+import { isProtocolFile, type PreparedScenario, prepare } from '../scenario/loader/prepare.ts';
+import { registry } from '../scenario/loader/registry.ts';
 import {
   InputError,
   type ProtocolSource,

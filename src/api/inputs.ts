@@ -1,9 +1,12 @@
 /** Scenarios, protocols and options as callers of the library pass them, and errors about them. */
 import { fileURLToPath } from 'node:url';
 import type { Protocol } from '../contract/index.ts';
-import { FileError } from '../files/file-error.ts';
-import { readText as readFile } from '../files/read.ts';
-import { loadOwnProtocol, scenarioTextOf } from '../loader/own-protocol.ts';
+import { ScheduleError, SetupError } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import { FileError } from '../scenario/files/file-error.ts';
+import { readText as readFile } from '../scenario/files/read.ts';
+import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../scenario/loader/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -11,12 +14,9 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../loader/prepare.ts';
-import { registry } from '../loader/registry.ts';
-import { ProtocolFileError, validateProtocol } from '../loader/shape.ts';
-import { ScheduleError, SetupError } from '../run/index.ts';
-import { InputError } from '../scenario/errors.ts';
-import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
+} from '../scenario/loader/prepare.ts';
+import { registry } from '../scenario/loader/registry.ts';
+import { ProtocolFileError, validateProtocol } from '../scenario/loader/shape.ts';
 import { didYouMean, quoteValue } from '../scenario/wording.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
 

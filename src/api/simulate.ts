@@ -1,10 +1,10 @@
 /** `simulate()`: runs a scenario once, from a program or a test. */
 
 import { type Failure, failureOf } from '../failures/failure.ts';
-import { type PreparedScenario, runPrepared } from '../loader/prepare.ts';
-import { toolVersion } from '../loader/version.ts';
-import { type Schedule, scheduleOfSeed } from '../random/index.ts';
 import type { RunResult } from '../run/index.ts';
+import { type PreparedScenario, runPrepared } from '../scenario/loader/prepare.ts';
+import { toolVersion } from '../scenario/loader/version.ts';
+import { type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 import {
   InputError,
   type LoadOptions,

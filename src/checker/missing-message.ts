@@ -7,7 +7,7 @@
  * The check `gap` fails if the client skipped a position, and `differs` if two clients got different messages at one
  * position. A finding's `related` message overtook or replaced the missing one.
  */
-import { messageIdOf } from '../bytes/index.ts';
+import { messageIdOf } from '../contract/bytes/index.ts';
 import type { FindingKind, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import type { HistoryRecorder } from './history/history.ts';
 

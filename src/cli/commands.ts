@@ -1,9 +1,9 @@
 /** The command `tutti`: parses the command line, runs one command, and turns errors into exit codes. */
 
 import { Command, CommanderError } from 'commander';
-import { FileError } from '../files/file-error.ts';
-import { ignoreSandboxRejections } from '../loader/rejections.ts';
 import { InputError } from '../scenario/errors.ts';
+import { FileError } from '../scenario/files/file-error.ts';
+import { ignoreSandboxRejections } from '../scenario/loader/rejections.ts';
 import { nearest } from '../scenario/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';

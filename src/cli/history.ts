@@ -1,9 +1,10 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
-import { writeAtomically } from '../files/write.ts';
-import { exportHistory } from '../history-files/export.ts';
+
+import { exportHistory } from '../checker/logs/export.ts';
 import type { Execution } from '../run/execution.ts';
 import { type RunOptions, runWithDetails } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
+import { writeAtomically } from '../scenario/files/write.ts';
 import type { Terminal } from './terminal.ts';
 
 /** @throws InputError if the run is too large to record each delivery. */

@@ -13,8 +13,10 @@ import {
   readRegression,
   setupErrorIn,
 } from '../failures/file.ts';
-import { kindOf, readFolder, readText } from '../files/read.ts';
-import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../loader/own-protocol.ts';
+import { SetupError } from '../run/index.ts';
+import { kindOf, readFolder, readText } from '../scenario/files/read.ts';
+import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
+import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../scenario/loader/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -22,10 +24,8 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../loader/prepare.ts';
-import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../loader/shipped-scenarios.ts';
-import { SetupError } from '../run/index.ts';
-import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
+} from '../scenario/loader/prepare.ts';
+import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../scenario/loader/shipped-scenarios.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';

@@ -4,12 +4,12 @@
  * regression (the failure file of a fixed bug), or repeats a failed run to make its failure file.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { SeedWorkers } from '../batch/seed-loop.ts';
-import { catchErrors, runSeedTask, type SeedReply, type SeedTask, setupErrorOf } from '../batch/tasks.ts';
 import { isInAtSyncRule } from '../failures/sync-points.ts';
-import { scheduleOfSeed } from '../random/index.ts';
 import { RunProgress } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
+import type { SeedWorkers } from '../search/batch/seed-loop.ts';
+import { catchErrors, runSeedTask, type SeedReply, type SeedTask, setupErrorOf } from '../search/batch/tasks.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { usageError } from './errors.ts';
 import { type PlannedRun, runLabel, type ScenarioRuns, scenarioOf } from './run-plan.ts';
 import type { Interrupts, Terminal } from './terminal.ts';

@@ -3,13 +3,13 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
-import { requireWritable, writeAtomically } from '../files/write.ts';
+import { perfettoChunks, shivizChunks } from '../report/pictures/exports.ts';
+import { type Overview, type PicturedRun, pageOf } from '../report/pictures/page.ts';
+import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
+import { svgOf } from '../report/pictures/svg.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import { perfettoChunks, shivizChunks } from '../visualize/exports.ts';
-import { type Overview, type PicturedRun, pageOf } from '../visualize/page.ts';
-import { type DiagramLimits, recordDiagram } from '../visualize/record.ts';
-import { svgOf } from '../visualize/svg.ts';
+import { requireWritable, writeAtomically } from '../scenario/files/write.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';

@@ -4,13 +4,8 @@
  * machine runs. `survival` has the tables that show which classes of faults the system survives.
  */
 import { InputError } from '../api/inputs.ts';
-import { isMissed } from '../explore/mutation-check.ts';
-import { type ExplorationResults, type Shard, unsharded } from '../explore/results.ts';
-import { blobLines, blobName } from '../explore/shards.ts';
-import { type ExplorationSummary, summarize } from '../explore/summary.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
-import { appendText } from '../files/write.ts';
 import {
   annotations,
   batchesSummary,
@@ -26,7 +21,12 @@ import {
   runLine,
   survivalText,
 } from '../report/index.ts';
+import { appendText } from '../scenario/files/write.ts';
 import { formatError } from '../scenario/index.ts';
+import { isMissed } from '../search/mutation-check.ts';
+import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
+import { blobLines, blobName } from '../search/shards.ts';
+import { type ExplorationSummary, summarize } from '../search/summary.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';

@@ -7,11 +7,11 @@ import {
   syncPointsOf,
   withPowerLossAt,
 } from '../failures/sync-points.ts';
-import { type PreparedScenario, scenarioForSchedule } from '../loader/prepare.ts';
-import { describeSeed, scheduleOfSeed } from '../random/index.ts';
 import type { BatchDimension } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
+import { type PreparedScenario, scenarioForSchedule } from '../scenario/loader/prepare.ts';
+import { describeSeed, scheduleOfSeed } from '../simulator/random/index.ts';
 import type { Plan } from './inputs.ts';
 import { conflictError, maxSeeds, parseCount } from './options.ts';
 

@@ -5,7 +5,7 @@ import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { ExitCode } from './exit-codes.ts';
 import { startSignalThread } from './signal-thread.ts';
 
-export { toolVersion, version } from '../loader/version.ts';
+export { toolVersion, version } from '../scenario/loader/version.ts';
 
 /** The output of a command. */
 export interface Terminal {

@@ -1,10 +1,10 @@
 import { InputError } from '../api/inputs.ts';
 import type { TraceLines } from '../failures/difference.ts';
-import { readCompleteLines } from '../files/read.ts';
-import { openStream } from '../files/write.ts';
 import { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
 import { errorAt } from '../scenario/errors.ts';
+import { readCompleteLines } from '../scenario/files/read.ts';
+import { openStream } from '../scenario/files/write.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem } from './errors.ts';
 import { toolVersion as nameAndVersion } from './terminal.ts';

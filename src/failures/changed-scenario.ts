@@ -4,11 +4,11 @@
  */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { FileError } from '../files/file-error.ts';
-import { readFolder, readText } from '../files/read.ts';
-import { seedOf } from '../random/index.ts';
 import { knownNamesOf } from '../run/index.ts';
+import { FileError } from '../scenario/files/file-error.ts';
+import { readFolder, readText } from '../scenario/files/read.ts';
 import { parseScenario } from '../scenario/index.ts';
+import { seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure } from './failure.ts';
 
 export interface ChangedScenario {

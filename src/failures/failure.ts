@@ -5,14 +5,6 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
-import { binaryBuilds } from '../loader/fingerprint.ts';
-import {
-  type PreparedScenario,
-  runOptionsOf,
-  scenarioForSchedule,
-  withPreferredViolationKind,
-} from '../loader/prepare.ts';
-import { hashText, type Schedule, scheduleOfSeed } from '../random/index.ts';
 import {
   type FailureReport,
   failureReportOf,
@@ -22,7 +14,15 @@ import {
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';
+import { binaryBuilds } from '../scenario/loader/fingerprint.ts';
+import {
+  type PreparedScenario,
+  runOptionsOf,
+  scenarioForSchedule,
+  withPreferredViolationKind,
+} from '../scenario/loader/prepare.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
+import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
 export const failureFormat = 2;

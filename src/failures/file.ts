@@ -7,18 +7,18 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
+import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
 import {
   type ChosenProtocol,
   chooseProtocol,
   isProtocolFile,
   type PreparedScenario,
   prepare,
-} from '../loader/prepare.ts';
-import type { Schedule } from '../random/index.ts';
-import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
-import { errorAt, InputError } from '../scenario/errors.ts';
-import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
+} from '../scenario/loader/prepare.ts';
 import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import type { Schedule } from '../simulator/random/index.ts';
 import { type Failure, failureFormat } from './failure.ts';
 
 const countSchema = z.int().nonnegative();

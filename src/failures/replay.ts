@@ -6,13 +6,13 @@
  * violation is the violated property and its failed check, without nodes or times.
  */
 
-import { binaryBuilds } from '../loader/fingerprint.ts';
-import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../loader/prepare.ts';
-import { type Decisions, wildcardPatternOf } from '../random/index.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
+import { binaryBuilds } from '../scenario/loader/fingerprint.ts';
+import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
+import { type Decisions, wildcardPatternOf } from '../simulator/random/index.ts';
 import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
   compressCheckpoints,

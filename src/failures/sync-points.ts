@@ -4,10 +4,10 @@
  * writing them and acknowledging them.
  */
 
-import { type PreparedScenario, prepareWith, runOptionsOf } from '../loader/prepare.ts';
-import { scheduleOfSeed } from '../random/index.ts';
 import { execute } from '../run/execution.ts';
+import { type PreparedScenario, prepareWith, runOptionsOf } from '../scenario/loader/prepare.ts';
 import { isCompletedSync } from '../simulator/index.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
 
 /** The nth sync of a node, from 1. */
 export interface SyncPoint {

@@ -9,9 +9,9 @@
  */
 
 import type { NodeId } from '../contract/index.ts';
-import type { FaultTime, IdTranslation, ScheduledFault } from '../random/index.ts';
 import type { CutShape, FaultAction, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
+import type { FaultTime, IdTranslation, ScheduledFault } from '../simulator/random/index.ts';
 import { type EventNames, type MatchesTarget, Triggers } from './events.ts';
 import { FaultInjector } from './injector.ts';
 import type { SendMessage } from './kinds/client.ts';

@@ -2,9 +2,10 @@
  * The result of `tutti check` as text. The verdict is `held` (no violation), `violated` or `vacuous` (nothing was
  * delivered).
  */
+
+import type { CheckResult, HistoryViolation } from '../checker/logs/check.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
-import type { CheckResult, HistoryViolation } from '../history-files/check.ts';
 import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';

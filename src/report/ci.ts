@@ -3,7 +3,7 @@
  * one test case, with a batch of runs. So is each mutant that the checker must catch. A batch is vacuous if too little
  * happened to prove anything.
  */
-import type { ExplorationSummary } from '../explore/summary.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';

@@ -4,8 +4,8 @@
  * or `vacuous` (no message was delivered).
  */
 
-import type { SearchResult } from '../explore/exhaustive/index.ts';
 import type { Replay } from '../failures/replay.ts';
+import type { SearchResult } from '../search/exhaustive/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { counterexampleJson, reportOf } from './json.ts';

@@ -3,9 +3,10 @@
  * random value that a failure needs. The *contrast* compares the failing run with one that passes (holds) without one
  * element. The `counterexample` of a shrunk failure lists its elements. A `TimelineStep` is one event, in words.
  */
-import type { Contrast, Explanation } from '../explore/explain/index.ts';
+
 import type { Difference, EventText } from '../failures/difference.ts';
 import type { TimelineStep } from '../run/index.ts';
+import type { Contrast, Explanation } from '../search/explain/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';

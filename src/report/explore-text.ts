@@ -4,10 +4,10 @@
  * repeats runs to test determinism, and the mutation check shows that a deliberate bug is caught.
  */
 
-import type { RecordedFailure, RunWithoutResult } from '../batch/records.ts';
-import type { ExplorationResults, TestCase } from '../explore/results.ts';
-import type { ExplorationSummary, FoundFailure } from '../explore/summary.ts';
 import type { RunResult } from '../run/index.ts';
+import type { RecordedFailure, RunWithoutResult } from '../search/batch/records.ts';
+import type { ExplorationResults, TestCase } from '../search/results.ts';
+import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';

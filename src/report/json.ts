@@ -3,9 +3,9 @@
  * determinism.
  */
 import type { Violation } from '../contract/index.ts';
-import type { ExplorationSummary } from '../explore/summary.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
 import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
 

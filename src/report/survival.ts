@@ -4,7 +4,7 @@
  * fault never happened.
  */
 import type { Guarantees } from '../contract/index.ts';
-import type { Survival } from '../explore/survival.ts';
+import type { Survival } from '../search/survival.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize } from './format.ts';
 

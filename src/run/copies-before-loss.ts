@@ -4,11 +4,11 @@
  * A *position* is the sequence number of a message in its room.
  */
 import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
+import { mentions } from '../report/timeline/mentions.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 import type { CopiesBeforeLoss, ReplicaCopy } from './result.ts';
-import { mentions } from './timeline/mentions.ts';
 
 /** The message that a violation is about. */
 interface ViolatedMessage {

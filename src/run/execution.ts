@@ -12,7 +12,6 @@
 import type { ClusterStatus } from '../checker/index.ts';
 import type { ContractViolation, FindingKind } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
-import type { Schedule, TimedOperation } from '../random/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import {
@@ -24,6 +23,7 @@ import {
   type TraceEntry,
   type Tracer,
 } from '../simulator/index.ts';
+import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 import {
   type Checker,
   type CheckerOptions,

@@ -4,9 +4,9 @@
  * counts as the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
-import { finalReads, nextPage } from '../workload/index.ts';
 import { describeStall, type PostHealContext } from './probes.ts';
 import type { Symptom } from './stuck.ts';
+import { finalReads, nextPage } from './workload/index.ts';
 
 type ReadOperation = Extract<Operation, { kind: 'read' }>;
 

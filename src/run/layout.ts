@@ -17,10 +17,10 @@ import {
   type Topology,
 } from '../contract/index.ts';
 import { ruleLabels, ScheduledFaults } from '../faults/index.ts';
-import type { Schedule, TimedOperation } from '../random/index.ts';
 import { type Scenario, targetsOf, triggerTargetsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, runUserCode, type UserCodeResult } from '../simulator/index.ts';
+import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 
 /**
  * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` is a key path in the scenario

@@ -3,7 +3,7 @@
  * replayed. A *decision* is one random choice of the run, such as the latency of a packet. Each has a
  * fault-free default value.
  */
-import type { Schedule, ScheduledOperation } from '../random/index.ts';
+import type { Schedule, ScheduledOperation } from '../simulator/random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
 /**

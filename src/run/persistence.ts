@@ -5,9 +5,9 @@
  */
 import type { RunHistory } from '../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../contract/index.ts';
-import type { Schedule } from '../random/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
+import type { Schedule } from '../simulator/random/index.ts';
 import type { RunPhases } from './run-phases.ts';
 
 type RunBaseline = (schedule: Schedule) => RunHistory | undefined;

@@ -4,10 +4,9 @@
  * choices) to replay. *Heal* ends all faults.
  */
 import type { ContractViolation, NodeId, Topology } from '../contract/index.ts';
-import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../random/index.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
-import { planWorkload } from '../workload/index.ts';
+import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../simulator/random/index.ts';
 import { topologyOf } from './config.ts';
 import {
   buildNodeLayout,
@@ -22,6 +21,7 @@ import {
   SetupError,
 } from './layout.ts';
 import type { RunPhasesOptions } from './run-phases.ts';
+import { planWorkload } from './workload/index.ts';
 
 /** Everything that is decided before the first event. */
 export interface RunPlan {

@@ -6,12 +6,12 @@ import type { ClusterStatus } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, Property, RoomId } from '../contract/index.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
-import { type PostHealOptions, probes, repeatedProbe } from '../workload/index.ts';
 import type { Checker } from './checker.ts';
 import { describeStuckReason } from './describe.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { Requests } from './requests.ts';
 import type { Symptom } from './stuck.ts';
+import { type PostHealOptions, probes, repeatedProbe } from './workload/index.ts';
 
 /** Between heal and the first probe, and between two probes of a room, so that they do not race. */
 export const probeGapUs = 20_000;

@@ -13,10 +13,10 @@ import {
   type RoomId,
 } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import { currentMembers, maxProbersPerRoom } from '../workload/index.ts';
 import { describeStall, type PostHealContext, type Probes, probeGapUs } from './probes.ts';
 import type { StuckCause } from './result.ts';
 import type { Symptom } from './stuck.ts';
+import { currentMembers, maxProbersPerRoom } from './workload/index.ts';
 
 const firstBackoffUs = 1_000_000;
 

@@ -1,9 +1,9 @@
 /** Passes operations of the workload to nodes, and records them. */
 import { makeMessage, type NodeId, type Operation, type RoomId } from '../contract/index.ts';
-import type { TimedOperation } from '../random/index.ts';
 import type { WorkloadPlan } from '../scenario/index.ts';
 import type { Simulator } from '../simulator/index.ts';
-import { messageBody } from '../workload/index.ts';
+import type { TimedOperation } from '../simulator/random/index.ts';
+import { messageBody } from './workload/index.ts';
 
 export class Requests {
   /** Includes operations whose node was not running. */

@@ -6,10 +6,9 @@
 import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
-import { type TimedOperation, uniformBelow } from '../random/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
-import type { PostHealOptions } from '../workload/index.ts';
+import { type TimedOperation, uniformBelow } from '../simulator/random/index.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import { FinalRead, type FinalReadPlan } from './final-read.ts';
 import { type PostHealContext, type Probes, probeGapUs, SingleProbes } from './probes.ts';
@@ -19,6 +18,7 @@ import { RepeatedProbes, withoutProbeRound } from './repeated-probes.ts';
 import type { Requests } from './requests.ts';
 import { awaitStartup, waitingNodes } from './startup.ts';
 import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
+import type { PostHealOptions } from './workload/index.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
 const pollIntervalUs = 50_000;

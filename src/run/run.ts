@@ -7,18 +7,18 @@
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Violation } from '../contract/index.ts';
-import { describeSeed, type RecordedDecision, seedOf } from '../random/index.ts';
+import { DiskDamage } from '../report/timeline/disk-damage.ts';
+import { Removals } from '../report/timeline/removals.ts';
+import { timelineOf } from '../report/timeline/timeline.ts';
+import type { TimelineFinding } from '../report/timeline/types.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
+import { describeSeed, type RecordedDecision, seedOf } from '../simulator/random/index.ts';
 import { copiesBeforeLossOf } from './copies-before-loss.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { rejectProgramMisuse } from './program-misuse.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { crashesOf, warningsOf } from './stuck.ts';
-import { DiskDamage } from './timeline/disk-damage.ts';
-import { Removals } from './timeline/removals.ts';
-import { timelineOf } from './timeline/timeline.ts';
-import type { TimelineFinding } from './timeline/types.ts';
 import { notesOnUnusedSettings } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 

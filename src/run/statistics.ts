@@ -4,8 +4,8 @@
  */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import { isLivenessProbe } from '../workload/index.ts';
 import { Histogram } from './result.ts';
+import { isLivenessProbe } from './workload/index.ts';
 
 interface Broadcast {
   readonly requestedUs: number;

@@ -7,7 +7,7 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { messageIdOf } from '../bytes/index.ts';
+import { messageIdOf } from '../contract/bytes/index.ts';
 import type { AnyPacket, ClientRights, NodeId } from '../contract/index.ts';
 import { closeCodes, keepAliveMs, maxIdBytes, subprotocol, type Welcome } from './client/login.ts';
 import { type Cluster, type Server, type User, urlOf } from './config.ts';

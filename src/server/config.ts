@@ -10,7 +10,6 @@ import {
   type NodeSpec,
   type Protocol,
 } from '../contract/index.ts';
-import { readText } from '../files/read.ts';
 import { errorAt, InputError, sortErrors } from '../scenario/errors.ts';
 import {
   count,
@@ -23,6 +22,7 @@ import {
   text,
   textMatching,
 } from '../scenario/fields.ts';
+import { readText } from '../scenario/files/read.ts';
 import { describeIssues } from '../scenario/schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
 import { roomName } from '../scenario/topology.ts';

@@ -1,5 +1,5 @@
 /** Splits a byte stream into frames: a length, a checksum and a payload each. */
-import { frameOverheadBytes, readFrame } from '../bytes/index.ts';
+import { frameOverheadBytes, readFrame } from '../contract/bytes/index.ts';
 
 export class FrameReader {
   /** A longer payload is an error as soon as its length is known. */

@@ -11,7 +11,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
-import { ByteReader, ByteWriter, writeFrame } from '../bytes/index.ts';
+import { ByteReader, ByteWriter, writeFrame } from '../contract/bytes/index.ts';
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { Cluster, Server } from './config.ts';
 import { FrameReader } from './frames.ts';

@@ -4,9 +4,8 @@
  * virtual time, and memory has no bound.
  */
 
-import { newArena } from '../bytes/index.ts';
+import { newArena } from '../contract/bytes/index.ts';
 import type { AnyPacket, Codec, NodeId, ObservationName, Operation } from '../contract/index.ts';
-import type { Decisions } from '../random/index.ts';
 import { ClockControl } from './control/clocks.ts';
 import { DiskControl } from './control/disks.ts';
 import { LinkControl } from './control/links.ts';
@@ -27,6 +26,7 @@ import { HandlerRunner } from './nodes/handler-runner.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
 import { Timers } from './nodes/timers.ts';
+import type { Decisions } from './random/index.ts';
 import { watchBuiltins } from './sandbox/builtins.ts';
 import { installNondeterminismGuard } from './sandbox/guard.ts';
 import { runWithTimeLimit, Starved } from './sandbox/time-limit.ts';

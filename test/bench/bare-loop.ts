@@ -1,4 +1,4 @@
-import { mix32 } from '../../src/random/index.ts';
+import { mix32 } from '../../src/simulator/random/index.ts';
 import { BinaryHeap } from '../support/binary-heap.ts';
 import { cpuUs } from './cpu.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import type { AnyPacket, NodeSpec } from '../../src/contract/index.ts';
-import { Decisions, scheduleOfSeed } from '../../src/random/index.ts';
 import { latencyDistribution, Simulator } from '../../src/simulator/index.ts';
+import { Decisions, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
 import { silentWitness } from './silence.ts';

@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
 import { type ProgramUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
-import { scheduleOfSeed } from '../../src/random/index.ts';
 import { type RunResult, run } from '../../src/run/index.ts';
+import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import type { Row } from './table.ts';
 
 const examples = [

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { registry } from '../../src/loader/registry.ts';
-import { scheduleOfSeed } from '../../src/random/index.ts';
 import { knownNamesOf, type RunOptions } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /**
  * The faults of a scenario with so many rules at a pace that a cluster could live with, one in three

@@ -2,9 +2,10 @@
  * The queue alone: a wheel that is popped and pushed in turn, against a bare loop of as many events
  * with as many pending and the same delays. No packets: an event is its two words.
  */
-import { mix32 } from '../../src/random/index.ts';
+
 import { TimingWheel } from '../../src/simulator/engine/event-queue.ts';
 import { latencyDistribution } from '../../src/simulator/index.ts';
+import { mix32 } from '../../src/simulator/random/index.ts';
 import { type BareLoopOptions, bareLoop } from './bare-loop.ts';
 import { cpuUs } from './cpu.ts';
 import { type Row, ratioOf } from './table.ts';

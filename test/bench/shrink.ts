@@ -5,7 +5,7 @@
  */
 
 import type { Counterexample } from '../../src/failures/failure.ts';
-import { shrink } from '../../src/shrink/index.ts';
+import { shrink } from '../../src/failures/shrink/index.ts';
 import { contrasts, failing } from '../support/failures.ts';
 import { pins } from '../support/mutants.ts';
 import { cpuUs } from './cpu.ts';

@@ -4,9 +4,9 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../src/random/index.ts';
 import { knownNamesOf, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
 
 /** What is broadcast in `general` behind its end is refused, rightly. */

@@ -1,14 +1,14 @@
 /** A run and its exported history get the same findings about messages. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { checkHistory } from '../../src/checker/logs/check.ts';
+import { Recording } from '../../src/checker/logs/recording.ts';
 import { messageChecks } from '../../src/checker/messages/anomalies.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
-import { checkHistory } from '../../src/history-files/check.ts';
-import { Recording } from '../../src/history-files/recording.ts';
 import { scheduleOfSeed } from '../../src/index.ts';
-import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { mutants, pinnedRun } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 

@@ -16,8 +16,9 @@ function loadedFiles(folder: string, ...words: readonly string[]): readonly stri
 
 it.each(['contract', 'bytes'])('tutti/%s loads nothing else, so that services can use it', (entry) => {
   const files = loadedFiles(temporaryFolder(), '--input-type=module', '--eval', `import 'tutti/${entry}'`);
-  expect(files.filter((file) => !file.startsWith(`dist/${entry}/`) && file !== '[eval1]')).toEqual([]);
-  expect(files).toContain(`dist/${entry}/index.js`);
+  const folder = entry === 'bytes' ? 'contract/bytes' : entry;
+  expect(files.filter((file) => !file.startsWith(`dist/${folder}/`) && file !== '[eval1]')).toEqual([]);
+  expect(files).toContain(`dist/${folder}/index.js`);
 });
 
 it.each(['--version', '--help'])('tutti %s loads no command, and none of the large packages', (option) => {
@@ -35,5 +36,5 @@ it.each([
 ])('%s loads nothing of explore', (_, words) => {
   const files = loadedFiles(temporaryFolder(), ...words);
   expect(files).toContain('dist/run/run.js');
-  expect(files.filter((file) => file.startsWith('dist/explore/'))).toEqual([]);
+  expect(files.filter((file) => /^dist\/search\/(?!batch|chaos)/.test(file))).toEqual([]);
 });

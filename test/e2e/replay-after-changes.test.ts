@@ -3,8 +3,8 @@
  * random decisions still fails. A fixed protocol does not, and the replay names the first event that differs.
  */
 import { describe, expect, it } from 'vitest';
+import { shrink } from '../../src/failures/shrink/index.ts';
 import { type AnyPacket, type Boot, type Failure, type NodeId, type Protocol, replay } from '../../src/index.ts';
-import { shrink } from '../../src/shrink/index.ts';
 import {
   ackBeforeSync,
   failing,

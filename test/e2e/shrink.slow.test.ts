@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { shrink } from '../../src/failures/shrink/index.ts';
 import { type Failure, scheduleOfSeed } from '../../src/index.ts';
-import { prepareWith } from '../../src/loader/prepare.ts';
-import { shrink } from '../../src/shrink/index.ts';
+import { prepareWith } from '../../src/scenario/loader/prepare.ts';
 import { failing, forgets, preparedOf } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';
 

@@ -14,7 +14,7 @@ import { compile, project, runTests, runTutti } from '../support/user-project.ts
 
 /** The tests in the documentation, by the file name in their first line. */
 function examples(): Record<string, string> {
-  const readme = readFileSync('src/explore/README.md', 'utf8');
+  const readme = readFileSync('src/search/README.md', 'utf8');
   const blocks = readme.matchAll(/^```ts\n(\/\/ (\S+\.test\.ts)\n(?:.*\n)*?)```$/gm);
   return Object.fromEntries([...blocks].map(([, text = '', name = '']) => [name, text]));
 }

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { Worker } from 'node:worker_threads';
 import { expect, it } from 'vitest';
-import { openPool } from '../../src/explore/workers/pool.ts';
-import type { Task } from '../../src/explore/workers/tasks.ts';
+import { openPool } from '../../src/search/workers/pool.ts';
+import type { Task } from '../../src/search/workers/tasks.ts';
 import { ackBeforeSync, failing, powerLoss } from '../support/failures.ts';
 
 const options = {

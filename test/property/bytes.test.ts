@@ -9,7 +9,7 @@ import {
   messageOf,
   readFrame,
   writeFrame,
-} from '../../src/bytes/index.ts';
+} from '../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../src/contract/index.ts';
 
 type Field =

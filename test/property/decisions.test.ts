@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { packetDecisionKinds } from '../../src/random/decision-id.ts';
-import { Decisions, PacketDecisionKind, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
-import { OccurrenceCounter } from '../../src/random/packet-decisions.ts';
+import { packetDecisionKinds } from '../../src/simulator/random/decision-id.ts';
+import { Decisions, PacketDecisionKind, type Schedule, scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { OccurrenceCounter } from '../../src/simulator/random/packet-decisions.ts';
 import { runs } from './runs.ts';
 
 const nameOf = (node: number) => `n${node}`;

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hashText } from '../../src/random/index.ts';
+import { hashText } from '../../src/simulator/random/index.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
 import { runs } from './runs.ts';
 

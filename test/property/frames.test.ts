@@ -1,7 +1,7 @@
 /** Laws of the reader that cuts a TCP stream into frames. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { writeFrame } from '../../src/bytes/index.ts';
+import { writeFrame } from '../../src/contract/bytes/index.ts';
 import { FrameReader } from '../../src/server/frames.ts';
 
 const maxBytes = 40;

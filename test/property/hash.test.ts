@@ -8,7 +8,7 @@ import {
   PacketDecisionKind,
   scheduleOfSeed,
   uniformBelow,
-} from '../../src/random/index.ts';
+} from '../../src/simulator/random/index.ts';
 
 const nameOf = (node: number) => `n${node}`;
 

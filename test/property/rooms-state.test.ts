@@ -15,7 +15,7 @@ import { type EntryBody, makeEntry } from '../../src/protocols/rooms/state/entry
 import { correctRules } from '../../src/protocols/rooms/state/rules.ts';
 import { initialState, readState, type State, writeState } from '../../src/protocols/rooms/state/state.ts';
 import type { Packet } from '../../src/protocols/rooms/wire/packets.ts';
-import { hashText } from '../../src/random/index.ts';
+import { hashText } from '../../src/simulator/random/index.ts';
 import { FakeHost } from '../unit/protocols/fake-host.ts';
 import { FakeDiskContext } from '../unit/simulator/fake-disk-context.ts';
 import { runs } from './runs.ts';

@@ -1,7 +1,7 @@
 /** Laws of rooms' packets: they survive their codec, nothing else does, and no client or gateway fails by them. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { frameOverheadBytes, messageOf, writeFrame } from '../../src/bytes/index.ts';
+import { frameOverheadBytes, messageOf, writeFrame } from '../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../src/contract/index.ts';
 import { Client } from '../../src/protocols/rooms/client/client.ts';
 import { Gateway } from '../../src/protocols/rooms/gateway/gateway.ts';

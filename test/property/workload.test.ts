@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Decisions, type RecordedDecision, type Schedule } from '../../src/random/index.ts';
+import { planWorkload } from '../../src/run/workload/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../src/scenario/types.ts';
-import { planWorkload } from '../../src/workload/index.ts';
+import { Decisions, type RecordedDecision, type Schedule } from '../../src/simulator/random/index.ts';
 
 const clients = [21, 22, 23, 24, 25];
 const ranges = (least: number, most: number) =>

@@ -31,104 +31,82 @@ export interface Exemption {
 /** Longer functions do not fit on a screen. */
 const maxFunctionLines = 80;
 
-const beforeRun = [
-  'contract',
-  'bytes',
-  'protocols',
-  'random',
-  'simulator',
-  'scenario',
-  'faults',
-  'workload',
-  'checker',
-];
+const beforeRun = ['contract', 'protocols', 'simulator', 'scenario', 'faults', 'checker'];
+const beforeSearch = [...beforeRun, 'run', 'scenario/files', 'scenario/loader', 'failures'];
 
-/** Folder → the folders that it may import, besides itself. `types of X`: with `import type` only. */
+/**
+ * Folder → the folders that it may import, besides itself. `types of X`: with `import type` only. A subfolder with a row
+ * of its own is not part of its parent.
+ */
 const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['contract', []],
-  ['bytes', ['types of contract']],
-  ['protocols', ['contract', 'bytes']],
-  ['random', ['types of contract']],
-  ['simulator', ['contract', 'bytes', 'random']],
+  ['protocols', ['contract']],
+  ['simulator', ['contract']],
   ['scenario', ['contract']],
-  ['faults', ['contract', 'simulator', 'random', 'types of scenario']],
-  ['workload', ['contract', 'random', 'types of scenario']],
-  ['checker', ['contract', 'bytes']],
-  ['programs', ['contract', 'bytes', 'random', 'simulator', 'scenario', 'user.ts']],
-  ['run', beforeRun],
-  ['chaos', [...beforeRun, 'run']],
-  ['history-files', ['contract', 'bytes', 'checker', 'scenario']],
-  ['files', []],
-  ['loader', [...beforeRun, 'run', 'chaos', 'files', 'programs']],
-  ['failures', [...beforeRun, 'run', 'files', 'loader']],
-  ['batch', [...beforeRun, 'run', 'loader', 'failures']],
-  ['shrink', [...beforeRun, 'run', 'chaos', 'loader', 'failures']],
-  ['explore', [...beforeRun, 'run', 'chaos', 'files', 'programs', 'loader', 'failures', 'batch', 'shrink']],
-  ['api', [...beforeRun, 'run', 'files', 'loader', 'failures', 'batch', 'shrink', 'explore']],
+  ['scenario/files', []],
+  ['faults', ['contract', 'simulator', 'types of scenario']],
+  ['checker', ['contract']],
+  ['checker/logs', ['contract', 'checker', 'scenario']],
+  ['programs', ['contract', 'simulator', 'scenario', 'user.ts']],
+  ['run', [...beforeRun, 'report/timeline']],
+  ['report/timeline', [...beforeRun, 'run']],
+  ['search/chaos', [...beforeRun, 'run']],
+  ['scenario/loader', [...beforeRun, 'run', 'search/chaos', 'scenario/files', 'programs']],
+  ['failures', [...beforeSearch, 'search/chaos', 'report/timeline']],
+  ['search', [...beforeSearch, 'search/chaos', 'programs']],
+  ['api', [...beforeSearch, 'search']],
   [
     'report',
     [
       'contract',
       'types of run',
       'types of failures',
-      'types of batch',
-      'types of explore',
-      'types of history-files',
+      'types of search',
+      'types of checker/logs',
       'faults/catalogue.ts',
     ],
   ],
-  ['visualize', ['contract', 'simulator', 'run', 'report', 'types of failures', 'types of explore']],
-  ['server', ['contract', 'bytes', 'protocols', 'scenario', 'files']],
-  [
-    'cli',
-    [
-      ...beforeRun,
-      'run',
-      'history-files',
-      'files',
-      'loader',
-      'failures',
-      'batch',
-      'shrink',
-      'explore',
-      'api',
-      'report',
-      'visualize',
-      'server',
-      'index.ts',
-    ],
-  ],
+  ['report/pictures', ['contract', 'simulator', 'run', 'report', 'types of failures', 'types of search']],
+  ['server', ['contract', 'protocols', 'scenario', 'scenario/files']],
+  ['cli', [...beforeSearch, 'checker/logs', 'search', 'api', 'report', 'report/pictures', 'server', 'index.ts']],
 ]);
 
 /** Package → where it may be imported: folders, or single files. */
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
-  ['seedrandom', ['random/hash.ts']],
+  ['seedrandom', ['simulator/random/hash.ts']],
   ['yaml', ['scenario']],
   [
     'zod',
-    ['scenario', 'programs/linux/user-device.ts', 'history-files', 'loader', 'failures', 'explore', 'report', 'server'],
+    [
+      'scenario',
+      'scenario/loader',
+      'programs/linux/user-device.ts',
+      'checker/logs',
+      'failures',
+      'search',
+      'report',
+      'server',
+    ],
   ],
   ['ws', ['server']],
   ['prom-client', ['server/monitor.ts']],
-  ['jiti', ['loader']],
+  ['jiti', ['scenario/loader']],
   ['@swc', ['programs']],
   ['get-tsconfig', ['programs']],
   // The package itself, for protocol files that import it.
-  ['tutti', ['loader/load.ts']],
+  ['tutti', ['scenario/loader/load.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [
     'node:',
     [
       'programs',
-      'files',
-      'loader',
+      'scenario/files',
+      'scenario/loader',
       'failures',
-      'batch',
-      'shrink',
-      'explore',
+      'search',
       'api',
-      'visualize/page.ts',
+      'report/pictures/page.ts',
       'server',
       'cli',
     ],
@@ -144,7 +122,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Folders in which a second scheduler, a clock or an order of keys would make a run depend on more than its seed. */
-const pureFolders = new Set([...beforeRun, 'run']);
+const pureFolders = new Set([...beforeRun, 'run', 'report/timeline']);
 
 const bannedGlobals = new Set([
   'Promise',
@@ -220,7 +198,7 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
     if (/^[\s*]*(?:See|As in) [^.]*\.?[\s*]*$/.test(value)) report('comments', start, 'only points elsewhere');
   }
   const place = posix.relative('src', path);
-  const folder = place.includes('/') ? place.slice(0, place.indexOf('/')) : undefined;
+  const folder = place.includes('/') ? folderOf(place) : undefined;
   if (folder !== undefined && !folders.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
   checkImports(program, place, report);
   checkFunctions(program, text, report);
@@ -252,7 +230,7 @@ function checkSpreads(program: Program, report: Report): void {
 function checkImports(program: Program, place: string, report: Report): void {
   const check = (source: Expression | { value: string; start: number }, typesOnly: boolean) => {
     if (!('value' in source) || typeof source.value !== 'string') {
-      if (!place.startsWith('explore/')) report('imports', source.start, 'import of a computed name');
+      if (!place.startsWith('search/')) report('imports', source.start, 'import of a computed name');
       return;
     }
     const target = source.value;
@@ -294,24 +272,27 @@ function mayImport(place: string, target: string, typesOnly: boolean): boolean {
   if (!place.includes('/')) return true; // the public entries
   // A machine serves every kind of guest.
   if (place.startsWith('programs/machine/') && /^programs\/(?!machine\/)[^/]+\//.test(target)) return false;
-  const folder = folderOf(place);
-  if (folderOf(target) === folder) return true;
-  const allowed = folders.get(folder.split('/')[0] ?? '') ?? [];
-  const top = target.split('/')[0] ?? '';
-  return allowed.includes(top) || allowed.includes(target) || (typesOnly && allowed.includes(`types of ${top}`));
+  // No protocol imports another.
+  const protocolOf = (path: string) => /^protocols\/([^/]+)\//.exec(path)?.[1];
+  if (place.startsWith('protocols/') && target.startsWith('protocols/'))
+    return protocolOf(place) === protocolOf(target);
+  const folder = folderOf(target);
+  if (folder === folderOf(place)) return true;
+  const allowed = folders.get(folderOf(place)) ?? [];
+  return allowed.includes(folder) || allowed.includes(target) || (typesOnly && allowed.includes(`types of ${folder}`));
 }
 
-/** The folder that the table speaks of; each protocol is a folder of its own. */
+/** The row of the table that a file belongs to. */
 function folderOf(place: string): string {
-  const [top = '', second = '', third] = place.split('/');
-  return top === 'protocols' && third !== undefined ? `${top}/${second}` : top;
+  const [top = '', second = ''] = place.split('/');
+  return folders.has(`${top}/${second}`) ? `${top}/${second}` : top;
 }
 
 function mayUsePackage(place: string, name: string): boolean {
   const owner = name.startsWith('node:') ? name : name.split('/')[0];
   const wide = name.startsWith('node:') ? (packages.get('node:') ?? []) : [];
   const allowed = [...wide, ...(packages.get(owner ?? '') ?? [])];
-  return allowed.includes(place) || allowed.includes(place.split('/')[0] ?? '');
+  return allowed.includes(place) || allowed.includes(folderOf(place));
 }
 
 /** Only `cli` prints and exits. */

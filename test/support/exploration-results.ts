@@ -1,8 +1,8 @@
 /** Results of explorations, for tests of summaries and reports. */
 
-import type { RecordedFailure, RunRecord } from '../../src/batch/records.ts';
-import type { ExplorationResults, TestCase } from '../../src/explore/results.ts';
 import type { RunResult } from '../../src/index.ts';
+import type { RecordedFailure, RunRecord } from '../../src/search/batch/records.ts';
+import type { ExplorationResults, TestCase } from '../../src/search/results.ts';
 import { resultWith, violationOf } from './results.ts';
 
 export function testCaseWith(given: Partial<TestCase> = {}): TestCase {

@@ -1,6 +1,6 @@
 /** Explorations for tests: in this thread and with few seeds. */
-import { type ExplorationOptions, type ExplorePlan, explore } from '../../src/explore/explore.ts';
-import type { ExplorationResults } from '../../src/explore/results.ts';
+import { type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
+import type { ExplorationResults } from '../../src/search/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {

@@ -2,7 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { type Protocol, registry } from '../../src/index.ts';
-import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/loader/prepare.ts';
+import {
+  type ChosenProtocol,
+  type PreparedScenario,
+  prepare,
+  type ScenarioInput,
+} from '../../src/scenario/loader/prepare.ts';
 import { shippedFile } from './shipped.ts';
 
 export interface PrepareOptions {

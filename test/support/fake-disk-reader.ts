@@ -2,7 +2,7 @@
  * A disk reader for histories written by hand: a log of messages and voter sets, without files. Every entry is synced
  * at once.
  */
-import { digest } from '../../src/bytes/index.ts';
+import { digest } from '../../src/contract/bytes/index.ts';
 import type {
   DiskReader,
   DurableMessage,

@@ -1,5 +1,5 @@
 import type { Protocol } from '../../src/index.ts';
-import type { PreparedScenario } from '../../src/loader/prepare.ts';
+import type { PreparedScenario } from '../../src/scenario/loader/prepare.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
+import { shrink } from '../../src/failures/shrink/index.ts';
 import type { Schedule } from '../../src/index.ts';
-import { runOptionsOf } from '../../src/loader/prepare.ts';
 import { run } from '../../src/run/index.ts';
-import { shrink } from '../../src/shrink/index.ts';
+import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { failing, prepareText } from './failures.ts';
 
 /**

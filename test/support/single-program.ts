@@ -1,9 +1,9 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
-import { prepare, runOptionsOf } from '../../src/loader/prepare.ts';
-import { scheduleOfSeed } from '../../src/random/index.ts';
 import { type RunResult, run } from '../../src/run/index.ts';
+import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 export interface LoneOptions {
   readonly seed?: number;

@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
 import { type Answer, type FileCalls, isPending, openFlags } from '../../src/programs/machine/files/calls.ts';
 import { FileSystem } from '../../src/programs/machine/files/file-system.ts';
-import { hashText } from '../../src/random/index.ts';
 import type { DiskFaults } from '../../src/simulator/index.ts';
+import { hashText } from '../../src/simulator/random/index.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
 
 const longestCallUs = 20_000;

@@ -1,5 +1,4 @@
 import type { AnyPacket, ContractViolation, Host, NodeSpec, Process } from '../../src/contract/index.ts';
-import { Decisions, type Schedule, scheduleOfSeed } from '../../src/random/index.ts';
 import {
   type LinkModel,
   latencyDistribution,
@@ -7,6 +6,7 @@ import {
   Simulator,
   type SimulatorOptions,
 } from '../../src/simulator/index.ts';
+import { Decisions, type Schedule, scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /** An observer that records every event and observation, one line each. */
 export class ObserverLog implements Partial<RunObserver> {

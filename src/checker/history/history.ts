@@ -8,7 +8,7 @@
  * An *incarnation* is one process of a node, from boot to crash. A *property* checks one guarantee.
  */
 
-import { digest, messageIdOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../contract/bytes/index.ts';
 import {
   type History,
   isPosition,

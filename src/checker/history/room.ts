@@ -5,7 +5,7 @@
  * An *incarnation* is one process of a node, from boot to crash.
  */
 
-import { digest, messageIdOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../contract/bytes/index.ts';
 import {
   type DiskReader,
   isPosition,

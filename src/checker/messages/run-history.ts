@@ -7,7 +7,7 @@
  * room's history at the end of the run. The *scope* of a fault is the part that it hits: a server that goes down
  * (`crash`), a `server` in any other way, one `client`, or the `network`.
  */
-import { digest, messageIdOf } from '../../bytes/index.ts';
+import { digest, messageIdOf } from '../../contract/bytes/index.ts';
 import type {
   LinkOutage,
   Message,

@@ -1,8 +1,9 @@
 /** `tutti explain`: compares a failing run with a similar run that holds (has no violation). */
-import { type Explanation, explain } from '../../explore/explain/index.ts';
+
 import { changedScenarioOf } from '../../failures/changed-scenario.ts';
 import { changedBinariesOf, isProtocolChanged } from '../../failures/replay.ts';
 import { changesSinceRecordingSection, commandLine, explainText } from '../../report/index.ts';
+import { type Explanation, explain } from '../../search/explain/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, protocolOption } from '../options.ts';

@@ -4,13 +4,10 @@
  */
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
-import { ignoredSections } from '../../explore/exhaustive/deviations.ts';
-import { type SearchProgress, type SearchResult, searchExhaustively } from '../../explore/exhaustive/index.ts';
 import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { replay } from '../../failures/replay.ts';
-import { asScenarioError, type PreparedScenario } from '../../loader/prepare.ts';
 import {
   type CommandCall,
   type ExhaustiveReport,
@@ -20,6 +17,9 @@ import {
 } from '../../report/index.ts';
 import { SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
+import { asScenarioError, type PreparedScenario } from '../../scenario/loader/prepare.ts';
+import { ignoredSections } from '../../search/exhaustive/deviations.ts';
+import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/exhaustive/index.ts';
 import { errorJson } from '../errors.ts';
 import { ExitCode, mostSevere } from '../exit-codes.ts';
 import { planScenarios } from '../inputs.ts';

@@ -5,15 +5,15 @@
  */
 
 import { availableParallelism } from 'node:os';
-import type { RecordedFailure } from '../../batch/records.ts';
-import type { RunRequest } from '../../batch/tasks.ts';
-import { type ExplorationOptions, explore } from '../../explore/explore.ts';
-import { type TestCase, unsharded } from '../../explore/results.ts';
-import { recordedFileName } from '../../explore/summary.ts';
-import { setV8Flags } from '../../explore/workers/engine-options.ts';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/units.ts';
+import type { RecordedFailure } from '../../search/batch/records.ts';
+import type { RunRequest } from '../../search/batch/tasks.ts';
+import { type ExplorationOptions, explore } from '../../search/explore.ts';
+import { type TestCase, unsharded } from '../../search/results.ts';
+import { recordedFileName } from '../../search/summary.ts';
+import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import {

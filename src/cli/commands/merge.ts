@@ -3,9 +3,9 @@
  * seeds. A *blob* is the file with the results of one shard.
  */
 import { InputError } from '../../api/inputs.ts';
-import { mergeShards, readBlob, type ShardFile } from '../../explore/shards.ts';
-import { readLines } from '../../files/read.ts';
+import { readLines } from '../../scenario/files/read.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
+import { mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
 import { errorJson, fileProblem, usageError } from '../errors.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { filesIn } from '../inputs.ts';

@@ -5,12 +5,12 @@
 import { InputError, withInputErrors } from '../../api/inputs.ts';
 import { type Difference, differenceOf, LineComparison } from '../../failures/difference.ts';
 import { replayOptionsOf } from '../../failures/replay.ts';
-import { kindOf } from '../../files/read.ts';
-import { type PreparedScenario, runOptionsOf } from '../../loader/prepare.ts';
-import { scheduleOfSeed, seedOf } from '../../random/index.ts';
 import { differenceText, runTitle, traceLine } from '../../report/index.ts';
 import { execute } from '../../run/execution.ts';
 import { describeEvent, nodeNamesOf, type RunOptions } from '../../run/index.ts';
+import { kindOf } from '../../scenario/files/read.ts';
+import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
+import { scheduleOfSeed, seedOf } from '../../simulator/random/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, parseScenarioAndSeed, planScenarios, withErrorsInFile } from '../inputs.ts';
 import type { OptionValues, scenarioOptions } from '../options.ts';

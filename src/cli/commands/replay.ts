@@ -1,10 +1,10 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { describeSeed, seedOf } from '../../random/index.ts';
 import { commandLine, isFixed, replayText, testSnippet, timelineStepLines } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
+import { describeSeed, seedOf } from '../../simulator/random/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import {
   NoFailureError,

@@ -3,13 +3,9 @@
  * names the rule that a run violated. The *unit* of a batch is what its runs differ by: the seed, or the disk sync.
  */
 import { InputError } from '../../api/inputs.ts';
-import { batchOf, type RecordedFailure, unexpectedSignature } from '../../batch/records.ts';
-import { SeedLoop } from '../../batch/seed-loop.ts';
 import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
-import { runOptionsOf } from '../../loader/prepare.ts';
-import { scheduleOfSeed } from '../../random/index.ts';
 import {
   batchesSummary,
   batchText,
@@ -25,6 +21,10 @@ import {
 import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
+import { runOptionsOf } from '../../scenario/loader/prepare.ts';
+import { batchOf, type RecordedFailure, unexpectedSignature } from '../../search/batch/records.ts';
+import { SeedLoop } from '../../search/batch/seed-loop.ts';
+import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from '../errors.ts';
 import { batchExitCode, type ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InputError } from '../../api/inputs.ts';
-import { GivenUp, unlessGivenUp } from '../../batch/tasks.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
-import { requireWritable } from '../../files/write.ts';
+import { shrinkInWorker } from '../../failures/shrink/in-worker.ts';
 import { changesSinceRecordingSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
+import { requireWritable } from '../../scenario/files/write.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import { shrinkInWorker } from '../../shrink/in-worker.ts';
+import { GivenUp, unlessGivenUp } from '../../search/batch/tasks.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';

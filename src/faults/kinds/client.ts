@@ -7,8 +7,8 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
-import { bernoulli } from '../../random/index.ts';
 import type { BurstAction, ClientAction, StormAction } from '../../scenario/types.ts';
+import { bernoulli } from '../../simulator/random/index.ts';
 import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */

@@ -2,8 +2,8 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import { uniformBelow } from '../../random/index.ts';
 import type { ClockAction } from '../../scenario/types.ts';
+import { uniformBelow } from '../../simulator/random/index.ts';
 import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
 
 export class ClockInjector {

@@ -5,7 +5,6 @@
  */
 
 import type { NodeId, Operation } from '../../contract/index.ts';
-import { type Decisions, uniformBelow } from '../../random/index.ts';
 import type { ClientTarget, EventPattern, FaultAction, Range, Target } from '../../scenario/types.ts';
 import type {
   ClockControl,
@@ -16,6 +15,7 @@ import type {
   SimNodeSpec,
   TraceEntry,
 } from '../../simulator/index.ts';
+import { type Decisions, uniformBelow } from '../../simulator/random/index.ts';
 import { matchesEvent } from '../events.ts';
 
 /**

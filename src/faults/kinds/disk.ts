@@ -9,8 +9,8 @@
 
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
-import { uniformBelow } from '../../random/index.ts';
 import type { DiskAction } from '../../scenario/types.ts';
+import { uniformBelow } from '../../simulator/random/index.ts';
 import {
   type BadCopyBudget,
   drawInRange,

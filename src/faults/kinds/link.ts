@@ -6,7 +6,6 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
-import { uniformBelow } from '../../random/index.ts';
 import type {
   CutShape,
   FlapAction,
@@ -18,6 +17,7 @@ import type {
   Target,
 } from '../../scenario/types.ts';
 import type { LinkFault } from '../../simulator/index.ts';
+import { uniformBelow } from '../../simulator/random/index.ts';
 import {
   anyNode,
   drawInRange,

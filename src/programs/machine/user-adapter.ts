@@ -3,7 +3,7 @@
  * program, and the program's reports become observations for the checker. The adapter outlives processes,
  * because a client with a durable outbox reports outcomes after a restart.
  */
-import { messageIdOf, messageOf } from '../../bytes/index.ts';
+import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Diagnostics } from './diagnostics.ts';

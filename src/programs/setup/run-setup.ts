@@ -3,8 +3,8 @@
  * result each time.
  */
 import type { ContractViolation } from '../../contract/index.ts';
-import { Decisions, hashText } from '../../random/index.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
+import { Decisions, hashText } from '../../simulator/random/index.ts';
 import { Diagnostics } from '../machine/diagnostics.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
 import { blockBytes } from '../machine/files/source-tree.ts';

@@ -3,7 +3,7 @@
  * has, so the server can send the rest. It keeps no state across a restart. Left out: a retry limit, and backpressure.
  * A *position* is a message's number in its room, from 1. `host.observe` reports events to the checker.
  */
-import { messageIdOf, messageOf } from '../../bytes/index.ts';
+import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';
 import type { Change, Changes, Cursor, Fetch, Packet } from './packets.ts';
 

@@ -2,7 +2,7 @@
  * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `LogSlot` is the
  * location of a change (to the chat's state, such as a new message) in the log; its `index` counts from 1.
  */
-import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
+import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
 

@@ -2,7 +2,7 @@
  * The server's file: the requests of all clients that changed rooms, in order. Requests that are written together share
  * one checksummed frame.
  */
-import { ByteReader, ByteWriter, readFrame, writeFrame } from '../../bytes/index.ts';
+import { ByteReader, ByteWriter, readFrame, writeFrame } from '../../contract/bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { type Changes, codec } from './packets.ts';
 

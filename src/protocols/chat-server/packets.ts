@@ -13,8 +13,8 @@ import {
   type ValueOf,
   type VariantsOf,
   variants,
-} from '../../bytes/format.ts';
-import { messageIdOf } from '../../bytes/index.ts';
+} from '../../contract/bytes/format.ts';
+import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';
 
 /** A change to a room. `request` is the id of a join or a leave. */

@@ -3,7 +3,7 @@
  * first; only then does the server acknowledge it and send it to the members. Left out: retention, a second server, and
  * corrupted or missing files.
  */
-import { messageOf } from '../../bytes/index.ts';
+import { messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Process, RoomId } from '../../contract/index.ts';
 import { encodeBatch, type LogEntry, logFile, readBatches } from './log.ts';
 import type { Change, Cursor, Packet } from './packets.ts';

@@ -3,7 +3,7 @@
  * order of arrival. It reports each step to the checker through `host.observe`.
  */
 
-import { messageOf } from '../../bytes/index.ts';
+import { messageOf } from '../../contract/bytes/index.ts';
 import type { Boot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { Packet } from './packets.ts';
 

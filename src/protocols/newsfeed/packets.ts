@@ -3,8 +3,8 @@
  * to.
  */
 
-import { byteString, flag, text, type ValueOf, variants } from '../../bytes/format.ts';
-import { ByteReader, ByteWriter, messageIdOf } from '../../bytes/index.ts';
+import { byteString, flag, text, type ValueOf, variants } from '../../contract/bytes/format.ts';
+import { ByteReader, ByteWriter, messageIdOf } from '../../contract/bytes/index.ts';
 import type { Codec } from '../../contract/index.ts';
 
 const message = { room: text, bytes: byteString };

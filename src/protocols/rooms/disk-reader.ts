@@ -3,7 +3,7 @@
  * are read incrementally; any other change makes it read the log again. A `LogSlot` is the location of an entry: its
  * shard (`log`), term (`epoch`) and index.
  */
-import { digest, InMemoryFile, messageIdOf } from '../../bytes/index.ts';
+import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';

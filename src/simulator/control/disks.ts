@@ -1,9 +1,9 @@
 import type { NodeId } from '../../contract/index.ts';
-import { hashText } from '../../random/index.ts';
 import type { RotTarget, SimDisk } from '../disk/disk.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { eventKinds } from '../engine/events.ts';
 import { nodeWithId, type SimNodes } from '../nodes/node.ts';
+import { hashText } from '../random/index.ts';
 
 /** Names of disk faults in a trace. */
 export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'rot' | 'roll-back';

@@ -1,7 +1,7 @@
 /** The digest of a run: a running hash of all its events, which shows whether two runs are equal. */
 import type { NodeId } from '../../contract/index.ts';
-import { mix32 } from '../../random/index.ts';
 import { eventKindOf } from '../engine/events.ts';
+import { mix32 } from '../random/index.ts';
 import { DigestTag, hashAppend, hashNumber } from './value-hash.ts';
 
 /** The digest after an event, as its 32-bit halves `a` and `b`; events count from 1. */

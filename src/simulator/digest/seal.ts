@@ -1,6 +1,6 @@
 /** Freezes and hashes packets, so that sender and receivers can share one object without copying it. */
 import { Buffer } from 'node:buffer';
-import { copyOf } from '../../bytes/index.ts';
+import { copyOf } from '../../contract/bytes/index.ts';
 import {
   addPropertyHash,
   beginListHash,

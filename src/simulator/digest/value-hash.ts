@@ -1,5 +1,5 @@
 import type { Message } from '../../contract/index.ts';
-import { hashText, mix32 } from '../../random/index.ts';
+import { hashText, mix32 } from '../random/index.ts';
 
 /**
  * 32-bit hashes of plain values, salted by type. Equal content has equal hashes on every machine. Unequal content

@@ -1,10 +1,10 @@
 // The interfaces between a simulated disk and the rest of the simulator, and the table of pending completions.
 
 import type { Disk, DiskError, NodeId } from '../../contract/index.ts';
-import type { Decisions } from '../../random/index.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
+import type { Decisions } from '../random/index.ts';
 
 /** The services that all simulated disks of a run share. */
 export interface DiskContext {

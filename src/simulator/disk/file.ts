@@ -6,7 +6,7 @@
  * `operationId` names a write or a truncation, and begins the ids of the random choices about it.
  */
 
-import { copyOf, newBytes } from '../../bytes/index.ts';
+import { copyOf, newBytes } from '../../contract/bytes/index.ts';
 import { hashAppend, hashBytes } from '../digest/value-hash.ts';
 import type { PowerLoss } from './context.ts';
 import { type CachedWrite, sectorIdOf, survivingSectors } from './surviving-sectors.ts';

@@ -7,9 +7,9 @@
 
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import { bernoulli, uniformBelow } from '../../random/index.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
+import { bernoulli, uniformBelow } from '../random/index.ts';
 import type { DiskCompletion, DiskContext, DurableChangeListener, OperationKind } from './context.ts';
 import type { DurableNames } from './directory.ts';
 import type { DiskFile, DurableChange } from './file.ts';

@@ -3,7 +3,7 @@
  * call into an operation whose `effect` runs later. A wrong argument throws at once; a disk failure is passed to the
  * callback, with the operation's `valueOnError` in place of a result.
  */
-import { copyOf } from '../../bytes/index.ts';
+import { copyOf } from '../../contract/bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
 import type { DiskDirectory, FileNames } from './directory.ts';
 import { DiskFile } from './file.ts';

@@ -3,9 +3,9 @@
  * digest (a running hash of the run), the tracer, the counters and the observer.
  */
 import type { ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
-import { hashText } from '../../random/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
+import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 

@@ -3,7 +3,7 @@
  * event cannot be removed: the event of a cancelled timer is still popped, and then ignored.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type Decisions, uniformBelow } from '../../random/index.ts';
+import { type Decisions, uniformBelow } from '../random/index.ts';
 
 /**
  * A hierarchical timing wheel after Varghese & Lauck (SOSP '87). Each of three wheels of 1,024 slots covers 10 bits of

@@ -7,10 +7,10 @@
  * and `Ppm` is a probability in parts per million.
  */
 import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
-import { bernoulli, mix32, PacketDecisionKind, type PacketDecisions, uniformBelow } from '../../random/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
+import { bernoulli, mix32, PacketDecisionKind, type PacketDecisions, uniformBelow } from '../random/index.ts';
 import { type Clog, type GreyLink, LinkFaults } from './link-faults.ts';
 
 /** More nodes than any run has. */

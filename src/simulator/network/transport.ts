@@ -14,12 +14,12 @@
  * | nodes/handler-runner.ts | `receive`: runs the handler of the receiving process |
  */
 import type { AnyPacket, Codec, NodeId } from '../../contract/index.ts';
-import { mix32, uniformBelow } from '../../random/index.ts';
 import { Sealer } from '../digest/seal.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { SimNode } from '../nodes/node.ts';
+import { mix32, uniformBelow } from '../random/index.ts';
 import type { Clog } from './link-faults.ts';
 import type { Fate, Network } from './packet-fate.ts';
 

@@ -1,4 +1,4 @@
-import { type Decisions, uniformBelow } from '../../random/index.ts';
+import { type Decisions, uniformBelow } from '../random/index.ts';
 
 /** Bounds of each node's random clock skew and drift. */
 export interface ClockModel {

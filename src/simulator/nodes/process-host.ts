@@ -16,12 +16,12 @@ import {
   observations,
   type RoomId,
 } from '../../contract/index.ts';
-import type { Decisions } from '../../random/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { hashAppend, hashMessage, hashMessages, hashString } from '../digest/value-hash.ts';
 import type { EventLog, RunObserver } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { Transport } from '../network/transport.ts';
+import type { Decisions } from '../random/index.ts';
 import { HostMisuse } from '../sandbox/guard.ts';
 import type { HandlerRunner } from './handler-runner.ts';
 import type { SimNode } from './node.ts';

@@ -4,9 +4,9 @@
  * deadline needs a new event.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { hashText } from '../../random/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
+import { hashText } from '../random/index.ts';
 import type { NodeClock } from './clock.ts';
 
 /** One named timer of one process. */

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/chaos/index.ts';
 import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
-import { runPrepared, scenarioForSchedule } from '../../../src/loader/prepare.ts';
 import { targetsOf } from '../../../src/scenario/index.ts';
+import { runPrepared, scenarioForSchedule } from '../../../src/scenario/loader/prepare.ts';
+import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/search/chaos/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 

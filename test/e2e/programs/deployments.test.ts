@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
-import { runOptionsOf, runPrepared } from '../../../src/loader/prepare.ts';
 import { materialize } from '../../../src/run/materialize.ts';
+import { runOptionsOf, runPrepared } from '../../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

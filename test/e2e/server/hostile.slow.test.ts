@@ -6,7 +6,7 @@ import net from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { ByteWriter, frameOverheadBytes, writeFrame } from '../../../src/bytes/index.ts';
+import { ByteWriter, frameOverheadBytes, writeFrame } from '../../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../../src/contract/index.ts';
 import { codec } from '../../../src/protocols/rooms/wire/codec.ts';
 import type { Packet, PacketOf } from '../../../src/protocols/rooms/wire/packets.ts';

@@ -3,7 +3,7 @@
  * is due when time has run out after heal.
  */
 import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
-import { isLivenessProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
 import type { HistoryView } from './history-view.ts';
 
 /** Every contract violation, in a sentence. */

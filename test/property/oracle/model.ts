@@ -1,6 +1,6 @@
 /** The state of a random history while it is made: its setup, clients and replicas, and the facts so far. */
 import type { ObservationName, RoomId } from '../../../src/contract/index.ts';
-import { isLivenessProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
 import type { Choices } from './choices.ts';
 import { type Broadcast, type Client, Clients } from './clients.ts';
 import { Cluster, type Replica } from './cluster.ts';

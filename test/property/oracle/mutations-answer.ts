@@ -1,5 +1,5 @@
 /** What may go wrong with outcomes and reads. */
-import { isLivenessProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
 import type { Choices } from './choices.ts';
 import { altered, type Found, find, insert, pick, remove, replace } from './edit.ts';
 import type { Fact, History } from './facts.ts';

@@ -1,5 +1,5 @@
 /** The end of a random history: heal, probes, everything due, and read-backs. */
-import { isLivenessProbe } from '../../../src/workload/probes.ts';
+import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
 import { Choices } from './choices.ts';
 import type { Broadcast } from './clients.ts';
 import type { Replica } from './cluster.ts';

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { type Failure, failureOf } from '../../../src/failures/failure.ts';
 import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
 import type { AnyPacket, Protocol } from '../../../src/index.ts';
-import { loadProtocol } from '../../../src/loader/load.ts';
-import { prepare } from '../../../src/loader/prepare.ts';
 import { materialize, recordedDecisions } from '../../../src/run/index.ts';
+import { loadProtocol } from '../../../src/scenario/loader/load.ts';
+import { prepare } from '../../../src/scenario/loader/prepare.ts';
 import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);

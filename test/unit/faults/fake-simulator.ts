@@ -1,7 +1,7 @@
 import type { LinkOutage, NodeId, Operation, Role } from '../../../src/contract/index.ts';
 import type { SimulatorControl } from '../../../src/faults/index.ts';
-import { Decisions, type Override, type Schedule } from '../../../src/random/index.ts';
 import { Counters } from '../../../src/simulator/index.ts';
+import { Decisions, type Override, type Schedule } from '../../../src/simulator/random/index.ts';
 
 interface FakeNode {
   readonly id: NodeId;

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/contract/index.ts';
 import { Nemesis } from '../../../src/faults/index.ts';
 import type { NemesisOptions } from '../../../src/faults/nemesis.ts';
-import { type Schedule, scheduleOfSeed } from '../../../src/random/index.ts';
 import type { ClientTarget, CutShape, FaultAction, FaultRule, Target, Timing } from '../../../src/scenario/types.ts';
+import { type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { byHand, FakeSimulator } from './fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };

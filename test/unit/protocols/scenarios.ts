@@ -1,7 +1,7 @@
 import type { Protocol } from '../../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { knownNamesOf, type RunResult, run } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 /** Runs a scenario, told without its name, over some seeds. */
 export function runSeeds(protocol: Protocol, scenario: string, seeds: number): readonly RunResult[] {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { searchExhaustively } from '../../../src/explore/exhaustive/index.ts';
 import { replay } from '../../../src/failures/replay.ts';
-import { prepare } from '../../../src/loader/prepare.ts';
 import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
+import { prepare } from '../../../src/scenario/loader/prepare.ts';
+import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
 
 it('does not say that everything holds with fewer deviations if a worker died', async () => {
   const text = `{ summary: One word., protocol: chat-server, mutant: ack-before-sync,

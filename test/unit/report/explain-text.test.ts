@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Explanation } from '../../../src/explore/explain/index.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
 import { colorsAt, explainText } from '../../../src/report/index.ts';
+import type { Explanation } from '../../../src/search/explain/index.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const failure: Failure = {

@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { ExplorationResults } from '../../../src/explore/results.ts';
-import { summarize } from '../../../src/explore/summary.ts';
 import {
   annotations,
   colorsAt,
@@ -12,6 +10,8 @@ import {
   RunProgress,
   reportSchema,
 } from '../../../src/report/index.ts';
+import type { ExplorationResults } from '../../../src/search/results.ts';
+import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith } from '../../support/results.ts';
 

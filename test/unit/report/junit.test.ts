@@ -6,10 +6,10 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import type { ExplorationResults } from '../../../src/explore/results.ts';
-import { mergeShards } from '../../../src/explore/shards.ts';
-import { summarize } from '../../../src/explore/summary.ts';
 import { junitText } from '../../../src/report/index.ts';
+import type { ExplorationResults } from '../../../src/search/results.ts';
+import { mergeShards } from '../../../src/search/shards.ts';
+import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 
 const require = createRequire(import.meta.url);

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { createChecker } from '../../../src/run/checker.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 describe('the checker of a run', () => {

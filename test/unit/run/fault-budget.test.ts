@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/random/index.ts';
 import { FaultBudgetTracker } from '../../../src/run/fault-budget.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const nodes = [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/contract/index.ts';
-import { Decisions, type Schedule, scheduleOfSeed } from '../../../src/random/index.ts';
 import { excludedFromQuorum, type HealQuorumOptions } from '../../../src/run/run-phases.ts';
+import { Decisions, type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { byHand } from '../faults/fake-simulator.ts';
 
 interface Case {

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.ts';
-import { explain } from '../../../src/explore/explain/index.ts';
 import { failureOf } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
+import { shrink } from '../../../src/failures/shrink/index.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
 import { checkDeterminism } from '../../../src/run/self-check.ts';
-import { shrink } from '../../../src/shrink/index.ts';
+import { explain } from '../../../src/search/explain/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host } from '../../../src/contract/index.ts';
-import { Decisions, scheduleOfSeed } from '../../../src/random/index.ts';
 import { latencyDistribution, retryOnSpuriousTimeout } from '../../../src/simulator/index.ts';
+import { Decisions, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 type Log = string[];

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Protocol } from '../../../contract/index.ts';
-import { registry } from '../../../loader/registry.ts';
 import { shellQuoted } from '../../../report/command.ts';
 import { InputError } from '../../../scenario/errors.ts';
+import { registry } from '../../../scenario/loader/registry.ts';
 import { didYouMean } from '../../../scenario/wording.ts';
 import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
 import { initFolder } from '../../../server/data-folder.ts';
@@ -115,7 +115,7 @@ async function serveNode(
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
   // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../../loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../../scenario/loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(

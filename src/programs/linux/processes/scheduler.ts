@@ -3,7 +3,7 @@
  * of a program, so the shrinker has one random choice to simplify, not one per switch. If that number is 0, threads run
  * in wakeup order with the longest time slice.
  */
-import { mix32 } from '../../../random/hash.ts';
+import { mix32 } from '../../../simulator/random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import { Task, type TaskContext } from './task.ts';
 

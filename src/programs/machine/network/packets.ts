@@ -1,5 +1,5 @@
 /** TCP segments as simulated packets. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one. */
-import { format } from '../../../bytes/index.ts';
+import { format } from '../../../contract/bytes/index.ts';
 import type { Codec } from '../../../contract/index.ts';
 
 const { byteString, framed, text, u32, u53, variants } = format;

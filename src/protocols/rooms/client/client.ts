@@ -3,7 +3,7 @@
  * committed. While its user is offline, requests wait in memory. A durable client stores delivered
  * messages on disk. `observe.sometimes` marks rare paths, to measure test coverage.
  */
-import { messageOf } from '../../../bytes/index.ts';
+import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Outcome, Process, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';

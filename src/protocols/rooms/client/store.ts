@@ -13,7 +13,7 @@ import {
   messageIdOf,
   readFrame,
   writeFrame,
-} from '../../../bytes/index.ts';
+} from '../../../contract/bytes/index.ts';
 import type {
   Disk,
   DiskError,

@@ -5,7 +5,7 @@
  * delays nobody. Messages that the gateway does not have are fetched from a replica, once for all members.
  * `observe.sometimes` marks rare paths, to measure test coverage.
  */
-import { messageOf } from '../../../bytes/index.ts';
+import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Member } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';

@@ -15,8 +15,8 @@ import {
   type ValueOf,
   type VariantsOf,
   variants,
-} from '../../../bytes/format.ts';
-import { ByteReader, ByteWriter, endOfFrame, frameOverheadBytes, writeFrame } from '../../../bytes/index.ts';
+} from '../../../contract/bytes/format.ts';
+import { ByteReader, ByteWriter, endOfFrame, frameOverheadBytes, writeFrame } from '../../../contract/bytes/index.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from './configuration.ts';
 

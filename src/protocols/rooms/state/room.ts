@@ -5,7 +5,7 @@
  * 6.3).
  */
 
-import { ByteWriter, continueCrc32c } from '../../../bytes/index.ts';
+import { ByteWriter, continueCrc32c } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { type Member, type Request, requestFormat } from './entry.ts';
 

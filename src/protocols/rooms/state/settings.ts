@@ -1,6 +1,6 @@
 /** The settings of the protocol, and the placement of rooms on shards. Clients connect to servers called gateways. */
 
-import { ByteWriter, digest } from '../../../bytes/index.ts';
+import { ByteWriter, digest } from '../../../contract/bytes/index.ts';
 import { InvalidTopologyError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
 
 /** `chaos` gives narrower bounds, within which `chaos: everything` picks a random value for each seed. */

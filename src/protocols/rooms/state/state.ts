@@ -6,8 +6,8 @@
  * `head` is the newest, and `oldest` the first that is kept. In a session, `last` is the number of the last applied
  * request, and `digest` is the hash of all requests up to it.
  */
-import { list, optional, pair, record, text, u32, u53, type ValueOf } from '../../../bytes/format.ts';
-import { ByteReader, ByteWriter, messageOf } from '../../../bytes/index.ts';
+import { list, optional, pair, record, text, u32, u53, type ValueOf } from '../../../contract/bytes/format.ts';
+import { ByteReader, ByteWriter, messageOf } from '../../../contract/bytes/index.ts';
 import type { NodeId, Observer, RoomId } from '../../../contract/index.ts';
 import {
   type Change,

@@ -16,7 +16,7 @@ import {
   frameOverheadBytes,
   storedChecksum,
   writeFrame,
-} from '../../../bytes/index.ts';
+} from '../../../contract/bytes/index.ts';
 import { decodeEntry, type Entry } from '../state/entry.ts';
 import type { LogPosition } from '../state/rules.ts';
 

@@ -4,7 +4,7 @@
  * the previous value, and a damaged file has a copy in the other. Messages that depend on a change
  * wait until it is durable. `rules` holds Raft's safety decisions, so that tests can replace one with a bug.
  */
-import { ByteReader, ByteWriter, frameOverheadBytes, readFrame, writeFrame } from '../../../bytes/index.ts';
+import { ByteReader, ByteWriter, frameOverheadBytes, readFrame, writeFrame } from '../../../contract/bytes/index.ts';
 import type { TermAndVote } from '../state/rules.ts';
 import { type DiskOptions, unlessFailed } from './files.ts';
 

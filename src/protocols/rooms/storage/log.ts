@@ -4,7 +4,7 @@
  * the next. `rules` holds the safety decisions, as functions that a test can replace with buggy ones.
  */
 
-import { storedChecksum } from '../../../bytes/index.ts';
+import { storedChecksum } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { ConfigurationHistory } from '../state/configuration.ts';
 import { configurationOf, type Entry, type EntryBody, makeEntry, readEntry } from '../state/entry.ts';

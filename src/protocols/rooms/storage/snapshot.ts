@@ -3,8 +3,8 @@
  * messages the chat rooms still retain, and a checksum over all of it. All replicas write the same bytes for the same
  * index, so a snapshot can come from any of them.
  */
-import { list, record, u53 } from '../../../bytes/format.ts';
-import { ByteReader, ByteWriter, continueCrc32c, readFrame, writeFrame } from '../../../bytes/index.ts';
+import { list, record, u53 } from '../../../contract/bytes/format.ts';
+import { ByteReader, ByteWriter, continueCrc32c, readFrame, writeFrame } from '../../../contract/bytes/index.ts';
 import type { LoggedConfiguration } from '../state/configuration.ts';
 import { configurationFields, type Entry, readEntry } from '../state/entry.ts';
 import type { LogPosition } from '../state/rules.ts';

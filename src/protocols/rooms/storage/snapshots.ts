@@ -4,7 +4,7 @@
  * condition keeps that cost proportional to the log. The `base` of a snapshot, and of the log that follows it, is the
  * last entry that the snapshot covers.
  */
-import { ByteWriter } from '../../../bytes/index.ts';
+import { ByteWriter } from '../../../contract/bytes/index.ts';
 import { type State, writeState } from '../state/state.ts';
 import { type DiskOptions, snapshotFile } from './files.ts';
 import type { Log } from './log.ts';

@@ -2,7 +2,7 @@
  * Packets of the Raft chat as bytes: one frame each. The frame's checksum turns a packet with flipped bits into
  * garbage, which the receiver drops.
  */
-import { framed } from '../../../bytes/format.ts';
+import { framed } from '../../../contract/bytes/format.ts';
 import type { Codec } from '../../../contract/index.ts';
 import { type Packet, packetFormat } from './packets.ts';
 

@@ -20,8 +20,8 @@ import {
   type VariantsOf,
   validating,
   variants,
-} from '../../../bytes/format.ts';
-import { messageOf } from '../../../bytes/index.ts';
+} from '../../../contract/bytes/format.ts';
+import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Message } from '../../../contract/index.ts';
 import { type Entry, effectFormat, memberFormat, readEntry, requestFormat, senderFormat } from '../state/entry.ts';
 

@@ -4,7 +4,7 @@ import { type ExplainRequest, explainFailure } from '../../../../src/cli/command
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { shrink } from '../../../../src/shrink/index.ts';
+import { shrink } from '../../../../src/failures/shrink/index.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

@@ -5,14 +5,14 @@ import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { shrinkInWorker } from '../../../../src/shrink/in-worker.ts';
-import { shrink } from '../../../../src/shrink/index.ts';
+import { shrinkInWorker } from '../../../../src/failures/shrink/in-worker.ts';
+import { shrink } from '../../../../src/failures/shrink/index.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 // Worker threads need the build. These tests cover what the command does with the result.
-vi.mock('../../../../src/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() }));
+vi.mock('../../../../src/failures/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() }));
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const failure: Failure = { ...found.failure, toolVersion };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Nemesis } from '../../../../src/faults/index.ts';
-import type { Schedule } from '../../../../src/random/index.ts';
 import type { CutShape, LinkAction, Target } from '../../../../src/scenario/types.ts';
+import type { Schedule } from '../../../../src/simulator/random/index.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
 
 const one = (role: 'replica' | 'client' | 'node'): Target => ({ kind: 'one', role });

@@ -29,8 +29,8 @@ async function runsSetup(): Promise<boolean> {
 it.each([
   'programs/machine/machine.ts',
   'simulator/simulator.ts',
-  'random/index.ts',
-  'bytes/index.ts',
+  'simulator/random/index.ts',
+  'contract/bytes/index.ts',
   'contract/maps.ts',
 ])('a setup runs again after a change of %s', async (file) => {
   vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());

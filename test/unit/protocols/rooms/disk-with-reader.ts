@@ -6,7 +6,7 @@ import { RoomsDiskReader } from '../../../../src/protocols/rooms/disk-reader.ts'
 import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
 import type { DiskOptions } from '../../../../src/protocols/rooms/storage/files.ts';
 import { initialFiles, type RecoveredReplica, recover } from '../../../../src/protocols/rooms/storage/recovery.ts';
-import { hashText } from '../../../../src/random/index.ts';
+import { hashText } from '../../../../src/simulator/random/index.ts';
 import { FakeDiskContext } from '../../simulator/fake-disk-context.ts';
 
 export class WatchedDisk extends FakeDiskContext {

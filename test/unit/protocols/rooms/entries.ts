@@ -1,5 +1,5 @@
 /** Log entries, batches and segments for tests. */
-import { storedChecksum } from '../../../../src/bytes/index.ts';
+import { storedChecksum } from '../../../../src/contract/bytes/index.ts';
 import { makeMessage } from '../../../../src/contract/index.ts';
 import { type Entry, type EntryBody, makeEntry } from '../../../../src/protocols/rooms/state/entry.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Decisions } from '../../../../src/random/index.ts';
 import type { Simulator, SimulatorOptions } from '../../../../src/simulator/index.ts';
+import { Decisions } from '../../../../src/simulator/random/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** 2026-01-01T00:00:00Z. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, Process } from '../../../../src/contract/index.ts';
-import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import { latencyDistribution, type TraceEntry } from '../../../../src/simulator/index.ts';
+import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { testSimulator } from '../../../support/test-simulator.ts';
 
 const ms = 1_000;

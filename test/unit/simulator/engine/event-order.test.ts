@@ -4,8 +4,8 @@
  * the race is won by the same side each time.
  */
 import { describe, expect, it } from 'vitest';
-import { Decisions, type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import type { SimulatorOptions } from '../../../../src/simulator/index.ts';
+import { Decisions, type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const seeds = Array.from({ length: 40 }, (_, nth) => scheduleOfSeed(String(nth)));

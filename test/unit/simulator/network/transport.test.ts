@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Role } from '../../../../src/contract/index.ts';
-import { type Schedule, scheduleOfSeed } from '../../../../src/random/index.ts';
 import { type LinkModel, latencyDistribution } from '../../../../src/simulator/index.ts';
 import { LinkQueues, LinkTable } from '../../../../src/simulator/network/packet-fate.ts';
 import { estimatedBytes } from '../../../../src/simulator/network/transport.ts';
+import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const second = 1_000_000;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { readFrame, writeFrame } from '../../../../src/bytes/index.ts';
+import { readFrame, writeFrame } from '../../../../src/contract/bytes/index.ts';
 import type { AnyPacket, Codec } from '../../../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../../../src/random/index.ts';
 import { EncodedPacket } from '../../../../src/simulator/network/transport.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 interface Say extends AnyPacket {

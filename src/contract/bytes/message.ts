@@ -1,0 +1,64 @@
+/**
+ * The checker identifies a message by the id at the start of its bytes, and by a digest of all bytes. It does
+ * not trust the protocol's own ids. The digest protects against bugs, not against attackers.
+ */
+import type { Message, MessageId } from '../index.ts';
+import { latinText } from './text.ts';
+
+const space = 0x20;
+
+/**
+ * The message id: the bytes before the first space, or all bytes, as Latin-1. Never throws.
+ *
+ * @example
+ * messageIdOf(new TextEncoder().encode('c1-7 hello')); // 'c1-7'
+ */
+export function messageIdOf(bytes: Uint8Array): MessageId {
+  let end = 0;
+  while (end < bytes.length && bytes[end] !== space) end++;
+  return latinText(bytes, 0, end);
+}
+
+/**
+ * An integer in [0, 2^53) that depends on every byte and on the length. Each step over a word of four bytes is
+ * invertible, so bytes that differ in one word never collide.
+ *
+ * @example
+ * const isIntact = digest(stored) === digest(message.bytes);
+ */
+export function digest(bytes: Uint8Array): number {
+  const { length } = bytes;
+  const whole = length & ~3;
+  let a = length ^ 0x9e3779b9;
+  let b = length ^ 0x243f6a88;
+  for (let at = 0; at < length; at += 4) {
+    const word = at < whole ? wordAt(bytes, at) : lastWordAt(bytes, at);
+    a = Math.imul(a ^ word, 0x21f0aaad);
+    a ^= a >>> 15;
+    b = Math.imul(b + word, 0x735a2d97);
+    b ^= b >>> 13;
+  }
+  // Only 21 of these 32 bits are kept. The last steps mix the others into them.
+  b = Math.imul(b ^ (b >>> 16), 0x21f0aaad);
+  b ^= b >>> 15;
+  return (b & 0x1fffff) * 0x1_0000_0000 + (a >>> 0);
+}
+
+/**
+ * The message with these bytes. They are not copied.
+ *
+ * @example
+ * messageOf(new TextEncoder().encode('c1-7 hello')).id; // 'c1-7'
+ */
+export function messageOf(bytes: Uint8Array): Message {
+  return { id: messageIdOf(bytes), bytes };
+}
+
+function wordAt(bytes: Uint8Array, at: number): number {
+  return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+}
+
+/** The last word, of fewer than four bytes. The digest includes the length, so padding with zeros is safe. */
+function lastWordAt(bytes: Uint8Array, at: number): number {
+  return bytes[at]! | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+}

@@ -1,0 +1,61 @@
+/**
+ * Finds out when each message left its client. A client with a send queue transmits a message long after it was asked
+ * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses the race that it caused.
+ */
+import type { MessageId, NodeId, Operation } from '../../../contract/index.ts';
+import { getOrCreate } from '../../../contract/maps.ts';
+import { isSegment, messageFinder } from '../../../report/timeline/mentions.ts';
+import type { TraceEntry } from '../../../simulator/index.ts';
+import type { Schedule, ScheduledOperation } from '../../../simulator/random/index.ts';
+
+export interface Departure {
+  /** The time of the first packet with the message, from the start of the workload. */
+  readonly atUs: number;
+  /** Whether the client opened a connection while this message was the next to send. */
+  readonly hasWaitedForConnection: boolean;
+}
+
+export type Departures = ReadonlyMap<MessageId, Departure>;
+
+/** Lacks the messages that never left, and those in compressed or encrypted bytes. */
+export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: number): Departures {
+  const messagesIn = messageFinder(entries);
+  const queues = new Map<NodeId, Set<MessageId>>();
+  const waitedForConnection = new Set<MessageId | undefined>();
+  const departures = new Map<MessageId, Departure>();
+  for (const { what, node, detail, atUs } of entries) {
+    const queue = getOrCreate(queues, node, () => new Set());
+    const operation = what === 'operation' ? (detail as Operation) : undefined;
+    if (operation?.kind === 'broadcast') queue.add(operation.message.id);
+    if (what !== 'send' || queue.size === 0) continue;
+    if ((detail as { readonly kind: string }).kind === 'syn') waitedForConnection.add(queue.values().next().value);
+    for (const { id } of isSegment(detail) ? messagesIn(detail.bytes) : []) {
+      if (queue.delete(id))
+        departures.set(id, { atUs: atUs - workloadStartUs, hasWaitedForConnection: waitedForConnection.has(id) });
+    }
+  }
+  return departures;
+}
+
+/**
+ * `smaller` is `original` without some operations. If a client has lost an operation, its later messages are sent at
+ * their times of departure. A message that waited for a connection keeps its time, because it will wait again.
+ */
+export function withSameDepartures(smaller: Schedule, original: Schedule, departures: Departures): Schedule {
+  // A run skips the operations after `healAtUs`, the end of its faults. That time may move only if there are none.
+  const { healAtUs = 0, faults = [] } = smaller;
+  const kept = new Set(smaller.operations);
+  const clientsWithRemovals = new Set<string>();
+  const operations = (original.operations ?? []).flatMap((timed): readonly ScheduledOperation[] => {
+    const { node, operation } = timed;
+    if (!kept.has(timed)) {
+      clientsWithRemovals.add(node);
+      return [];
+    }
+    const departure = operation.kind === 'broadcast' ? departures.get(operation.message.id) : undefined;
+    if (departure === undefined || departure.hasWaitedForConnection || !clientsWithRemovals.has(node)) return [timed];
+    return [departure.atUs > healAtUs && faults.length > 0 ? timed : { ...timed, atUs: departure.atUs }];
+  });
+  operations.sort((one, other) => one.atUs - other.atUs);
+  return { ...smaller, operations, healAtUs: Math.max(healAtUs, operations.at(-1)?.atUs ?? 0) };
+}

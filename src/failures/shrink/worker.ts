@@ -1,0 +1,20 @@
+/** The worker thread of `shrinkInWorker`. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { failureText, prepareFailure, readFailure } from '../file.ts';
+import type { ShrinkMessage, ShrinkTask } from './in-worker.ts';
+import { shrink } from './index.ts';
+
+const { file, text, protocol, runs: maxRuns, stopFlag } = workerData as ShrinkTask;
+const stop = new Int32Array(stopFlag);
+const send = (message: ShrinkMessage) => parentPort?.postMessage(message);
+const failure = readFailure(text, file);
+// Only a valid failure has a `schedule`: the seed or the decisions that replay its run.
+if (!('schedule' in failure)) throw new Error(failure.message);
+const prepared = prepareFailure({ file, text, failure }, protocol);
+if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+const shrunk = shrink(prepared, failure, {
+  runs: maxRuns,
+  progress: (progress) => send({ progress }),
+  isStopped: () => Atomics.load(stop, 0) !== 0,
+});
+send({ text: shrunk === undefined ? null : failureText(shrunk) });

@@ -1,0 +1,200 @@
+/**
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`: the rows of a
+ * sequence diagram, and its spans (faults with a duration). A result's `timeline` has only the causes of the failure.
+ */
+import type { NodeId, Operation } from '../../contract/index.ts';
+import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
+import type { Simulator, TraceEntry } from '../../simulator/index.ts';
+import { failureTitle, formatCount, pluralize } from '../index.ts';
+import type { DiagramData, Row, Span } from './diagram-data.ts';
+import { rowsOf } from './rows.ts';
+
+export interface DiagramLimits {
+  /** The maximum number of trace entries. An event has two or three. */
+  readonly entries: number;
+  readonly nodes: number;
+}
+
+/** `involvedNodes` are the names of nodes that must be shown. @throws SetupError as `run` does. */
+export function recordDiagram(
+  run: RunOptions,
+  limits: DiagramLimits,
+  involvedNodes: readonly string[] = [],
+): { readonly timeline: DiagramData; readonly result: RunResult } {
+  const options = { ...run, keepGoing: false };
+  const recordUntil = (lastEvent: number) => {
+    const recorder = new Recorder(limits, involvedNodes);
+    const record = (entry: TraceEntry) => entry.event <= lastEvent && recorder.record(entry);
+    return {
+      recorder,
+      ...runWithDetails(options, { tracer: { record }, onStart: ({ simulator }) => recorder.follow(simulator) }),
+    };
+  };
+  const whole = recordUntil(Number.POSITIVE_INFINITY);
+  const { result, execution } = whole;
+  // A run continues after its violation, to see whether a missing message still comes.
+  const lastEvent = result.violations[0]?.event ?? result.events;
+  const { recorder } = lastEvent < result.events ? recordUntil(lastEvent) : whole;
+  const { nodes } = execution.simulator;
+  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
+  const { columns, messageIds, spans, entries } = recorder;
+  const { timeline: steps } = causesOf(options, result);
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, timeline: steps });
+  const firstEvent = entries[0]?.event ?? 1;
+  const hiddenNodes = nodes.length - 1 - columns.size;
+  const omitted = [
+    ...(recorder.isTruncated
+      ? [`The first ${formatCount(firstEvent - 1)} of ${formatCount(result.events)} events are left out.`]
+      : []),
+    ...(hiddenNodes > 0
+      ? [`${formatCount(hiddenNodes)} of ${formatCount(nodes.length - 1)} nodes are left out, with their events.`]
+      : []),
+  ];
+  const timeline = {
+    nodes: [...columns.keys()].map(nameOf),
+    rows: [...rows, ...violationRow(result, columns)],
+    spans: spans.filter(({ toEvent = firstEvent }) => toEvent >= firstEvent),
+    omitted,
+  };
+  return { timeline, result: { ...result, timeline: steps } };
+}
+
+function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {
+  const [violation] = result.violations;
+  if (violation === undefined && result.verdict !== 'stuck') return [];
+  const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
+  const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
+  const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
+  const messageIds = violation?.messageId === undefined ? [] : [violation.messageId];
+  // `rank` is the importance of a row. The highest is `cause`, for the chain of events that led to the violation.
+  return [{ event, atUs, node, kind: 'violation', label: text, text, messageIds, rank: 'cause' }];
+}
+
+type OpenSpan = { -readonly [Key in keyof Span]: Span[Key] };
+
+class Recorder {
+  /** By node id, for the nodes that are shown. */
+  readonly columns = new Map<NodeId, number>();
+  readonly messageIds = new Set<string>();
+  readonly spans: OpenSpan[] = [];
+  readonly #limits: DiagramLimits;
+  readonly #involvedNodes: readonly string[];
+  /** The spans that have not ended. The key matches a span with the event that ends it. */
+  #open: { readonly key: string; readonly span: OpenSpan }[] = [];
+  #entries: TraceEntry[] = [];
+  #count = 0;
+  #simulator: Simulator | undefined;
+
+  constructor(limits: DiagramLimits, involvedNodes: readonly string[]) {
+    this.#limits = limits;
+    this.#involvedNodes = involvedNodes;
+  }
+
+  get entries(): readonly TraceEntry[] {
+    return this.#entries.slice(-this.#limits.entries);
+  }
+
+  get isTruncated(): boolean {
+    return this.#count > this.#limits.entries;
+  }
+
+  /**
+   * Shows the involved nodes, and the first ones of each role. A final reader (a client that starts at the end, to read
+   * what was persisted) is shown only if it is involved.
+   */
+  follow(simulator: Simulator): void {
+    this.#simulator = simulator;
+    const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
+    const candidates = simulator.nodes.flatMap((node) =>
+      node === undefined || (node.spec.isOnlyForFinalRead && !this.#involvedNodes.includes(node.name))
+        ? []
+        : { id: node.id, order: this.#involvedNodes.includes(node.name) ? 0 : ++counts[node.spec.role] },
+    );
+    const shown = candidates.sort((a, b) => a.order - b.order).slice(0, this.#limits.nodes);
+    for (const [column, { id }] of shown.sort((a, b) => a.id - b.id).entries()) this.columns.set(id, column);
+  }
+
+  record(entry: TraceEntry): void {
+    const { what, node, other } = entry;
+    const operation = what === 'operation' ? (entry.detail as Operation) : undefined;
+    if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
+    // The id 0 stands for no single node.
+    const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
+    // Links drop all packets (`cut`), hold them back (`clog`), or become slow and lossy (`grey`).
+    const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
+    // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.
+    if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
+    this.#trackSpans(entry);
+    this.#count++;
+    this.#entries.push(what === 'power-loss' ? { ...entry, name: this.#unsyncedOn(node) } : entry);
+    if (this.#entries.length >= 2 * this.#limits.entries) this.#entries = this.#entries.slice(-this.#limits.entries);
+  }
+
+  /** Describes the node's unsynced data. A power loss is traced before the disk loses anything. */
+  #unsyncedOn(node: NodeId): string {
+    const { files = [], inFlight = 0 } = this.#simulator?.node(node).disk.unsyncedChanges() ?? {};
+    const parts = files.map(({ file, sectors }) => `${pluralize(sectors, 'sector')} of ${file}`);
+    if (inFlight > 0) parts.push(pluralize(inFlight, 'operation'));
+    return parts.length === 0 ? 'all written data was synced' : `not synced: ${parts.join(', ')}`;
+  }
+
+  #trackSpans({ what, node, name, detail, event }: TraceEntry): void {
+    const begin = (kind: Span['kind'], key: string, ids: readonly NodeId[] = [node]) => {
+      const span = { kind, nodes: ids.flatMap((id) => this.columns.get(id) ?? []), fromEvent: event };
+      this.spans.push(span);
+      this.#open.push({ key, span });
+    };
+    const end = (isOver: (key: string, nth: number) => boolean) => {
+      for (const [nth, { key, span }] of this.#open.entries()) if (isOver(key, nth)) span.toEvent = event;
+      this.#open = this.#open.filter(({ span }) => span.toEvent === undefined);
+    };
+    switch (what) {
+      case 'crash':
+      case 'power-loss':
+      case 'wipe': // The node is lost with its disk.
+        end((key) => key.startsWith(`process ${node} `));
+        begin('down', `process ${node} down`);
+        break;
+      case 'boot':
+        end((key) => key === `process ${node} down`);
+        break;
+      case 'pause':
+      case 'degrade': // A slowdown, until `slowdown-end`.
+        begin('slow', `process ${node} ${name}`);
+        break;
+      case 'resume':
+      case 'slowdown-end':
+        end((key) => key === `process ${node} ${name}`);
+        break;
+      case 'operation':
+        if ((detail as Operation).kind === 'disconnect') begin('slow', `process ${node} offline`);
+        if ((detail as Operation).kind === 'connect') end((key) => key === `process ${node} offline`);
+        break;
+      case 'disk-fault':
+        // The key has the name of the event that ends the fault.
+        if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name}-end`);
+        else end((key) => key === `disk ${node} ${name}`);
+        break;
+      case 'cut':
+      case 'clog':
+      case 'grey': {
+        const { from, to } = detail as { from: NodeId[]; to: NodeId[] };
+        begin(
+          'link',
+          JSON.stringify(detail),
+          (from.length - to.length || (from[0] ?? 0) - (to[0] ?? 0)) < 0 ? from : to,
+        );
+        break;
+      }
+      case 'link-restored': {
+        // One link fault ends. The same links may have several faults at once.
+        const first = this.#open.findIndex(({ key }) => key === JSON.stringify(detail));
+        end((_, nth) => nth === first);
+        break;
+      }
+      case 'heal':
+        // All faults end. A node that is down stays down until it boots.
+        end((key) => !key.endsWith(' down'));
+    }
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Turns trace entries into the rows of a sequence diagram: links each packet to its sender, and finds message ids.
+ * Timers and packets without any effect are marked `routine`, so that a viewer can hide them.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import { describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
+import { eventKinds, type TraceEntry } from '../../simulator/engine/events.ts';
+import { shorten } from './diagram.ts';
+import type { Row } from './diagram-data.ts';
+
+interface RowContext {
+  readonly columns: ReadonlyMap<NodeId, number>;
+  readonly nameOf: NameOf;
+  /** The ids of all messages of the run. */
+  readonly messageIds: ReadonlySet<string>;
+  /** The events that led to the violation. */
+  readonly timeline: readonly TimelineStep[];
+}
+
+type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
+
+const maxContentLength = 1_500;
+
+/**
+ * Words that may be ids of messages: generated (`c1-7`), listed in the scenario (`c1-s7`), sent in a burst (`c1-b7`),
+ * or sent as a test once all faults have ended (`probe-…`). Only the ids that the run has sent count.
+ */
+const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
+
+export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
+  const { columns, nameOf, timeline } = context;
+  const rows: DraftRow[] = [];
+  const rowOfEvent = new Map<number, number>();
+  const stepTexts = new Map(timeline.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
+  /** Packets that the network has duplicated, and whether they have arrived. Any further arrival is a `copy`. */
+  const copied = new Map<string, boolean>();
+  const offline = new Set<NodeId>();
+  for (const entry of entries) {
+    const { what, event, cause, atUs, node, other } = entry;
+    const description = describeEvent(entry, nameOf);
+    const eventRow = rows[rowOfEvent.get(event) ?? -1];
+    // A straggler is a copy of a packet that arrives much later.
+    if (what === 'send' || what === 'duplicate' || what === 'straggler') {
+      if (eventRow !== undefined) eventRow.text += `\n${description}`;
+      if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
+      continue;
+    }
+    const request = what === 'operation' ? (entry.detail as { kind: string }).kind : undefined;
+    if (request === 'disconnect') offline.add(node);
+    if (request === 'connect' || what === 'boot') offline.delete(node);
+    const content = contentOf(entry);
+    const packet = `${cause} ${node} ${content}`;
+    const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
+    if (copied.has(packet)) copied.set(packet, true);
+    const step = stepTexts.get(`${event} ${description}`);
+    const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
+    const messageIds = [...words].filter((word) => context.messageIds.has(word));
+    const isPacket = other !== 0;
+    const isTimer = what === 'timer';
+    const isRoutine = isTimer || (isPacket && messageIds.length === 0);
+    // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
+    const isSendInTimeline =
+      isRoutine &&
+      isPacket &&
+      stepTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
+    // The `name` of a power loss describes the disk's unsynced changes.
+    const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
+    const label = isPacket
+      ? packetLabel(entry, kind, messageIds)
+      : withoutNodeName(step ?? description + unsynced, nameOf(node));
+    // Kinds with the `number` -1, such as a packet loss, are not events: they happen while an event is handled.
+    if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
+    rows.push({
+      event,
+      atUs,
+      kind,
+      label: what === 'receive' && offline.has(node) ? `while offline: ${label}` : label,
+      messageIds,
+      node: eventKinds[what].fault === 'link' ? -1 : (columns.get(what === 'lost' ? other : node) ?? -1),
+      text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
+      sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
+      rank: step !== undefined || isSendInTimeline ? 'cause' : isRoutine ? 'routine' : 'normal',
+    });
+    // `observe`: a process reports to the checker, for example a delivery.
+    if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
+  }
+  return rows;
+}
+
+/** An event with an effect is not routine, and neither are the packets that led to it. */
+function markAsNotRoutine(rows: DraftRow[], index = -1): void {
+  for (let row = rows[index]; row?.rank === 'routine'; row = rows[row.sentIn ?? -1]) row.rank = 'normal';
+}
+
+function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
+  if (what === 'lost' || what === 'corrupt') return what;
+  if (what === 'receive') return 'packet';
+  if (what === 'operation') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
+  if (what === 'observe') return 'observation';
+  const isDiskError = what === 'disk' && detail !== undefined;
+  if (what === 'violation' || isDiskError) return 'fault';
+  return eventKinds[what].fault === undefined || name === 'stall-end' || name === 'full-end' ? 'step' : 'fault';
+}
+
+const lossReasons = new Map([
+  ['cut', 'lost to a partition'],
+  ['down', 'lost, the receiver is down'],
+  ['tail-drop', 'lost, the buffer is full'],
+]);
+
+function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], messageIds: readonly string[]): string {
+  const packet = detail as { readonly kind: string; readonly summary?: unknown };
+  const words = [packet.kind, ...messageIds.slice(0, 3), ...(messageIds.length > 3 ? ['…'] : [])];
+  const label =
+    typeof packet.summary === 'string' && messageIds.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
+  if (kind === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
+  return kind === 'packet' ? label : `${kind}: ${label}`;
+}
+
+/** The column already names the node. */
+function withoutNodeName(description: string, node: string): string {
+  const separator = [' reports ', ' is ', ': ', ' '].find((words) => description.startsWith(node + words));
+  return separator === undefined ? description : description.slice(node.length + separator.length);
+}
+
+/** As JSON. Bytes are shown as text, with a dot for each one that cannot be printed. */
+function contentOf({ what, other, detail }: TraceEntry): string {
+  if (other === 0 && what !== 'observe' && what !== 'operation') return '';
+  return JSON.stringify(detail, function (this: Record<string, unknown>, key, value) {
+    const original = this[key];
+    if (original instanceof Uint8Array)
+      return Buffer.from(original)
+        .toString('latin1')
+        .replace(/[^ -~]/g, '·');
+    return typeof value === 'bigint' ? String(value) : value;
+  });
+}

@@ -1,0 +1,116 @@
+/**
+ * The output of processes in a timeline, without the lines that a server prints at each start. A timeline lists the
+ * events that led to a violation (the `finding`). A *note* is a line of output that tutti adds about a process.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import { describeEvent } from '../../run/describe.ts';
+import { isRoutine, patternOf } from '../../run/routine-output.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import { entriesAbout } from './mentions.ts';
+import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
+
+/** This many of the latest output lines of the involved processes are shown. */
+const maxPrinted = 3;
+
+/** For a rejected message, the output during its requests: later output is about other messages. */
+export function latestOutput(
+  failure: TracedFailure,
+  involved: ReadonlySet<NodeId>,
+  { rejection, reasons }: ErrorReplies,
+): readonly TraceEntry[] {
+  const { entries, finding } = failure;
+  // If the violation is an exit, its description already gives the reason, so the note would repeat it.
+  const last = entries.filter(({ event }) => event === finding.event);
+  const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
+  const exits = [...exitReasons(entries).values()];
+  const hidden = new Set([...startupOutput(failure), ...exits, ...repeated]);
+  const known = [...reasons, ...exits.map((note) => textOf(note).replace(/^ends with /, ''))];
+  const isNews = (text: string) => !isRoutine(text) && !known.some((reason) => text.endsWith(reason));
+  return entries
+    .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
+    .filter(({ event }) => rejection === undefined || (event >= rejection.from && event <= rejection.to))
+    .slice(-maxPrinted)
+    .filter((entry) => isNews(textOf(entry).trim().split('\n', 1)[0]!));
+}
+
+/**
+ * For a job queue, whose messages are jobs: the first line that a worker prints when it last receives the unfinished
+ * job. It often says why the worker drops the job.
+ */
+export function workerOutputOnReceivingJob(failure: TracedFailure): readonly TraceEntry[] {
+  const { entries, finding } = failure;
+  if (!waitsForWorker(failure) || finding.messageId === undefined) return [];
+  const receipts = entriesAbout(entries, finding.messageId).filter(({ what }) => what === 'receive');
+  return nodesWithViolation(failure).flatMap((worker) => {
+    const receipt = receipts.findLast(({ node }) => node === worker);
+    return entries.find((entry) => isOutput(entry) && entry.event === receipt?.event) ?? [];
+  });
+}
+
+/**
+ * The last line that names the file of a disk operation, in the output just after the operation, or else just before.
+ * Buffered output arrives as one entry with many lines.
+ */
+export function outputAboutFile(
+  operation: TraceEntry,
+  path: string,
+  { entries, nameOf }: TracedFailure,
+): readonly Line[] {
+  const { node, cause } = operation;
+  const file = path.slice(path.lastIndexOf('/') + 1);
+  const output = entries.filter((entry) => isOutput(entry) && entry.node === node && entry.event >= cause);
+  const before = output.filter((entry) => entry.event === cause);
+  for (const entry of output.slice(0, before.length + 1).reverse()) {
+    const line = textOf(entry)
+      .split('\n')
+      .findLast((each) => each.split(/[^\w.-]+|\.+(?!\w)/).includes(file));
+    if (line !== undefined) return [{ entry, text: describeEvent({ ...entry, detail: [line] }, nameOf) }];
+  }
+  return [];
+}
+
+/** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */
+export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, TraceEntry> {
+  const byExit = new Map<TraceEntry, TraceEntry>();
+  const byNode = new Map<NodeId, TraceEntry>();
+  for (const entry of entries) {
+    const { what, name, node } = entry;
+    if (isNote(entry)) byNode.set(node, entry);
+    else if (what === 'crash' && name === 'exit' && byNode.has(node)) byExit.set(entry, byNode.get(node)!);
+  }
+  return byExit;
+}
+
+/**
+ * The output of servers before the first message, and its repetitions by a restarted server that has not accepted a
+ * connection yet. Other lines of a restart stay: they often report a damaged file. So does all output of a run that
+ * fails before its first message.
+ */
+function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
+  const kindOf = ({ detail }: TraceEntry) => (detail as { readonly kind?: string }).kind;
+  const firstSent = entries.find((entry) => entry.what === 'operation' && kindOf(entry) === 'broadcast')?.event ?? 0;
+  const known = new Set<string>();
+  const starting = new Set<NodeId>();
+  return entries.filter((entry) => {
+    const { what, node, event } = entry;
+    if (what === 'boot') starting.add(node);
+    if (what === 'send' && kindOf(entry) === 'syn-ack') starting.delete(node);
+    if (!isOutput(entry) || isNote(entry) || isClient(node)) return false;
+    const pattern = `${node} ${patternOf(textOf(entry))}`;
+    if (event < firstSent) known.add(pattern);
+    return event < firstSent || (starting.has(node) && known.has(pattern));
+  });
+}
+
+/** A line of output. Its `detail` is `[text]`, or `[text, 'note']` for a note. */
+function isOutput({ what, name }: TraceEntry): boolean {
+  return what === 'observe' && name === 'printed';
+}
+
+function textOf({ detail }: TraceEntry): string {
+  return (detail as readonly string[])[0]!;
+}
+
+function isNote(entry: TraceEntry): boolean {
+  return isOutput(entry) && (entry.detail as readonly unknown[])[1] === 'note';
+}

@@ -1,0 +1,150 @@
+/**
+ * The random choices of a workload, each with its own key (`decisionId`, such as `broadcast #17 sender`), by which a
+ * replay can override it. A shrunk failure has no seed: it uses overrides and defaults. No choice depends on another: a
+ * sender, for example, is drawn without regard to the room, and membership is checked later. `word` is 32 random bits.
+ */
+
+import type { NodeId, Operation, RoomId, RoomSpec } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
+import type { Range, WorkloadPlan } from '../../scenario/types.ts';
+import { type Decisions, uniformBelow } from '../../simulator/random/index.ts';
+
+/** Fractions are in parts per million. */
+export const wholePpm = 1_000_000;
+
+export class WorkloadChoices {
+  readonly #decisions: Decisions;
+  readonly #clients: number;
+  readonly #rooms: number;
+
+  /** There must be at least one client and one room. */
+  constructor(options: { readonly decisions: Decisions; readonly clients: number; readonly rooms: number }) {
+    this.#decisions = options.decisions;
+    this.#clients = options.clients;
+    this.#rooms = options.rooms;
+  }
+
+  /** An integer in the range. Default: its middle. An override may go below the range, down to 0. */
+  inRange(decisionId: string, range: Range): number {
+    const width = range.max - range.min + 1;
+    const value = this.#decisions.decide(decisionId, middle(range), (word) => range.min + uniformBelow(word, width));
+    return Math.min(Math.max(0, value), range.max);
+  }
+
+  /** A share in parts per million. */
+  fractionPpm(decisionId: string, defaultPpm: number): number {
+    const value = this.#decisions.decide(decisionId, defaultPpm, (word) => uniformBelow(word, wholePpm + 1));
+    return Math.min(Math.max(0, value), wholePpm);
+  }
+
+  /** A client's number, from 1. Default: each in turn. */
+  client(decisionId: string, nth: number): number {
+    return this.#decisions.decide(
+      decisionId,
+      roundRobin(nth, this.#clients),
+      (word) => 1 + uniformBelow(word, this.#clients),
+    );
+  }
+
+  /**
+   * The number of the sending client. Default: each sender in turn. With `even`, all clients are equally likely. With
+   * `skewed`, one client in eight sends half of the messages.
+   */
+  sender(decisionId: string, nth: number, senders: WorkloadPlan['senders']): number {
+    if (senders === 'even') return this.client(decisionId, nth);
+    if (senders === 'skewed') {
+      return this.#decisions.decide(decisionId, roundRobin(nth, this.#clients), (word) => {
+        const fraction = uniformBelow(word, wholePpm) / wholePpm;
+        return 1 + Math.floor(fraction * fraction * fraction * this.#clients);
+      });
+    }
+    const defaultSender = senders[roundRobin(nth, senders.length) - 1] as number;
+    return this.#decisions.decide(
+      decisionId,
+      defaultSender,
+      (word) => senders[uniformBelow(word, senders.length)] as number,
+    );
+  }
+
+  /** A room's number, from 1. Default: the first. Half of the draws are the first room, the others any room. */
+  room(decisionId: string): number {
+    return this.#decisions.decide(decisionId, 1, (word) =>
+      Math.max(1, uniformBelow(word, 2 * this.#rooms) - this.#rooms + 1),
+    );
+  }
+}
+
+/** Rounded down. */
+export function middle(range: Range): number {
+  return Math.floor((range.min + range.max) / 2);
+}
+
+function roundRobin(nth: number, count: number): number {
+  return ((nth - 1) % count) + 1;
+}
+
+/** The members of each room, assuming that each join and leave takes effect at once. Clients count from 1. */
+export class Membership {
+  readonly #members: Map<RoomId, Set<number>>;
+  readonly #numbers: ReadonlyMap<NodeId, number>;
+  readonly #clients: number;
+
+  constructor(rooms: readonly RoomSpec[], clients: readonly NodeId[]) {
+    this.#members = new Map(rooms.map(({ name, members }) => [name, new Set(members)]));
+    this.#numbers = new Map(clients.map((node, index) => [node, index + 1]));
+    this.#clients = clients.length;
+  }
+
+  /** Operations other than joins and leaves change nothing. */
+  apply(node: NodeId, operation: Operation): void {
+    if (operation.kind !== 'join' && operation.kind !== 'leave') return;
+    const client = this.#numbers.get(node);
+    if (client === undefined) return;
+    const members = getOrCreate(this.#members, operation.room, () => new Set());
+    if (operation.kind === 'join') members.add(client);
+    else members.delete(client);
+  }
+
+  /** The initial rooms first, then new ones in order of their first join. */
+  get rooms(): readonly RoomId[] {
+    return [...this.#members.keys()];
+  }
+
+  isMember(room: RoomId, client: number): boolean {
+    return this.#members.get(room)?.has(client) ?? false;
+  }
+
+  size(room: RoomId): number {
+    return this.#members.get(room)?.size ?? 0;
+  }
+
+  /** In ascending order. */
+  members(room: RoomId): readonly number[] {
+    return [...(this.#members.get(room) ?? [])].sort((a, b) => a - b);
+  }
+
+  /**
+   * The first member from `wanted` upwards, wrapping around, among `allowed` (default: all). So a choice changes as
+   * little as possible when memberships change.
+   */
+  firstMemberFrom(room: RoomId, wanted: number, allowed?: ReadonlySet<number>): number | undefined {
+    const members = this.#members.get(room);
+    if (members === undefined) return undefined;
+    if (members.has(wanted) && allowed?.has(wanted) !== false) return wanted;
+    let firstMemberFrom: number | undefined;
+    let shortest = Number.POSITIVE_INFINITY;
+    for (const member of members) {
+      const distance = wrapOneBased(member - wanted, this.#clients) % this.#clients;
+      if (distance < shortest && allowed?.has(member) !== false) {
+        firstMemberFrom = member;
+        shortest = distance;
+      }
+    }
+    return firstMemberFrom;
+  }
+}
+
+/** Maps any number into 1 to `count`, wrapping around. */
+export function wrapOneBased(number: number, count: number): number {
+  return ((((number - 1) % count) + count) % count) + 1;
+}

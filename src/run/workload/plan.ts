@@ -1,0 +1,243 @@
+/**
+ * Plans what users do, and when: broadcasts (messages to a room), reads of a room's history, joins and leaves, typing
+ * notices, presence queries (who is in a room), and the *scripted* operations that the scenario lists. The plan is
+ * complete before the run starts and does not depend on it, so the shrinker can remove single operations. Generated
+ * operations make sense if all earlier ones took effect: members broadcast and read, non-members join, and the last
+ * member of a room stays.
+ */
+
+import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../../contract/index.ts';
+import type { PlannedOperation, WorkloadPlan } from '../../scenario/types.ts';
+import { type Decisions, hashText, type TimedOperation } from '../../simulator/random/index.ts';
+import { messageBody } from './body.ts';
+import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './choices.ts';
+
+export interface WorkloadOptions {
+  readonly plan: WorkloadPlan;
+  /** The scripted operations. */
+  readonly operations: readonly PlannedOperation[];
+  readonly rooms: readonly RoomSpec[];
+  /** `clients[0]` is client 1, named `c1`. */
+  readonly clients: readonly NodeId[];
+  readonly nodeId: (name: string) => NodeId | undefined;
+  /** The run's seeded randomness. Each value is looked up by an id, such as `broadcast #3 gap`. */
+  readonly decisions: Decisions;
+  /** Messages kept per room. */
+  readonly retention: number;
+}
+
+/**
+ * An operation whose client and room are not chosen yet. Intents are resolved in order of time, so earlier operations
+ * are known by then. `resolve` returns undefined if no client can do the operation.
+ */
+interface Intent {
+  readonly atUs: number;
+  resolve(soFar: WorkloadSoFar): Omit<TimedOperation, 'atUs'> | undefined;
+}
+
+interface WorkloadSoFar {
+  readonly membership: Membership;
+  readonly broadcasts: Map<RoomId, number>;
+}
+
+/**
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and
+ * leaves, typing, presence.
+ *
+ * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
+ * that the scenario lists have `c3-s1` and `c3-join-s2`.
+ *
+ * @throws Error when a listed operation names an unknown node.
+ */
+export function planWorkload(options: WorkloadOptions): readonly TimedOperation[] {
+  const { plan, rooms, clients } = options;
+  const scripted = scriptedOperations(options.operations, {
+    nodeId: options.nodeId,
+    firstRead: plan.reads + 1,
+    alphabet: plan.alphabet,
+  });
+  const generated = rooms.length > 0 && clients.length > 0 ? generatedIntents(options, scripted.at(-1)?.atUs ?? 0) : [];
+  const intents = [...scripted.map(({ atUs, ...rest }): Intent => ({ atUs, resolve: () => rest })), ...generated];
+  intents.sort((a, b) => a.atUs - b.atUs);
+
+  const soFar: WorkloadSoFar = { membership: new Membership(rooms, clients), broadcasts: new Map() };
+  const operations: TimedOperation[] = [];
+  for (const { atUs, resolve } of intents) {
+    const resolved = resolve(soFar);
+    if (resolved === undefined) continue;
+    const { node, operation } = resolved;
+    soFar.membership.apply(node, operation);
+    if (operation.kind === 'broadcast') {
+      soFar.broadcasts.set(operation.room, (soFar.broadcasts.get(operation.room) ?? 0) + 1);
+    }
+    operations.push({ atUs, node, operation });
+  }
+  return operations;
+}
+
+/** Broadcasts follow each other. The other operations are spread over the same time. */
+function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): readonly Intent[] {
+  const { plan } = options;
+  const choices = new WorkloadChoices({
+    decisions: options.decisions,
+    clients: options.clients.length,
+    rooms: options.rooms.length,
+  });
+  const intents: Intent[] = [];
+  let atUs = 0;
+  for (let nth = 1; nth <= plan.broadcasts; nth++) {
+    atUs += choices.inRange(`broadcast #${nth} gap`, plan.everyUs);
+    intents.push({ atUs, resolve: broadcastIntent(options, choices, nth) });
+  }
+  const otherCount = plan.reads + plan.membership + plan.typing + plan.presence;
+  const spanUs = Math.max(atUs, lastScriptedUs, plan.broadcasts === 0 ? otherCount * middle(plan.everyUs) : 0);
+  // A random fraction of the span, in parts per million. Without a seed, the operations are evenly spaced.
+  const spreadOver = (decisionId: string, nth: number, of: number) =>
+    Math.floor((spanUs * choices.fractionPpm(decisionId, Math.floor((nth * wholePpm) / (of + 1)))) / wholePpm);
+  for (let nth = 1; nth <= plan.reads; nth++) {
+    intents.push({ atUs: spreadOver(`read #${nth} at`, nth, plan.reads), resolve: readIntent(options, choices, nth) });
+  }
+  for (let nth = 1; nth <= plan.membership; nth++) {
+    const resolve = membershipIntent(options, choices, nth);
+    intents.push({ atUs: spreadOver(`membership #${nth} at`, nth, plan.membership), resolve });
+  }
+  for (const kind of ['typing', 'presence'] as const) {
+    for (let nth = 1; nth <= plan[kind]; nth++) {
+      intents.push({
+        atUs: spreadOver(`${kind} #${nth} at`, nth, plan[kind]),
+        resolve: typingOrPresenceIntent(options, choices, kind, nth),
+      });
+    }
+  }
+  return intents;
+}
+
+function broadcastIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
+  const { plan, rooms } = options;
+  const wantedSender = choices.sender(`broadcast #${nth} sender`, nth, plan.senders);
+  const wantedRoom = choices.room(`broadcast #${nth} room`);
+  const sizeBytes = choices.inRange(`broadcast #${nth} size`, plan.sizeBytes);
+  const allowedSenders = typeof plan.senders === 'string' ? undefined : new Set(plan.senders);
+  return (soFar) => {
+    const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedSender, allowedSenders);
+    if (found === undefined) return undefined;
+    const message = makeMessage(`c${found.client}-${nth}`, messageBody(nth, sizeBytes, plan.alphabet));
+    return { node: nodeOf(options, found.client), operation: { kind: 'broadcast', room: found.room, message } };
+  };
+}
+
+/** Reads go back at most twice the retention, so about half of them begin before the oldest kept message. */
+function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
+  const { plan, rooms, retention } = options;
+  const wantedReader = choices.client(`read #${nth} reader`, nth);
+  const wantedRoom = choices.room(`read #${nth} room`);
+  const fromPpm = choices.fractionPpm(`read #${nth} from`, 0);
+  const limit = Math.max(1, choices.inRange(`read #${nth} limit`, plan.readLimit));
+  return (soFar) => {
+    const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedReader);
+    if (found === undefined) return undefined;
+    const newest = soFar.broadcasts.get(found.room) ?? 0;
+    const reach = Math.min(newest, 2 * retention);
+    const from = newest - reach + 1 + Math.floor((reach * fromPpm) / wholePpm);
+    return {
+      node: nodeOf(options, found.client),
+      operation: { kind: 'read', read: nth, room: found.room, from, limit },
+    };
+  };
+}
+
+function typingOrPresenceIntent(
+  options: WorkloadOptions,
+  choices: WorkloadChoices,
+  kind: 'typing' | 'presence',
+  nth: number,
+): Intent['resolve'] {
+  const wantedClient = choices.client(`${kind} #${nth} client`, nth);
+  const wantedRoom = choices.room(`${kind} #${nth} room`);
+  return (soFar) => {
+    const found = nearestMember(soFar.membership, options.rooms, wantedRoom, wantedClient);
+    return found && { node: nodeOf(options, found.client), operation: { kind, room: found.room } };
+  };
+}
+
+/** A member leaves, a non-member joins. If the chosen client is the last member, the next client joins instead. */
+function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
+  const { rooms, clients } = options;
+  const wantedClient = choices.client(`membership #${nth} client`, nth);
+  const room = (rooms[wrapOneBased(choices.room(`membership #${nth} room`), rooms.length) - 1] as RoomSpec).name;
+  return ({ membership }) => {
+    const wanted = wrapOneBased(wantedClient, clients.length);
+    const isLast = membership.isMember(room, wanted) && membership.size(room) === 1;
+    if (isLast && clients.length === 1) return undefined;
+    const client = isLast ? wrapOneBased(wanted + 1, clients.length) : wanted;
+    const kind = membership.isMember(room, client) ? 'leave' : 'join';
+    return { node: nodeOf(options, client), operation: { kind, room, request: `c${client}-${kind}-${nth}` } };
+  };
+}
+
+/** The first member from `wantedClient` upwards, in the first room from `wantedRoom` that has one. Numbers wrap. */
+function nearestMember(
+  membership: Membership,
+  rooms: readonly RoomSpec[],
+  wantedRoom: number,
+  wantedClient: number,
+  allowed?: ReadonlySet<number>,
+): { readonly room: RoomId; readonly client: number } | undefined {
+  for (let offset = 0; offset < rooms.length; offset++) {
+    const room = (rooms[wrapOneBased(wantedRoom + offset, rooms.length) - 1] as RoomSpec).name;
+    const client = membership.firstMemberFrom(room, wantedClient, allowed);
+    if (client !== undefined) return { room, client };
+  }
+  return undefined;
+}
+
+function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
+  return clients[client - 1] as NodeId;
+}
+
+/**
+ * The operations that the scenario lists, in order of time, whether they make sense or not. Ids are numbered per node
+ * and kind, so that a new line in the scenario changes few other ids.
+ *
+ * @throws Error if no node has the name.
+ */
+function scriptedOperations(
+  scripted: readonly PlannedOperation[],
+  options: Pick<WorkloadOptions, 'nodeId'> & Pick<WorkloadPlan, 'alphabet'> & { readonly firstRead: number },
+): readonly TimedOperation[] {
+  const counts = new Map<string, number>();
+  let read = options.firstRead;
+  const count = (stem: string): string => {
+    const nth = (counts.get(stem) ?? 0) + 1;
+    counts.set(stem, nth);
+    return `${stem}-s${nth}`;
+  };
+  const asOperation = (name: string, operation: PlannedOperation['operation']): Operation => {
+    switch (operation.kind) {
+      case 'broadcast': {
+        const { room, text, sizeBytes } = operation;
+        const messageId = count(name);
+        const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, options.alphabet);
+        return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
+      }
+      case 'join':
+      case 'leave':
+        return { ...operation, request: count(`${name}-${operation.kind}`) };
+      case 'read':
+        return { ...operation, read: read++ };
+      default:
+        return operation;
+    }
+  };
+  const byTime = scripted.flatMap(repetitionsOf).sort((a, b) => a.atUs - b.atUs);
+  return byTime.map(({ atUs, node, operation }) => {
+    const id = options.nodeId(node);
+    if (id === undefined) throw new Error(`a scripted operation needs a node of the layout, none is named '${node}'`);
+    return { atUs, node: id, operation: asOperation(node, operation) };
+  });
+}
+
+function repetitionsOf(scripted: PlannedOperation): readonly PlannedOperation[] {
+  const { count = 1, everyUs = 0 } = scripted.operation.kind === 'broadcast' ? scripted.operation : {};
+  return Array.from({ length: count }, (_, nth) => ({ ...scripted, atUs: scripted.atUs + nth * everyUs }));
+}

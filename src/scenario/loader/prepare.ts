@@ -1,0 +1,328 @@
+/**
+ * Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. A
+ * *protocol* is a system written against tutti's own API (the contract); *programs* are unchanged services. A
+ * scenario's `data` is its file as plain JSON values. A *schedule* fixes all random choices of a run.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname } from 'node:path';
+import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
+import { programSystem, SetupFailure } from '../../programs/index.ts';
+import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../../run/index.ts';
+import { drawScenario } from '../../search/chaos/index.ts';
+import type { Checkpoints, SystemUnderTest } from '../../simulator/index.ts';
+import { type Schedule, seedOf } from '../../simulator/random/index.ts';
+import { errorAt, InputError } from '../errors.ts';
+import {
+  type InvalidScenario,
+  type ParsedScenario,
+  type ProgramPlan,
+  parseScenario,
+  type ScenarioError,
+} from '../index.ts';
+import { didYouMean } from '../wording.ts';
+import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { loadProtocol } from './load.ts';
+import { missingPartOf } from './program-files.ts';
+import { registry } from './registry.ts';
+import { ProtocolFileError } from './shape.ts';
+
+/** A protocol that replaces the one that the scenario names. */
+export interface ChosenProtocol {
+  /** The name or path as the user wrote it. */
+  readonly protocolSpecifier: string;
+  readonly protocol: Protocol;
+  /** Evaluates its modules again, which resets their variables. */
+  readonly reloadProtocol?: () => Protocol;
+  /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
+  readonly contractViolations: readonly ContractViolation[];
+  /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
+  readonly fingerprint?: string;
+}
+
+export interface ScenarioInput {
+  /** For error messages. */
+  readonly file: string;
+  readonly text: string;
+  /** Values of `--set`: `key=value`. */
+  readonly set?: readonly string[] | undefined;
+  /** The name of a variant of the protocol with a known bug. */
+  readonly mutant?: string | undefined;
+  /** The base folder for paths of programs. Default: the folder of `file`. */
+  readonly folder?: string | undefined;
+}
+
+/** A scenario with its protocol, ready to run. */
+export interface PreparedScenario extends ParsedScenario {
+  readonly file: string;
+  /** The base folder for paths of programs. */
+  readonly folder: string;
+  /** The protocol, or the programs behind the same interface. */
+  readonly protocol: SystemUnderTest;
+  /** Undefined if the scenario names its protocol, or has programs. */
+  readonly chosen: ChosenProtocol | undefined;
+  readonly reloadProtocol: (() => Protocol) | undefined;
+  readonly contractViolations: readonly ContractViolation[];
+  readonly mutant: string | undefined;
+  /** The value of `--protocol`. */
+  readonly protocolSpecifier: string | undefined;
+  /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
+  readonly fingerprint: string;
+  /**
+   * A shorter time limit for the protocol's event handlers than the scenario's. It speeds up shrinking when a handler
+   * never returns.
+   */
+  readonly handlerMs?: number;
+  /** The kind of violation (`lost`, `duplicated`, `stuck`, …) to report first, if a run has several. */
+  readonly leadingKind?: FindingKind | undefined;
+  /** Whether `chaos` generated this scenario from a seed. */
+  readonly isGenerated?: true;
+}
+
+/**
+ * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name.
+ *
+ * @throws InputError if it does not exist or cannot be loaded.
+ */
+export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
+  const known = registry.get(protocolSpecifier);
+  if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
+  if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
+  try {
+    const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+    return protocol === undefined
+      ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
+      : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
+  } catch (error) {
+    if (!(error instanceof ProtocolFileError)) throw error;
+    const { location, message, remedy } = error;
+    const [, file = location, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(location) ?? [];
+    const position = { file, line: Number(line), column: Number(column) };
+    throw new InputError([errorAt(position, message.slice(location.length + 2), remedy)]);
+  }
+}
+
+/** Whether a protocol is given by its file, not by its name. */
+export function isProtocolFile(protocolSpecifier: string): boolean {
+  return /[./\\]/.test(protocolSpecifier);
+}
+
+/** Without `chosen`, the scenario names its protocol. */
+export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): PreparedScenario | InvalidScenario {
+  const { file, folder = dirname(file) } = input;
+  const protocols = new Map(registry);
+  if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
+  const options = { protocol: chosen?.protocol.name, set: input.set };
+  const namesAllowedInScenario = knownNamesOf(protocols.values());
+  const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
+  if ('errors' in parsed) return parsed;
+  const { scenario } = parsed;
+  const system =
+    scenario.programs === undefined
+      ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
+      : loadedPrograms(scenario.programs, { ...parsed, file, folder }, chosen);
+  if ('errors' in system) return system;
+  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, system.protocol);
+  if (errors.length > 0) return { errors };
+  const { protocolSpecifier, reloadProtocol, contractViolations = [] } = chosen ?? {};
+  const mutant = input.mutant ?? scenario.mutant;
+  return { ...parsed, ...system, file, folder, chosen, reloadProtocol, contractViolations, mutant, protocolSpecifier };
+}
+
+type LoadedSystem = Pick<PreparedScenario, 'protocol' | 'fingerprint'>;
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'folder'>;
+
+function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
+  return { protocol, fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name) };
+}
+
+function loadedPrograms(
+  programs: readonly ProgramPlan[],
+  source: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): LoadedSystem | InvalidScenario {
+  const errors = programErrors(programs, source, chosen);
+  if (errors.length > 0) return { errors };
+  try {
+    return {
+      protocol: programSystem(programs, source.folder),
+      fingerprint: programsFingerprint(programs, source.folder),
+    };
+  } catch (error) {
+    if (!(error instanceof SetupFailure)) throw error;
+    const remedy = 'the command runs alone on its machine, and must end with exit code 0';
+    return { errors: [source.errorAt(['programs', error.program, 'setup'], error.message, remedy)] };
+  }
+}
+
+/** Files that do not exist, and a protocol that was chosen for a scenario of programs. */
+function programErrors(
+  programs: readonly ProgramPlan[],
+  { errorAt: errorAtPath, file, folder }: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): readonly ScenarioError[] {
+  if (chosen !== undefined) {
+    const message = `${file} runs programs, and no protocol can replace them`;
+    return [errorAt({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
+  }
+  return programs.flatMap((program) => {
+    const missing = missingPartOf(program, folder);
+    return missing === undefined
+      ? []
+      : errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+  });
+}
+
+/** A copy with other scenario data. Undefined if the data is not a valid scenario. */
+export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
+  const { file, folder, mutant, handlerMs, leadingKind } = prepared;
+  const changed = prepare({ file, folder, text: JSON.stringify(data), mutant }, prepared.chosen);
+  return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
+}
+
+/**
+ * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
+ * A mutant gets the same scenario as its protocol.
+ *
+ * @throws SetupError if the scenario does not fit its protocol.
+ */
+export function scenarioForSchedule(
+  prepared: PreparedScenario,
+  schedule: Schedule,
+  onProgress?: RunOptions['onProgress'],
+): PreparedScenario {
+  const { scenario, protocol, reloadProtocol, contractViolations, data, file } = prepared;
+  if (scenario.chaos === undefined) return prepared;
+  const seed = seedOf(schedule) ?? scenario.seed;
+  const namesAllowedInScenario = knownNamesOf([...registry.values(), protocol]);
+  const options = { protocol: prepared.chosen?.protocol.name };
+  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
+  const parse = (changed: unknown) => {
+    const parsed = read(changed);
+    return 'errors' in parsed ? undefined : parsed.scenario;
+  };
+  const drawn = read(
+    drawScenario({ scenario, protocol, reloadProtocol, contractViolations, data, parse, onProgress }, seed),
+  );
+  if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
+  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
+}
+
+/** Makes runs report this kind of violation first. A run of programs may have several; a saved failure names one. */
+export function withPreferredViolationKind(
+  prepared: PreparedScenario,
+  finding: { readonly kind?: FindingKind | undefined } = {},
+): PreparedScenario {
+  return prepared.scenario.programs === undefined ? prepared : { ...prepared, leadingKind: finding.kind };
+}
+
+/** The short time limit of a handler. Every run with a handler that never returns takes this long. */
+const handlerMs = 400;
+
+/** For many repetitions of a run in which a handler never returns. */
+export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario {
+  return { ...prepared, handlerMs };
+}
+
+export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
+  const prepared = scenarioForSchedule(given, schedule);
+  const {
+    scenario: original,
+    protocol,
+    reloadProtocol,
+    mutant,
+    contractViolations,
+    handlerMs = Number.POSITIVE_INFINITY,
+  } = prepared;
+  const { limits } = original;
+  const isShorter = handlerMs < limits.handlerMs;
+  const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
+  return {
+    scenario,
+    protocol,
+    reloadProtocol,
+    mutant,
+    contractViolations,
+    schedule,
+    leadingKind: prepared.leadingKind,
+  };
+}
+
+function unknownProtocolError(protocolSpecifier: string): ScenarioError {
+  const names = [...registry.keys()];
+  const file = ['ts', 'mts', 'js', 'mjs']
+    .map((extension) => `${protocolSpecifier}.${extension}`)
+    .find((each) => existsSync(each));
+  const nearest = file === undefined ? didYouMean(protocolSpecifier, names) : `; did you mean the file "./${file}"?`;
+  return errorAt(
+    { file: '--protocol', line: 0, column: 0 },
+    `there is no protocol "${protocolSpecifier}"${nearest}`,
+    `protocols are ${names.join(', ')}, or a file: ./my-protocol.ts`,
+  );
+}
+
+/** Replaces a protocol whose module threw after a banned call. It has no nodes; the run reports that call. */
+function placeholderProtocol(file: string): Protocol {
+  const name = basename(file, extname(file))
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-');
+  return { name, summary: 'threw while it was loaded', layout: () => [] };
+}
+
+function unknownMutantErrors(
+  name: string,
+  { name: protocol, mutants = {} }: SystemUnderTest,
+): readonly ScenarioError[] {
+  if (Object.hasOwn(mutants, name)) return [];
+  const location = { file: '--mutant', line: 0, column: 0 };
+  const known = Object.keys(mutants).sort();
+  if (known.length === 0) return [errorAt(location, `${protocol} has no mutants`)];
+  const message = `${protocol} has no mutant "${name}"${didYouMean(name, known)}`;
+  return [errorAt(location, message, `mutants are ${known.join(', ')}`)];
+}
+
+/** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
+export function asScenarioError(
+  { path, where, message }: SetupError,
+  { errorAt: errorAtPath, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
+): ScenarioError {
+  if (path.length > 0) return errorAtPath(path, message);
+  if (where === undefined) return errorAt({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
+  const [, sourceFile = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
+  return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
+}
+
+export type ExtraRunOptions = Pick<
+  RunOptions,
+  'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress' | 'onResult' | 'skipsTimeline'
+>;
+
+/** Runs a schedule. The result's notes name settings of the scenario that the protocol ignores. */
+export function runPrepared(
+  given: PreparedScenario,
+  schedule: Schedule,
+  extraOptions: ExtraRunOptions = {},
+): RunResult {
+  // Generating a scenario for programs takes one fault-free run, which may be long.
+  const prepared = scenarioForSchedule(given, schedule, given.scenario.programs && extraOptions.onProgress);
+  const { ignored, protocol } = prepared;
+  const generatedScenario = prepared.isGenerated ? prepared.data : null;
+  const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
+  const withNotes = (result: RunResult) => ({ ...result, generatedScenario, notes: [...result.notes, ...unused] });
+  const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
+  return withNotes(
+    run({ ...runOptionsOf(prepared, schedule), ...extraOptions, onResult, stopwatch: () => performance.now() }),
+  );
+}
+
+/** Also returns checkpoints: hashes taken during the run. */
+export function runWithCheckpoints(
+  prepared: PreparedScenario,
+  schedule: Schedule,
+  extraOptions: ExtraRunOptions = {},
+): { readonly result: RunResult; readonly checkpoints: Checkpoints } {
+  let checkpoints: Checkpoints = { every: 1, items: [] };
+  const onCheckpoints = (given: Checkpoints) => {
+    checkpoints = given;
+  };
+  return { result: runPrepared(prepared, schedule, { ...extraOptions, onCheckpoints }), checkpoints };
+}

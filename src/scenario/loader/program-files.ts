@@ -1,0 +1,46 @@
+/** Checks that the files and binaries of a program exist. */
+import { basename, dirname, resolve } from 'node:path';
+import { findBinary, installationRemedy, whyLinuxIsUnavailable } from '../../programs/index.ts';
+import { kindOf, readFolder } from '../files/read.ts';
+import type { ProgramPlan } from '../index.ts';
+import { didYouMean } from '../wording.ts';
+
+interface MissingPart {
+  readonly key: keyof ProgramPlan;
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/**
+ * The first folder, file or binary of the program that is missing. `run` is a Node module. `exec` and `setup` are
+ * command lines of Linux binaries; `setup` runs once beforehand, and may build the binary of `exec`.
+ */
+export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
+  const remedy = `paths start in the folder of the scenario, ${folder}`;
+  const directory = resolve(folder, cwd);
+  if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
+  if (run !== undefined && kindOf(resolve(folder, run)) !== 'file') {
+    return { key: 'run', message: noSuchFile(run, folder), remedy };
+  }
+  if (exec === undefined) return undefined;
+  // The reason why this machine cannot run Linux binaries in the simulator, if any.
+  const obstacle = whyLinuxIsUnavailable();
+  if (obstacle !== undefined) return { key: 'exec', ...obstacle };
+  const mayBeBuiltBySetup = setup !== undefined && exec[0].startsWith('./');
+  const missing = mayBeBuiltBySetup ? undefined : missingBinary('exec', exec[0], directory);
+  return missing ?? (setup && missingBinary('setup', setup[0], directory));
+}
+
+function missingBinary(key: MissingPart['key'], name: string, cwd: string): MissingPart | undefined {
+  if (findBinary(name, cwd) !== undefined) return undefined;
+  if (!name.includes('/')) return { key, message: `${name} is not on the PATH`, remedy: installationRemedy(name) };
+  if (kindOf(resolve(cwd, name)) === 'file')
+    return { key, message: `${name} is not executable`, remedy: `chmod +x ${name}` };
+  return { key, message: noSuchFile(name, cwd), remedy: `paths start in the working directory, ${cwd}` };
+}
+
+function noSuchFile(file: string, folder: string): string {
+  const parent = dirname(resolve(folder, file));
+  const siblings = kindOf(parent) === 'folder' ? readFolder(parent).map((entry) => entry.name) : [];
+  return `there is no file ${file}${didYouMean(basename(file), siblings)}`;
+}

@@ -1,0 +1,111 @@
+/**
+ * Assigns classes of faults, such as `network` or `crashes`, to each seed. Seeds come in *rounds*: blocks of
+ * consecutive seeds that repeat one plan. Each round has a run without faults, then each class alone from mild to
+ * harsh, then mixes and more runs of the classes that find most bugs.
+ */
+
+import { type FaultClass, faultClasses } from '../../scenario/index.ts';
+import { hashText } from '../../simulator/random/index.ts';
+import { RandomStream } from './random-stream.ts';
+
+/**
+ * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
+ * A `clog` holds back the packets of a link for a time, and a `hold` until a chosen event. A `swizzle` clogs nodes one
+ * by one, and releases them in another order. A `grey` link is slow and lossy. In a `storm` many clients reconnect at
+ * once. A `queued` packet waits for bandwidth. `rot` flips bits on a disk, and `wipe` erases it. A `slow` node takes
+ * time for each event that it handles.
+ */
+const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
+  network: [
+    'drop',
+    'duplicate',
+    'reorder',
+    'straggler',
+    'corrupt',
+    'queued',
+    'partition',
+    'clog',
+    'hold',
+    'swizzle',
+    'flap',
+    'grey',
+    'half-open',
+    'stop-reading',
+    'slow-reader',
+  ],
+  disconnects: ['disconnect', 'storm'],
+  deploys: ['deploy'],
+  crashes: ['crash'],
+  'power-loss': ['power-loss', 'wipe'],
+  'disk-errors': ['failed-read', 'failed-write', 'failed-sync', 'disk-stall', 'disk-full', 'rot'],
+  clocks: ['clock-step', 'clock-freeze', 'clock-rate', 'pause', 'slow'],
+};
+
+/** Undefined for a name that is no fault, or only the consequence of one. */
+export function classOfFault(name: string): FaultClass | undefined {
+  return faultClasses.find((each) => faultsOfClass[each].includes(name));
+}
+
+/** The class of each seed of a round. */
+const roundPlan: readonly (FaultClass | 'none' | 'mixed')[] = [
+  'none',
+  ...faultClasses,
+  ...(['disconnects', 'mixed', 'power-loss', 'network', 'disconnects', 'mixed', 'crashes', 'disconnects'] as const),
+  'mixed',
+];
+
+export const seedsPerRound = roundPlan.length;
+
+/** The number of seeds at the start of a round: one without faults, and one for each class. */
+export const singleClassSeeds = 1 + faultClasses.length;
+
+/** The first fault of each pair leaves a state that only the second one exposes, or slows the recovery from it. */
+const relatedClasses: readonly (readonly FaultClass[])[] = [
+  ['disk-errors', 'power-loss'],
+  ['network', 'disconnects'],
+  ['disk-errors', 'disconnects'],
+  ['crashes', 'power-loss'],
+  ['disk-errors', 'power-loss'],
+  ['disconnects', 'crashes'],
+];
+
+export interface SeedClasses {
+  /** From mild to harsh. Empty for a run without faults. */
+  readonly classes: readonly FaultClass[];
+  /** The number of the seed's round, from 0. */
+  readonly round: number;
+  /** The number of earlier seeds with this class alone; for a mix, the number of earlier mixes. */
+  readonly seedsBefore: number;
+}
+
+/** Seed 1 is the first of round 0. A seed that is no positive number counts as its hash. */
+export function classesOfSeed(seed: string): SeedClasses {
+  const index = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : hashText(seed) >>> 0;
+  const [roundIndex, slot] = [Math.floor(index / seedsPerRound), index % seedsPerRound];
+  const name = roundPlan[slot]!;
+  const countIn = (slots: typeof roundPlan) => slots.filter((each) => each === name).length;
+  const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
+  const classes =
+    name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, RandomStream.ofSeed(seed).fork('mix')) : [name];
+  return { classes, round: roundIndex, seedsBefore };
+}
+
+/** Three of four mixes are pairs of related classes. The fourth is random. */
+function mixOf(seedsBefore: number, random: RandomStream): readonly FaultClass[] {
+  const chosen = new Set(
+    seedsBefore % 4 === 3 ? [] : relatedClasses[(seedsBefore - Math.floor(seedsBefore / 4)) % relatedClasses.length],
+  );
+  const size = chosen.size || random.oneOf([2, 2, 2, 3, 3, 4, faultClasses.length]);
+  while (chosen.size < size) chosen.add(random.oneOf(faultClasses));
+  return faultClasses.filter((name) => chosen.has(name));
+}
+
+/**
+ * A seed whose classes are all allowed keeps its run. Any other seed gets allowed classes, so that it is not wasted.
+ */
+export function allowedClassesOfSeed(seed: string, allowed: readonly FaultClass[]): SeedClasses {
+  const own = classesOfSeed(seed);
+  const classes = own.classes.filter((name) => allowed.includes(name));
+  const needsSubstitute = classes.length === 0 && own.classes.length > 0 && allowed.length > 0;
+  return { ...own, classes: needsSubstitute ? [RandomStream.ofSeed(seed).fork('class').oneOf(allowed)] : classes };
+}

@@ -1,0 +1,81 @@
+/**
+ * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. A
+ * *drawn* value is a generated one.
+ */
+import { randomFaultRates } from '../../faults/index.ts';
+import { allowedClasses, type FaultClass } from '../../scenario/index.ts';
+import { allowedClassesOfSeed, classOfFault } from './classes.ts';
+import { type ChaosInput, withDrawn } from './input.ts';
+import { measurePrograms, type ProgramProfile } from './programs/profile.ts';
+import { drawProgramRun } from './programs/scenario.ts';
+import { drawProtocolRun } from './protocols/scenario.ts';
+import { RandomStream, type ScenarioFragment } from './random-stream.ts';
+
+/**
+ * The data of a scenario file without `chaos`. It depends only on the input and the seed.
+ *
+ * @throws SetupError if the stated scenario does not fit its protocol or programs.
+ */
+export function drawScenario(input: ChaosInput, seed: string): ScenarioFragment {
+  const { chaos = 'everything', programs } = input.scenario;
+  const allowed = allowedClasses(chaos);
+  if (programs !== undefined) return drawForPrograms(input, seed, allowed);
+  const drawn = drawProtocolRun(input, seed);
+  return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, input.data, allowed);
+}
+
+/** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a run. */
+const measuredTimings = new WeakMap<ScenarioFragment, ProgramProfile>();
+
+function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly FaultClass[]): ScenarioFragment {
+  const { scenario, data } = input;
+  const profile = measuredTimings.get(data) ?? measurePrograms(input);
+  measuredTimings.set(data, profile);
+  const { chaos: _, ...stated } = data;
+  const drawn = drawProgramRun(
+    RandomStream.ofSeed(seed),
+    { scenario, data, profile },
+    allowedClassesOfSeed(seed, allowed),
+  );
+  // `atLeast: 0`: the run is valid even if a generated fault never happens.
+  const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
+  return withDrawn(stated, { ...drawn, atLeast: Object.fromEntries(optional) });
+}
+
+/** The keys that turn faults on, outside of `faults`. */
+const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
+  // A straggler is a copy of a packet that arrives much later.
+  ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
+  // With `heal.mode: quorum`, only a quorum of replicas recovers when the faults end.
+  ['crashes', 'heal', ['mode']],
+  ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
+  ['clocks', 'clocks', ['skew', 'drift']],
+];
+
+/** The generator for protocols mixes all classes in each run, so this removes those that are not allowed. */
+function withoutOtherClasses(
+  drawn: ScenarioFragment,
+  stated: ScenarioFragment,
+  allowed: readonly FaultClass[],
+): ScenarioFragment {
+  const statedRules = (stated.faults ?? []) as readonly ScenarioFragment[];
+  const isAllowed = (rule: ScenarioFragment, index: number) =>
+    index < statedRules.length || allowed.some((name) => faultsOf(rule).every((key) => classOfFault(key) === name));
+  const kept: Record<string, unknown> = {
+    ...drawn,
+    faults: ((drawn.faults ?? []) as ScenarioFragment[]).filter(isAllowed),
+  };
+  for (const [, section, keys] of faultKeys.filter(([name]) => !allowed.includes(name))) {
+    const values = { ...(drawn[section] as ScenarioFragment) } as Record<string, unknown>;
+    for (const key of keys) delete values[key];
+    kept[section] = { ...values, ...(stated[section] as ScenarioFragment) };
+  }
+  return kept;
+}
+
+/** The keys of a rule that name a fault, such as `crash`. */
+function faultsOf(rule: ScenarioFragment): readonly string[] {
+  return Object.keys(rule)
+    .sort()
+    .filter((key) => classOfFault(key) !== undefined);
+}

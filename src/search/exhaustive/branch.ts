@@ -1,0 +1,280 @@
+/**
+ * Extends one run of the search by every possible further deviation (a lost or late packet, a crash, a power loss). A
+ * run is abandoned when it reaches a state that another run reached with as many deviations or fewer, because
+ * everything later is covered there.
+ */
+
+import type { NodeId } from '../../contract/index.ts';
+import { isEvent } from '../../run/event-list.ts';
+import { type Execution, execute } from '../../run/execution.ts';
+import { signatureOf } from '../../run/index.ts';
+import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
+import type { Simulator, TraceEntry, Tracer } from '../../simulator/index.ts';
+import { mix32 } from '../../simulator/random/index.ts';
+import { retryOnSpuriousTimeout, runWithSharedTimeLimit } from '../../simulator/sandbox/time-limit.ts';
+import {
+  comparePositions,
+  type Deviation,
+  endOfRun,
+  PossibleDeviations,
+  type RunPosition,
+  scheduleOf,
+  startOfRun,
+} from './deviations.ts';
+
+/** A run, given by its deviations. Further deviations are tried up to the point `until` in that run. */
+export interface Branch {
+  readonly deviations: readonly Deviation[];
+  readonly until: RunPosition;
+}
+
+export interface BranchOptions {
+  /** The time at which all faults end (heal). */
+  readonly healAtUs: number;
+  /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
+  readonly knownStates: KnownStates | undefined;
+  /** Whether the search continues after a failing run. */
+  readonly keepsGoing: boolean;
+}
+
+export interface FailingRun {
+  readonly deviations: readonly Deviation[];
+  /** The violated guarantee and its broken rule, joined by a slash. */
+  readonly signature: string;
+}
+
+/** The results of all runs with one more deviation. */
+export interface Expansion {
+  readonly runs: number;
+  /** Events of all runs together. */
+  readonly events: number;
+  /** New states. */
+  readonly states: Float64Array;
+  /** Each run, ready to be extended. */
+  readonly branches: readonly Branch[];
+  /** At most one, unless the search continues after failures. */
+  readonly failing: readonly FailingRun[];
+}
+
+/** Number of runs that share one wall-clock timeout: setting a timeout for each would cost too much. */
+const runsPerTimeLimit = 16;
+
+/** Makes every run that deviates once more than the branch. */
+export function expandBranch(prepared: PreparedScenario, branch: Branch, options: BranchOptions): Expansion {
+  const lastPosition = branch.deviations.at(-1)?.position ?? startOfRun;
+  const deviations = retryOnSpuriousTimeout(() => possibleDeviationsOf(prepared, branch, options)).filter(
+    ({ position }) => comparePositions(position, lastPosition) > 0 && comparePositions(position, branch.until) <= 0,
+  );
+  const all = deviations.map((deviation) => [...branch.deviations, deviation]);
+  return executeAll(prepared, all, options);
+}
+
+/** Makes the runs in order. */
+export function executeAll(
+  prepared: PreparedScenario,
+  all: readonly (readonly Deviation[])[],
+  options: BranchOptions,
+): Expansion {
+  const states = new Set<number>();
+  const branches: Branch[] = [];
+  const failing: FailingRun[] = [];
+  let events = 0;
+  const executeNext = () => {
+    const deviations = all[branches.length] as readonly Deviation[];
+    const { signature, until, newStates, ...tried } = retryOnSpuriousTimeout(() =>
+      executeOne(prepared, deviations, states, options),
+    );
+    events += tried.events;
+    for (const state of newStates) states.add(state);
+    if (signature !== undefined) failing.push({ deviations, signature });
+    branches.push({ deviations, until });
+  };
+  const { handlerMs } = prepared.scenario.limits;
+  const isOver = () => failing.length > 0 && !options.keepsGoing;
+  while (branches.length < all.length && !isOver()) {
+    const end = Math.min(all.length, branches.length + runsPerTimeLimit);
+    const executeBatch = () => {
+      while (branches.length < end && !isOver()) executeNext();
+    };
+    // The run that exceeded the shared limit runs again with a limit of its own.
+    if (!runWithSharedTimeLimit(executeBatch, handlerMs)) executeNext();
+  }
+  return { runs: branches.length, events, states: Float64Array.from(states), branches, failing };
+}
+
+interface DeviatedRun {
+  /** Undefined if the run did not fail. */
+  readonly signature: string | undefined;
+  /** The point at which the run reached a known state. */
+  readonly until: RunPosition;
+  readonly newStates: readonly number[];
+  readonly events: number;
+}
+
+function executeOne(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  states: ReadonlySet<number>,
+  options: BranchOptions,
+): DeviatedRun {
+  const { healAtUs, knownStates } = options;
+  const newStates: number[] = [];
+  let until = endOfRun;
+  const afterEvent = (position: RunPosition) => {
+    if (knownStates === undefined) return true;
+    const { state } = tracer;
+    if (states.has(state) || isKnownState(state, knownStates)) {
+      until = position;
+      return false;
+    }
+    newStates.push(state);
+    return true;
+  };
+  const tracer = new StateTracer({ afterEvent }, deviations.at(-1)?.position ?? startOfRun);
+  const execution = executeDeviations(prepared, deviations, healAtUs, tracer);
+  if (tracer.isAbandoned && execution.checker.hasViolation) {
+    // The run has a violation, whose kind is known only at the end. Repeat the run, and do not abandon it.
+    return executeOne(prepared, deviations, states, { ...options, knownStates: undefined });
+  }
+  const signature = tracer.isAbandoned ? undefined : signatureOfExecution(execution);
+  return { signature, until, newStates, events: execution.simulator.events };
+}
+
+/** Every possible deviation in the run of a branch. */
+function possibleDeviationsOf(
+  prepared: PreparedScenario,
+  { deviations }: Branch,
+  { healAtUs }: BranchOptions,
+): readonly Deviation[] {
+  let possible: PossibleDeviations | undefined;
+  const inspector: RunInspector = {
+    onStart(simulator) {
+      possible = new PossibleDeviations(simulator, healAtUs);
+      simulator.schedule(healAtUs, () => simulator.stop());
+    },
+    onEntry: (entry, nth) => possible?.onEntry(entry, nth),
+    afterEvent(_, node) {
+      if (node !== 0) possible?.afterEvent(node);
+      return true;
+    },
+  };
+  executeDeviations(prepared, deviations, healAtUs, new StateTracer(inspector, startOfRun));
+  return possible?.all ?? [];
+}
+
+export function executeDeviations(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  healAtUs: number,
+  tracer: StateTracer,
+): Execution {
+  const options = { ...runOptionsOf(prepared, scheduleOf(deviations, healAtUs)), keepGoing: false };
+  return execute(options, { tracer, hashesStates: true, onStart: ({ simulator }) => tracer.started(simulator) });
+}
+
+/** Undefined if the run did not fail. */
+export function signatureOfExecution({ end, checker, phases }: Execution): string | undefined {
+  const { violations } = checker.findings(phases.isFinished);
+  // The rule that a stuck run could not satisfy.
+  const unmetRule = phases.stuck?.undecidedCheck ?? null;
+  if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedCheck: unmetRule });
+  const hasReachedLimit = end === 'events' || end === 'virtual-time';
+  const isStuck = unmetRule !== null || hasReachedLimit;
+  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedCheck: unmetRule });
+}
+
+/** Inspects a run after each event, until faults end. */
+interface RunInspector {
+  onStart?(simulator: Simulator): void;
+  /** The nth entry of the trace. */
+  onEntry?(entry: TraceEntry, nth: number): void;
+  /** Called after each event. `node` is 0 for events that belong to no node. Returns whether the run continues. */
+  afterEvent(position: RunPosition, node: NodeId): boolean;
+}
+
+/** Calls the inspector from a position on, until faults end. */
+export class StateTracer implements Tracer {
+  /** Whether the inspector ended the run. */
+  isAbandoned = false;
+  readonly #inspector: RunInspector;
+  readonly #start: RunPosition;
+  #simulator: Simulator | undefined;
+  #entries = 0;
+  #isOver = false;
+  #syncs = 0;
+  /** Computed after `#eventsAtState` events. */
+  #state = 0;
+  #eventsAtState = 0;
+
+  constructor(inspector: RunInspector, start: RunPosition) {
+    this.#inspector = inspector;
+    this.#start = start;
+  }
+
+  started(simulator: Simulator): void {
+    this.#simulator = simulator;
+    this.#inspector.onStart?.(simulator);
+  }
+
+  /** A digest of the current state. It includes the order of disk syncs, because durability checks depend on it. */
+  get state(): number {
+    const { events = 0, stateHasher } = this.#simulator ?? {};
+    if (events !== this.#eventsAtState) {
+      this.#eventsAtState = events;
+      this.#state = stateHasher?.digest(this.#syncs) ?? 0;
+    }
+    return this.#state;
+  }
+
+  record(entry: TraceEntry): void {
+    const { what, name, atUs, node } = entry;
+    this.#entries++;
+    if (what === 'disk' && name === 'sync') this.#syncs = mix32(this.#syncs ^ node);
+    if (what === 'heal') this.#isOver = true;
+    if (this.#isOver) return;
+    this.#inspector.onEntry?.(entry, this.#entries);
+    if (!isEvent(entry) || comparePositions(this.#positionAt(atUs), this.#start) < 0) return;
+    this.#simulator?.schedule(atUs, () => this.#afterEvent(node));
+  }
+
+  /** Points in a run sort by time, rank and trace entry. Crashes and power losses have rank 0, all else rank 1. */
+  #positionAt(atUs: number): RunPosition {
+    return [atUs, 1, this.#entries];
+  }
+
+  #afterEvent(node: NodeId): void {
+    const simulator = this.#simulator;
+    if (simulator === undefined || this.#isOver) return;
+    if (this.#inspector.afterEvent(this.#positionAt(simulator.nowUs), node)) return;
+    this.isAbandoned = true;
+    this.#isOver = true;
+    simulator.stop();
+  }
+}
+
+/** The most states to remember. Forgetting a state costs time, but misses no run. */
+export const maxStates = 8_000_000;
+
+/** Sorted digests in memory that worker threads share and never write. */
+export type KnownStates = Float64Array<SharedArrayBuffer>;
+
+export function sortIntoSharedMemory(states: ReadonlySet<number>): KnownStates {
+  const known = new Float64Array(new SharedArrayBuffer(8 * states.size));
+  let at = 0;
+  for (const state of states) known[at++] = state;
+  return known.sort();
+}
+
+/** Binary search. */
+function isKnownState(state: number, known: KnownStates): boolean {
+  let from = 0;
+  let to = known.length;
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    const found = known[middle] as number;
+    if (found === state) return true;
+    if (found < state) from = middle + 1;
+    else to = middle;
+  }
+  return false;
+}

@@ -1,0 +1,221 @@
+/**
+ * The exhaustive search tries deviations from the default order of events (no faults, and every random choice has its
+ * default value): a packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a
+ * sync. Each deviation overrides a few decisions (named random choices of the simulator) and adds at most one fault, so
+ * a run with deviations replays like any other.
+ */
+
+import type { AnyPacket, NodeId } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
+import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
+import type { PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
+import type { Override, Schedule, ScheduledFault } from '../../simulator/random/index.ts';
+
+export interface Deviation {
+  readonly position: RunPosition;
+  readonly overrides: readonly Override[];
+  /** Undefined for a deviation of a packet. */
+  readonly outage: NodeOutage | undefined;
+}
+
+/** A node goes down and restarts. */
+export interface NodeOutage {
+  readonly verb: 'crash' | 'power-loss';
+  readonly node: string;
+  readonly atUs: number;
+  readonly durationUs: number;
+}
+
+/**
+ * A point in a run, for ordering. `rank` is 0 for outages, which come first in their microsecond, and 1 for everything
+ * else. `nth` is the node of an outage, or the number of trace entries so far.
+ */
+export type RunPosition = readonly [atUs: number, rank: 0 | 1, nth: number];
+
+export const endOfRun: RunPosition = [Number.MAX_SAFE_INTEGER, 1, 0];
+
+/** Negative if `one` comes first. */
+export function comparePositions(one: RunPosition, other: RunPosition): number {
+  return one[0] - other[0] || one[1] - other[1] || one[2] - other[2];
+}
+
+export const startOfRun: RunPosition = [0, 0, 0];
+
+/** The decisions and faults of a run in the default order with these deviations. Faults end at `healAtUs`. */
+export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): Schedule {
+  const overrides = deviations.flatMap((deviation) => deviation.overrides);
+  const faults: ScheduledFault[] = [];
+  const counts = new Map<string, number>();
+  for (const { outage } of deviations) {
+    if (outage === undefined) continue;
+    const { verb, node, atUs, durationUs } = outage;
+    const rule = `${verb}-${node}`;
+    const nth = (counts.get(rule) ?? 0) + 1;
+    counts.set(rule, nth);
+    faults.push({ fault: `${rule} #${nth}`, when: { atUs } });
+    overrides.push({ decision: `fault ${rule} #${nth} lasts ${node}`, value: durationUs });
+  }
+  return { base: 'defaults', overrides, faults, healAtUs };
+}
+
+/**
+ * The search has its own faults, so it ignores those of the scenario, its random `order` of simultaneous events, and
+ * the expectations that depend on them: counts of faults (`atLeast`) and coverage points (`sometimes`).
+ */
+const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
+
+export function ignoredSections({ data }: PreparedScenario): readonly string[] {
+  return Object.keys(data).filter((section) => ignoredSectionNames.has(section));
+}
+
+/** Replaces the scenario's faults by rules that allow these outages. */
+export function withOutageFaults(
+  prepared: PreparedScenario,
+  outages: readonly Pick<NodeOutage, 'verb' | 'node'>[],
+): PreparedScenario {
+  const data = Object.fromEntries(
+    Object.entries(prepared.data).filter(([section]) => !ignoredSectionNames.has(section)),
+  );
+  const rules = new Map(outages.map(({ verb, node }) => [`${verb} ${node}`, { at: '0us', [verb]: node }]));
+  const changed = prepareWith(prepared, { ...data, faults: [...rules.values()] });
+  if (changed === undefined) throw new Error(`${prepared.file} is no scenario with other faults`);
+  return changed;
+}
+
+/** `arrivalIndex`: the index of the arrival among the receiver's events. */
+interface SentPacket {
+  /** The common start of the ids of the random decisions about this packet. */
+  readonly decisionId: string;
+  readonly position: RunPosition;
+  readonly to: NodeId;
+  arrivalIndex: number | undefined;
+}
+
+interface NodeActivity {
+  /** Number of packets sent and of reports, such as deliveries, to the checker of the guarantees. */
+  outputs: number;
+  /** Outputs and disk state at its last possible crash, as a string. */
+  lastCrashState: string;
+  /** Unsynced data after its latest event, as the decisions that a power loss would make about it. */
+  atRisk: PowerLossDecisions;
+  /** The time of each event. */
+  readonly eventsUs: number[];
+}
+
+const syncOperations: ReadonlySet<string | undefined> = new Set(['sync', 'syncDirectory']);
+
+/** Nodes restart at multiples of this time, so that runs with different outages can reach the same state. */
+const restartIntervalUs = 5_000;
+
+/**
+ * Collects the possible deviations of a run. Each packet can be lost or arrive one event later. A node can crash after
+ * each event in which it sent, reported or stored something; without that, the crash would be the same as an earlier
+ * one. A node can lose power just before a sync is done, or just after it and before its process is notified.
+ * Everything unsynced is lost then.
+ */
+export class PossibleDeviations {
+  readonly #simulator: Simulator;
+  readonly #healAtUs: number;
+  readonly #outages: Deviation[] = [];
+  readonly #packets: SentPacket[] = [];
+  readonly #byPacket = new Map<AnyPacket, SentPacket[]>();
+  readonly #activities = new Map<NodeId, NodeActivity>();
+
+  constructor(simulator: Simulator, healAtUs: number) {
+    this.#simulator = simulator;
+    this.#healAtUs = healAtUs;
+  }
+
+  /** In order of position. */
+  get all(): readonly Deviation[] {
+    const packets = this.#packets.flatMap((sent) => [lossOf(sent), ...this.#delayOf(sent)]);
+    return [...this.#outages, ...packets].sort((one, other) => comparePositions(one.position, other.position));
+  }
+
+  /** The nth entry of the trace. */
+  onEntry(entry: TraceEntry, nth: number): void {
+    const { what, atUs, node, other, name } = entry;
+    // Node 0: an event of no single node. `other` is the peer of a packet. `observe` is a report to the checker.
+    if (node === 0) return;
+    const activity = this.#activityOf(node);
+    if (what === 'send' || what === 'lost' || what === 'observe') {
+      activity.outputs++;
+      if (what === 'send' && node !== other) this.#sent(entry, nth);
+    } else if (what !== 'violation' && what !== 'duplicate' && what !== 'straggler') {
+      // The excluded entries happen within another event. A straggler is a late copy of a packet.
+      activity.eventsUs.push(atUs);
+      if (what === 'receive') this.#received(entry, activity);
+      if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);
+    }
+  }
+
+  /** Called after each event of a node. */
+  afterEvent(id: NodeId): void {
+    const { state, disk } = this.#simulator.node(id);
+    const activity = this.#activityOf(id);
+    activity.atRisk = disk.powerLossDecisions();
+    const atUs = this.#simulator.nowUs + 1;
+    const { outputs, atRisk } = activity;
+    const crashState = JSON.stringify([outputs, atRisk.inFlight, restartUs(atUs)]);
+    if (state === 'down' || crashState === activity.lastCrashState) return;
+    activity.lastCrashState = crashState;
+    this.#addOutage('crash', id, atUs, []);
+  }
+
+  #addPowerLosses(id: NodeId, { kept, inFlight }: PowerLossDecisions, atUs: number): void {
+    // 0 means no: an unsynced write is not `kept`, and an operation in flight has not `landed` on the disk.
+    const lostOverrides = (operations: PowerLossDecisions['inFlight']) =>
+      [...kept, ...operations.map(({ operationId }) => `${operationId} landed`)].map((decision) => ({
+        decision,
+        value: 0,
+      }));
+    const withoutSyncs = inFlight.filter(({ kind }) => !syncOperations.has(kind));
+    for (const operations of [inFlight, withoutSyncs])
+      this.#addOutage('power-loss', id, atUs, lostOverrides(operations));
+  }
+
+  #addOutage(verb: NodeOutage['verb'], id: NodeId, atUs: number, overrides: Deviation['overrides']): void {
+    const durationUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
+    if (durationUs <= 0) return;
+    const { name: node } = this.#simulator.node(id);
+    this.#outages.push({ position: [atUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
+  }
+
+  #sent({ atUs, other, detail }: TraceEntry, nth: number): void {
+    const decisionId = this.#simulator.decisions.packets.packetId();
+    const sent: SentPacket = { decisionId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
+    this.#packets.push(sent);
+    const packet = detail as AnyPacket;
+    this.#byPacket.set(packet, [...(this.#byPacket.get(packet) ?? []), sent]);
+  }
+
+  #received({ node, detail }: TraceEntry, { eventsUs }: NodeActivity): void {
+    const copies = this.#byPacket.get(detail as AnyPacket) ?? [];
+    const sent = copies.find(({ to, arrivalIndex }) => to === node && arrivalIndex === undefined);
+    if (sent !== undefined) sent.arrivalIndex = eventsUs.length - 1;
+  }
+
+  /** The packet arrives after the receiver's next event. */
+  #delayOf({ decisionId, position, to, arrivalIndex }: SentPacket): readonly Deviation[] {
+    const nextUs = arrivalIndex === undefined ? undefined : this.#activityOf(to).eventsUs[arrivalIndex + 1];
+    if (nextUs === undefined) return [];
+    const [sentUs] = position;
+    return [
+      { position, overrides: [{ decision: `${decisionId} latency`, value: nextUs + 1 - sentUs }], outage: undefined },
+    ];
+  }
+
+  #activityOf(node: NodeId): NodeActivity {
+    const idle = () => ({ outputs: 0, lastCrashState: '', atRisk: { kept: [], inFlight: [] }, eventsUs: [] });
+    return getOrCreate(this.#activities, node, idle);
+  }
+}
+
+/** When a node that goes down at `atUs` restarts. */
+function restartUs(atUs: number): number {
+  return (Math.floor(atUs / restartIntervalUs) + 1) * restartIntervalUs;
+}
+
+function lossOf({ decisionId, position }: SentPacket): Deviation {
+  return { position, overrides: [{ decision: `${decisionId} loss`, value: 1 }], outage: undefined };
+}

@@ -1,0 +1,292 @@
+/**
+ * Systematic search of a tiny scenario: first the default order of events, then every run with one deviation from it (a
+ * lost or late packet, a crash or a power loss), then every run with two, up to a bound (Emmi, Qadeer & Rakamaric,
+ * Delay-bounded scheduling, POPL 2011). Each run starts from the beginning. If two runs reach the same state, compared
+ * by a hash, only one is continued.
+ *
+ * Assumptions: the state of a process depends only on its inputs since it booted, which the sandbox enforces; 53-bit
+ * digests do not collide; and no deadline expires in only one of two merged runs, because the checker's record of times
+ * is not part of the state.
+ */
+
+import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
+import { describeElements } from '../../failures/shrink/describe-elements.ts';
+import { elementOf } from '../../failures/shrink/elements.ts';
+import { execute } from '../../run/execution.ts';
+import { signatureOf } from '../../run/index.ts';
+import { InputError } from '../../scenario/errors.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import { type PreparedScenario, runOptionsOf, runPrepared } from '../../scenario/loader/prepare.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
+import {
+  type Branch,
+  type BranchOptions,
+  type Expansion,
+  executeAll,
+  type KnownStates,
+  maxStates,
+  sortIntoSharedMemory,
+} from './branch.ts';
+import { type Deviation, type NodeOutage, scheduleOf, withOutageFaults } from './deviations.ts';
+
+export interface SearchOptions extends PoolOptions {
+  /** The most deviations in one run. */
+  readonly deviations: number;
+  /** Whether the search continues after a failure. */
+  readonly keepsGoing: boolean;
+  /** Whether runs that reach the same state are merged. Default: true. */
+  readonly prunes?: boolean;
+  /** Name and version of tutti, for the failure file. */
+  readonly toolVersion: string;
+  /** Ends the search early and keeps its results. */
+  readonly signal: AbortSignal | undefined;
+  readonly onProgress: (progress: SearchProgress) => void;
+}
+
+/** `done` of `total` runs with one deviation less have been extended. */
+export interface SearchProgress {
+  readonly deviations: number;
+  readonly total: number;
+  readonly done: number;
+  readonly runs: number;
+  readonly states: number;
+}
+
+/** Does not depend on the number of workers, unless the search was interrupted. */
+export interface SearchResult {
+  /** Number of runs with no deviation, with one, … */
+  readonly runs: readonly number[];
+  /** Of all runs together. */
+  readonly events: number;
+  /** Number of distinct states. */
+  readonly states: number;
+  /** Whether there were more states than can be remembered. */
+  readonly hasMoreStates: boolean;
+  /** Whether the search covered every run within the bound. */
+  readonly isComplete: boolean;
+  readonly isInterrupted: boolean;
+  /** Whether the default order delivers no message. */
+  readonly deliversNothing: boolean;
+  /** For each signature (the name of the violated rule), a failure with the fewest deviations, and its scenario. */
+  readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
+  /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
+  readonly workerDeaths: readonly string[];
+}
+
+/** @throws SetupError if scenario and protocol do not fit each other. */
+export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
+  const { keepsGoing, prunes = true, signal, toolVersion } = options;
+  rejectStartOrder(prepared);
+  // All faults end (heal) at `healAtUs`.
+  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
+  const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
+  const searched = withOutageFaults(prepared, allOutages);
+  const counts = new SearchCounts();
+  const isStopped = () => signal?.aborted === true;
+  const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
+  const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
+  // `mutant` names a deliberate bug in the protocol.
+  const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
+  const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: searched.protocolSpecifier }], options);
+  try {
+    counts.startLevel();
+    const defaultRun = executeAll(searched, [[]], branchOptions());
+    counts.add(defaultRun);
+    let { branches } = defaultRun;
+    for (let deviations = 1; deviations <= options.deviations && !isOver(); deviations++) {
+      counts.startLevel();
+      const next: Branch[] = [];
+      const total = branches.length;
+      let done = 0;
+      const addExpansion = (expansion: Expansion | string) => {
+        if (typeof expansion === 'string') counts.workerDeaths.push(expansion);
+        else {
+          counts.add(expansion);
+          if (deviations < options.deviations) next.push(...expansion.branches);
+        }
+        done++;
+        options.onProgress({ deviations, total, done, runs: totalOf(counts.runs), states: counts.states });
+        return !isOver();
+      };
+      await searchInParallel(pool, branches, branchOptions(), { take: addExpansion, isStopped });
+      branches = next;
+    }
+  } finally {
+    await pool.close();
+  }
+  const { runs, events, states, workerDeaths, failing } = counts;
+  const found = [...failing.values()].map((deviations) =>
+    failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), toolVersion }),
+  );
+  const [isInterrupted, isComplete] = [isStopped(), workerDeaths.length === 0 && !isOver()];
+  const hasMoreStates = states >= maxStates;
+  return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, workerDeaths };
+}
+
+class SearchCounts {
+  /** Number of runs with no deviation, with one, … */
+  readonly runs: number[] = [];
+  events = 0;
+  /** By signature, the deviations of the first run that failed. */
+  readonly failing = new Map<string, readonly Deviation[]>();
+  /** Why workers died. */
+  readonly workerDeaths: string[] = [];
+  readonly #states = new Set<number>();
+
+  /** Number of distinct states, at most `maxStates`. */
+  get states(): number {
+    return this.#states.size;
+  }
+
+  /** Begins to count runs with one more deviation. */
+  startLevel(): void {
+    this.runs.push(0);
+  }
+
+  /** An expansion is the result of all runs that extend one branch. */
+  add({ runs, events, states, failing }: Expansion): void {
+    this.runs.push((this.runs.pop() ?? 0) + runs);
+    this.events += events;
+    for (const state of states) if (this.#states.size < maxStates) this.#states.add(state);
+    for (const { signature, deviations } of failing) {
+      if (!this.failing.has(signature)) this.failing.set(signature, deviations);
+    }
+  }
+
+  knownStates(): KnownStates {
+    return sortIntoSharedMemory(this.#states);
+  }
+}
+
+function totalOf(runs: readonly number[]): number {
+  return runs.reduce((sum, count) => sum + count, 0);
+}
+
+/**
+ * Turns a failing run into a failure. Its counterexample has one element for each deviation: a description, and the
+ * result of a run without that deviation (`held` if no rule is violated). `runs`: how many the search took.
+ */
+function failureOfDeviations(
+  prepared: PreparedScenario,
+  deviations: readonly Deviation[],
+  { healAtUs, runs, toolVersion }: { readonly healAtUs: number; readonly runs: number; readonly toolVersion: string },
+): { readonly failure: Failure; readonly prepared: PreparedScenario } {
+  const outages = deviations.flatMap(({ outage }) => outage ?? []);
+  const searched = withOutageFaults(prepared, outages);
+  // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
+  const schedule = scheduleOf(deviations, healAtUs);
+  const failure = failureOf(searched, schedule, toolVersion);
+  if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
+  const describe = describeElements({ prepared: searched, schedule });
+  const faults = (schedule.faults ?? []).values();
+  const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
+    const others = deviations.filter((_, other) => other !== nth);
+    const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
+    // Look up the packet or the fault by the id of one of its decisions: the packet's fate, or the fault's duration.
+    const element = elementOf(
+      outage === undefined ? (first?.decision ?? '') : `fault ${faults.next().value?.fault} lasts`,
+    );
+    const description = element === undefined ? '' : describe(element);
+    return {
+      kind: 'fault',
+      description: outage === undefined ? description : `${description}${describeOutageEnd(outage)}`,
+      resultWithout,
+    };
+  });
+  const isMinimal = elements.every(({ resultWithout }) => resultWithout !== failure.violation.signature);
+  const counterexample = { elements, sizeBeforeShrinking: elements.length, runs, isMinimal };
+  return { failure: deviations.length === 0 ? failure : { ...failure, counterexample }, prepared: searched };
+}
+
+function describeOutageEnd({ verb, durationUs }: NodeOutage): string {
+  const lost = verb === 'crash' ? '' : ', and what it has not synced with it';
+  return `${lost}; it is back after ${formatDuration(durationUs)}`;
+}
+
+/**
+ * Searches branches on all workers. `take` gets the results in the order of the branches, so the result does not
+ * depend on which worker is faster. It gets a string if a worker died, and returns false to end the search.
+ */
+async function searchInParallel(
+  pool: Pool,
+  branches: readonly Branch[],
+  options: BranchOptions,
+  { take, isStopped }: { readonly take: (expansion: Expansion | string) => boolean; readonly isStopped: () => boolean },
+): Promise<void> {
+  const finished = new Map<number, Expansion | string>();
+  let startedCount = 0;
+  let takenCount = 0;
+  let isOver = false;
+  const work = async (_: unknown, worker: number) => {
+    while (!isOver && !isStopped() && startedCount < branches.length) {
+      const index = startedCount++;
+      const branch = branches[index] as Branch;
+      // `testCase` is the index of the pool's only scenario.
+      const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options }, worker);
+      if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
+      if (reply.kind !== 'expanded' && reply.kind !== 'worker-died')
+        throw new Error(`a branch is not answered by ${reply.kind}`);
+      finished.set(index, reply.kind === 'expanded' ? reply.expansion : reply.why);
+      for (
+        let expansion = finished.get(takenCount);
+        expansion !== undefined && !isOver;
+        expansion = finished.get(takenCount)
+      ) {
+        finished.delete(takenCount++);
+        isOver = !take(expansion);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: pool.size }, work));
+}
+
+/** The run without deviations. */
+export interface DefaultOrder {
+  readonly nodes: readonly string[];
+  /** 1 µs after the workload's last request, or after the last of its `effects`. Later deviations are not tried. */
+  readonly lastEffectUs: number;
+  readonly deliversNothing: boolean;
+}
+
+/** Effects are expected within this time after the workload's last request. */
+const afterLastOperationUs = 1_000_000;
+
+/** The effects of a request: a replica applies a message, a client gets a message or an answer, or a disk syncs. */
+const effects: ReadonlySet<string | undefined> = new Set([
+  'applied',
+  'delivered',
+  'outcome',
+  'readReturned',
+  'sync',
+  'syncDirectory',
+]);
+
+/** @throws SetupError if scenario and protocol do not fit each other. */
+export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
+  // With `defaults` in place of a seed, every random decision takes its fault-free default value.
+  const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
+  const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
+  const lastUs = operations.at(-1)?.atUs ?? 0;
+  let lastEffectUs = lastUs;
+  let isHealed = false;
+  const record = ({ what, name, atUs }: TraceEntry) => {
+    if (what === 'heal') isHealed = true;
+    else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs);
+  };
+  const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
+  const { simulator } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
+  return {
+    nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
+    lastEffectUs: lastEffectUs + 1,
+    deliversNothing: statistics.deliveries === 0,
+  };
+}
+
+/** Deviations have absolute times. A program that starts `after` another delays the workload, and so shifts them. */
+function rejectStartOrder({ scenario, errorAt }: PreparedScenario): void {
+  const program = scenario.programs?.find(({ after }) => after.length > 0);
+  if (program === undefined) return;
+  const message = 'an exhaustive search does not support `after`';
+  throw new InputError([errorAt(['programs', program.name, 'after'], message, 'use tutti explore')]);
+}

@@ -1,0 +1,358 @@
+/**
+ * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then one mutant
+ * of each protocol, which the checker must catch. Then all scenarios run with the first seed, all with the second, and
+ * so on. At the end, failures are run again to record their random choices, and shrunk. With a fixed number of seeds,
+ * the results do not depend on the number of workers.
+ *
+ * Failures are grouped by test case (scenario or regression) and by signature (the name of the failed check). For
+ * programs under `chaos`, each class of faults has its own groups.
+ */
+
+import { type Regression, regressionExpectation } from '../failures/file.ts';
+import { fingerprintOf } from '../scenario/loader/fingerprint.ts';
+import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
+import type { RecordedFailure } from './batch/records.ts';
+import { type FailedRun, type SeedListener, SeedLoop } from './batch/seed-loop.ts';
+import type { RunRequest } from './batch/tasks.ts';
+import { evaluateMutationCheck, isMissed, type PlannedMutationCheck, planMutationChecks } from './mutation-check.ts';
+import {
+  type ExplorationResults,
+  isInShard,
+  type MutationCheck,
+  type Shard,
+  type TestCase,
+  testCaseOf,
+  unsharded,
+} from './results.ts';
+import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
+import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
+import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
+import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
+import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
+import type { TestCaseSource } from './workers/tasks.ts';
+
+export interface ExplorePlan {
+  readonly regressions: readonly Regression[];
+  readonly scenarios: readonly { readonly input: ScenarioInput; readonly prepared: PreparedScenario }[];
+}
+
+export interface ExplorationOptions extends PoolOptions {
+  /** Name and version, for failure files. */
+  readonly toolVersion: string;
+  /** Number of seeds for each scenario. Undefined: as many as fit into `forMs`. */
+  readonly seeds: number | undefined;
+  /** Default: 1. */
+  readonly firstSeed?: number | undefined;
+  /** Real time, shrinking included. A run that is still in progress then is aborted. */
+  readonly forMs: number | undefined;
+  /** The longest real time for one run. Default: `programTimeoutMs` for programs, and no limit for protocols. */
+  readonly timeoutMs?: number | undefined;
+  /** Repeats rounds of `seeds` until every coverage point (`sometimes`) was reached. */
+  readonly untilCovered: boolean;
+  /** The part of the seeds that this machine runs. Undefined: all. */
+  readonly shard: Shard | undefined;
+  /** The share of runs that are executed twice to check determinism, in parts per million. */
+  readonly selfCheckPpm: number;
+  readonly stopOnFirst: boolean;
+  /** The most runs for shrinking one failure; 0 does not shrink. */
+  readonly shrinkRuns: number;
+  /** Ends the exploration early and keeps its results. */
+  readonly signal: AbortSignal | undefined;
+  readonly listener: SeedListener & ShrinkListener & { onStart?(testCases: readonly TestCase[]): void };
+}
+
+/** The most rounds for `untilCovered`. */
+const maxRounds = 20;
+
+/**
+ * Further groups of failures are recorded, but not shrunk, unless they appear in the table of fault classes (for
+ * programs).
+ */
+const maxShrunkGroups = 10;
+
+/** Even a very short time limit allows each scenario one run of this length. */
+const firstRunMs = 5_000;
+
+/** `limits.events` ends a run of a protocol within minutes. For programs, as many events could take days. */
+const programTimeoutMs = 300_000;
+
+/** After an interrupt, failures are recorded for this long. Docker kills after 10 seconds, Kubernetes after 30. */
+const graceMs = 8_000;
+
+/** How long it takes to shrink most failures. */
+const shrinkMs = 60_000;
+
+/** Errors in scenarios and protocols are returned in the results, not thrown. */
+export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<ExplorationResults> {
+  const startedMs = performance.now();
+  const { shard = unsharded, signal, toolVersion, forMs = Number.POSITIVE_INFINITY } = options;
+  const endMs = startedMs + forMs;
+  const testCases = testCasesOf(plan);
+  options.listener.onStart?.(testCases);
+  const isFirstShard = shard.index === 1;
+  const scenarios = plan.scenarios.map(({ input, prepared }) => {
+    return { source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier } as const, prepared };
+  });
+  const mutationChecks = isFirstShard ? planMutationChecks(scenarios) : [];
+  const sources: TestCaseSource[] = [
+    ...plan.regressions.map(
+      ({ failureFile }) => ({ kind: 'regression', file: failureFile.file, text: failureFile.text }) as const,
+    ),
+    ...scenarios.map(({ source }) => source),
+    ...mutationChecks.flatMap(({ source }) => (source === undefined ? [] : [source])),
+  ];
+  const pool = openPool(sources, options);
+  let grace: NodeJS.Timeout | undefined;
+  const stop = () => {
+    pool.stop();
+    grace = setTimeout(() => pool.giveUp(), graceMs);
+  };
+  signal?.addEventListener('abort', stop);
+  const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
+    ...options,
+    buildsTimelines: false,
+    timeoutMsOf: (testCase) => options.timeoutMs ?? defaultTimeoutMs(plan, testCase),
+    failuresOf: (ran) => failedRunsOf(ran, testCases[ran.testCase]),
+    isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
+  });
+  let mutationCheckResults: readonly MutationCheck[] = [];
+  try {
+    const regressions = plan.regressions.map((_, testCase) => ({ testCase, seedIndex: 0, seed: '' }));
+    if (isFirstShard) await loop.run(regressions.values());
+    mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, signal);
+    if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, testCases, { ...options, endMs });
+    await recordFailures(loop, pool, testCases, { ...options, endMs });
+    // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
+    await recordShortest(regrouped(testCases, loop), loop, endMs);
+  } finally {
+    signal?.removeEventListener('abort', stop);
+    clearTimeout(grace);
+    await pool.close();
+  }
+  // `bug`: an error in tutti itself.
+  const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
+  const missing = missingRuns(plan, options, loop);
+  const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
+  const hasError = bug !== undefined || setupErrors.size > 0 || mutationCheckResults.some(isMissed);
+  return {
+    toolVersion,
+    plan: explorationFingerprint(plan, options),
+    testCases,
+    seeds: missing > 0 ? undefined : options.seeds,
+    shard: options.shard,
+    wantsCoverage: options.untilCovered,
+    runs,
+    runsWithoutResult,
+    runsCutOff,
+    runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
+    recorded: [
+      ...new Set(
+        [...groupFailures({ testCases, runs }), ...regrouped(testCases, loop)].flatMap((group) =>
+          recordedFailuresOf(group, loop),
+        ),
+      ),
+    ],
+    mutationChecks: mutationCheckResults,
+    errors: [
+      ...mutationChecks.flatMap(({ error }) => error ?? []),
+      ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
+    ],
+    testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
+    bug,
+    ended,
+    timing: { wallMs: performance.now() - startedMs, workers: options.workers },
+  };
+}
+
+function defaultTimeoutMs({ regressions, scenarios }: ExplorePlan, testCase: number): number | undefined {
+  const { prepared } = regressions[testCase] ?? scenarios[testCase - regressions.length]!;
+  return prepared.scenario.programs === undefined ? undefined : programTimeoutMs;
+}
+
+/** With `forMs`, the number of requested runs that were cut off or never started. */
+function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, runsWithoutResult }: SeedLoop): number {
+  const { seeds, forMs, shard = unsharded } = options;
+  if (seeds === undefined || forMs === undefined) return 0;
+  const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
+  return Math.ceil((seeds - shard.index + 1) / shard.of) * plan.scenarios.length - made;
+}
+
+/**
+ * A hash of scenarios (with their `--set` overrides), code (with the `mutant`, a deliberate bug) and options. Shards
+ * with the same hash belong together.
+ */
+function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
+  const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered } = options;
+  const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered });
+  const texts = [
+    ...regressions.map(({ failureFile, prepared }) => [failureFile.text, prepared.fingerprint]),
+    ...scenarios.map(({ input, prepared }) => [
+      input.text,
+      input.set,
+      prepared.mutant,
+      prepared.protocolSpecifier,
+      prepared.fingerprint,
+    ]),
+  ];
+  return fingerprintOf([['', optionsText], ...texts.map((text, at) => [`${at}`, JSON.stringify(text)] as const)]);
+}
+
+function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase[] {
+  return [
+    ...regressions.map(({ failureFile, prepared, name }) => {
+      return {
+        ...testCaseOf(prepared, []),
+        file: failureFile.file,
+        name,
+        isRegression: true,
+        ...regressionExpectation,
+      };
+    }),
+    ...scenarios.map(({ prepared, input }) => testCaseOf(prepared, input.set ?? [])),
+  ];
+}
+
+/** `firstSource`: the index of the first mutation check in the sources of the pool. */
+async function runMutationChecks(
+  planned: readonly PlannedMutationCheck[],
+  firstSource: number,
+  pool: Pool,
+  signal: AbortSignal | undefined,
+): Promise<readonly MutationCheck[]> {
+  const results: MutationCheck[] = [];
+  let next = firstSource;
+  for (const plannedMutationCheck of planned) {
+    const { mutationCheck, source } = plannedMutationCheck;
+    if (source === undefined || mutationCheck.seed === null || signal?.aborted) {
+      results.push(mutationCheck);
+      continue;
+    }
+    const reply = await pool.run(
+      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, hasSelfCheck: false },
+      0,
+    );
+    if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
+    else if (reply.kind === 'worker-died') results.push({ ...mutationCheck, description: reply.why });
+    else if (reply.kind === 'setup-error') results.push({ ...mutationCheck, description: reply.error.message });
+    else if (reply.kind === 'bug') results.push({ ...mutationCheck, description: reply.message });
+    else results.push(mutationCheck);
+  }
+  return results;
+}
+
+/** `endMs` is a time of `performance.now()`. */
+type TimedOptions = ExplorationOptions & { readonly endMs: number };
+
+/** The choice of seeds for one test case. `order` has learned from the first `learnedRuns` of the `requests`. */
+interface Search {
+  readonly order: SeedOrder;
+  readonly requests: RunRequest[];
+  learnedRuns: number;
+}
+
+/** Learns from the runs that choose the next seed. Yields a promise while one of them is in progress. */
+function* learn(search: Search, loop: SeedLoop): Generator<Promise<void>> {
+  for (; search.learnedRuns < runsToLearnFrom(search.requests.length); search.learnedRuns++) {
+    const request = search.requests[search.learnedRuns]!;
+    // Each idle worker resumes this generator, so a single `yield` is not enough.
+    for (let end = loop.endOf(request); end !== undefined; end = loop.endOf(request)) yield end;
+    const result = loop.resultOf(request);
+    if (result !== undefined) search.order.learn(result);
+  }
+}
+
+async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options: TimedOptions): Promise<void> {
+  const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = unsharded, forMs, endMs, shrinkRuns } = options;
+  const searches = testCases.map(
+    (testCase): Search => ({ order: new SeedOrder(testCase, firstSeed, shard), requests: [], learnedRuns: 0 }),
+  );
+  // Reserves time for shrinking the failures found so far.
+  const leftMs = () =>
+    endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
+  function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<void>> {
+    for (let seedIndex = from; seedIndex < to; seedIndex++) {
+      if (!isInShard(seedIndex, shard)) continue;
+      if ([...indexes].every((testCase) => loop.setupErrors.has(testCase))) return;
+      for (const testCase of indexes) {
+        const search = searches[testCase]!;
+        yield* learn(search, loop);
+        const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
+        if (allowedMs <= 0) return;
+        const request = { testCase, seedIndex, seed: search.order.next(), untilMs: Date.now() + allowedMs };
+        // Only for programs under `chaos` do results influence which seeds come next.
+        if (testCases[testCase]!.faultClasses !== null) search.requests.push(request);
+        yield request;
+      }
+    }
+  }
+  const scenarios = new Set([...testCases.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
+  await loop.run(requests(0, seeds, scenarios));
+  for (let round = 1; options.untilCovered && round < maxRounds && !loop.isInterrupted; round++) {
+    const testCaseIndexes = uncoveredTestCases({ testCases, runs: loop.runs });
+    if (testCaseIndexes.size === 0) return;
+    await loop.run(requests(round * seeds, (round + 1) * seeds, testCaseIndexes));
+  }
+}
+
+/**
+ * Records and shrinks the shortest failure (by events) of each group, then a few others, which may have another cause.
+ */
+async function recordFailures(
+  loop: SeedLoop,
+  pool: Pool,
+  testCases: readonly TestCase[],
+  options: TimedOptions,
+): Promise<void> {
+  const groups = groupFailures({ testCases, runs: loop.runs });
+  await recordShortest(groups, loop, options.endMs);
+  if (options.shrinkRuns === 0) return;
+  // A group's cell in the table of results: its class of faults and its kind of finding.
+  const cellOfGroup = ({ testCase, runs }: FailureGroup) => cellOf(runs[0]!.result, testCases[testCase]);
+  const shrunk = groups.filter((group, index) => {
+    const cell = cellOfGroup(group);
+    if (cell === undefined) return index < maxShrunkGroups;
+    return !alsoFailsWithoutFaults(cell, groups.filter(({ testCase }) => testCase === group.testCase).map(cellOfGroup));
+  });
+  const shortest = shrunk.flatMap((group) => recordedFailuresOf(group, loop).slice(0, 1));
+  await shrinkFailures(shortest, loop, pool, options);
+  if (loop.isInterrupted || performance.now() >= options.endMs) return;
+  // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
+  const others = failedRunsIn(
+    shrunk.filter(({ signature }) => signature !== 'contract/limit-exceeded'),
+    1,
+    maxPerGroup,
+  );
+  await loop.record(others, Date.now() + options.endMs - performance.now());
+  await shrinkFailures(
+    others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
+    loop,
+    pool,
+    { ...options, doneBefore: shortest.length },
+  );
+}
+
+/** Records the shortest failure of each group. Only a group without any recorded failure may take time after `endMs`. */
+async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, endMs: number): Promise<void> {
+  const unrecorded = groups.filter((group) => recordedFailuresOf(group, loop).length === 0);
+  const others = groups.filter((group) => !unrecorded.includes(group));
+  await loop.record(failedRunsIn(unrecorded, 0, 1));
+  await loop.record(failedRunsIn(others, 0, 1), Date.now() + endMs - performance.now());
+}
+
+function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {
+  return groups.flatMap(({ key, signature, runs }) =>
+    runs.slice(from, to).map((ran) => ({ ran, signature, groupKey: key })),
+  );
+}
+
+/** The groups of failures, by the faults that are left after shrinking. */
+function regrouped(testCases: readonly TestCase[], loop: SeedLoop): readonly FailureGroup[] {
+  const { runs } = loop;
+  const recorded = groupFailures({ testCases, runs }).flatMap((group) => recordedFailuresOf(group, loop));
+  return groupFailures({ testCases, runs, recorded });
+}
+
+/** The recorded failures among the runs of a group with the fewest events. */
+function recordedFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly RecordedFailure[] {
+  return runs.slice(0, maxPerGroup).flatMap((ran) => loop.recorded(ran, signature) ?? []);
+}

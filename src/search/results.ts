@@ -1,0 +1,116 @@
+/** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
+
+import { inputHashOf } from '../failures/failure.ts';
+import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
+import type { PreparedScenario } from '../scenario/loader/prepare.ts';
+import type { BatchTestCase, RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
+
+/** A scenario, or a regression (the failure file of a fixed bug), that is explored. */
+export interface TestCase extends BatchTestCase {
+  readonly file: string;
+  /** The name of the scenario, or of the regression's file. */
+  readonly name: string;
+  readonly protocol: string;
+  /** The variant of the protocol with a known bug, if one runs. */
+  readonly mutant: string | null;
+  /** The value of `--protocol`. */
+  readonly protocolSpecifier: string | null;
+  /** The values of `--set`. */
+  readonly sets: readonly string[];
+  /** A hash of the scenario's data and the protocol's file. Distinguishes test cases of the same name. */
+  readonly inputHash: string;
+  /** The coverage points (named rare events) that the scenario expects some seed to reach. */
+  readonly sometimes: readonly string[];
+  /** All coverage points that the protocol can report. */
+  readonly reachable: readonly string[];
+  /**
+   * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
+   * without `chaos`, and unless the expected verdict is `held` (no violation).
+   */
+  readonly faultClasses: readonly FaultClass[] | null;
+}
+
+/** `sets` are the values of `--set`. */
+export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]): TestCase {
+  const { file, data, scenario, protocol, mutant, protocolSpecifier } = prepared;
+  return {
+    file,
+    name: scenario.name,
+    protocol: protocol.name,
+    mutant: mutant ?? null,
+    protocolSpecifier: protocolSpecifier ?? null,
+    sets,
+    inputHash: inputHashOf(data, protocolSpecifier),
+    isRegression: false,
+    expect: scenario.expect,
+    seed: scenario.seed,
+    sometimes: scenario.sometimes,
+    reachable: protocol.sometimes ?? [],
+    faultClasses:
+      scenario.programs && scenario.chaos && scenario.expect.kind === 'held' ? allowedClasses(scenario.chaos) : null,
+  };
+}
+
+/** The result of running a mutant that the checks must catch, or why a protocol has none. */
+export interface MutationCheck {
+  readonly protocol: string;
+  /** Null if the protocol has no mutation check. */
+  readonly mutant: string | null;
+  readonly scenario: string | null;
+  readonly seed: string | null;
+  readonly isCaught: boolean;
+  /** The check that caught it, or why it was not caught or run. */
+  readonly description: string;
+}
+
+/** Real time, which differs between executions. */
+export interface Timing {
+  readonly wallMs: number;
+  readonly workers: number;
+}
+
+export interface ExplorationResults {
+  /** The name and version of tutti. */
+  readonly toolVersion: string;
+  /** A hash of scenarios, code and options, equal for all shards of an exploration. */
+  readonly plan: string;
+  readonly testCases: readonly TestCase[];
+  /** Seeds per scenario. Undefined if a time limit decided their number. */
+  readonly seeds: number | undefined;
+  /** Undefined if all seeds were run. */
+  readonly shard: Shard | undefined;
+  /** `--until-covered`: seeds are added until every expected coverage point is reached. */
+  readonly wantsCoverage: boolean;
+  /** In order of test case and seed index. */
+  readonly runs: readonly RunRecord[];
+  /** Runs without a result, because their worker died or they hang. They fail the exploration. */
+  readonly runsWithoutResult: readonly RunWithoutResult[];
+  /** Runs that were in progress when `--for` ended, and not yet for unusually long. */
+  readonly runsCutOff: readonly RunWithoutResult[];
+  /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
+  readonly runsNotStarted: number;
+  /** The recorded failures, by test case, table cell, violated rule, events up to the violation, and seed index. */
+  readonly recorded: readonly RecordedFailure[];
+  readonly mutationChecks: readonly MutationCheck[];
+  readonly errors: readonly ScenarioError[];
+  /** The indexes of the test cases whose runs one of the `errors` has ended. */
+  readonly testCasesEndedByError: readonly number[];
+  /** A bug in tutti that ended the exploration. */
+  readonly bug: { readonly message: string; readonly stack: string } | undefined;
+  /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */
+  readonly ended: 'done' | 'interrupted' | 'first-failure' | 'partial';
+  readonly timing: Timing;
+}
+
+/** The part of an exploration that one machine runs: every `of`-th seed, starting with number `index`. */
+export interface Shard {
+  /** From 1. */
+  readonly index: number;
+  readonly of: number;
+}
+
+export const unsharded: Shard = { index: 1, of: 1 };
+
+export function isInShard(seedIndex: number, { index, of }: Shard): boolean {
+  return seedIndex % of === index - 1;
+}

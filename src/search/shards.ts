@@ -1,0 +1,194 @@
+/**
+ * Merges the results of several machines, each of which has run one shard of the seeds. Each machine writes a blob: one
+ * line with everything but the runs, one line for each run, because all runs together may exceed the maximum string
+ * length, and a checksum. Only the same version of tutti reads it.
+ */
+
+import { createHash } from 'node:crypto';
+import { failureText, readFailure } from '../failures/file.ts';
+import { errorAt } from '../scenario/errors.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import type { RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
+import type { ExplorationResults, MutationCheck, Shard } from './results.ts';
+import { maxPerGroup } from './summary.ts';
+
+export interface ShardFile {
+  readonly file: string;
+  readonly results: ExplorationResults;
+}
+
+/** A reason why the merged results are incomplete. */
+export interface ShardProblem {
+  /** Undefined for a missing shard. */
+  readonly file: string | undefined;
+  readonly description: string;
+}
+
+export interface MergeResult {
+  readonly results: ExplorationResults;
+  readonly problems: readonly ShardProblem[];
+}
+
+/** Leaves out shards of other explorations and duplicates, and reports them and missing shards as problems. */
+export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeResult {
+  const reference = mostCommonExploration(files);
+  const problems: ShardProblem[] = [];
+  const byIndex = new Map<number, ShardFile>();
+  const { of } = reference.results.shard ?? { of: 1 };
+  for (const one of files) {
+    const { file, results } = one;
+    const { index } = results.shard ?? { index: 1 };
+    const other = byIndex.get(index);
+    if (explorationKey(one) !== explorationKey(reference)) {
+      problems.push({ file, description: `is from another exploration than ${reference.file}, and was ignored` });
+    } else if (other !== undefined) {
+      problems.push({ file, description: `is shard ${index} of ${of} like ${other.file}, and was ignored` });
+    } else byIndex.set(index, one);
+  }
+  for (let index = 1; index <= of; index++) {
+    if (!byIndex.has(index)) problems.push({ file: undefined, description: `shard ${index} of ${of} is missing` });
+  }
+  const all = [...byIndex].sort(([one], [another]) => one - another).map(([, { results }]) => results);
+  return { results: joinResults(all, reference.results, byIndex.size < of), problems };
+}
+
+function joinResults(
+  all: readonly ExplorationResults[],
+  { testCases, toolVersion, plan, seeds, wantsCoverage }: ExplorationResults,
+  isPartial: boolean,
+): ExplorationResults {
+  const endings = new Set(all.map(({ ended }) => ended));
+  const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
+  const byTestCaseAndSeed = (one: RunRecord | RunWithoutResult, other: RunRecord | RunWithoutResult) =>
+    one.testCase - other.testCase || one.seedIndex - other.seedIndex;
+  const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
+  return {
+    toolVersion,
+    plan,
+    testCases,
+    seeds,
+    shard: undefined,
+    wantsCoverage,
+    runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
+    runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
+    runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
+    runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
+    recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
+    mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
+    errors: [...errors.values()],
+    testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
+    // A bug in tutti itself.
+    bug: all.find(({ bug }) => bug !== undefined)?.bug,
+    ended: isPartial && ended === 'done' ? 'partial' : ended,
+    timing: {
+      wallMs: Math.max(...all.map(({ timing }) => timing.wallMs)),
+      workers: all.reduce((total, { timing }) => total + timing.workers, 0),
+    },
+  };
+}
+
+/**
+ * Of the failures with the same test case and violated rule (`groupKey`), keeps those with the fewest events: as many
+ * as one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the
+ * classes of faults, and shrinking may have removed some.
+ */
+function shortestFailures(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
+  const sorted = [...recorded].sort(
+    (one, other) =>
+      one.testCase - other.testCase ||
+      (one.groupKey < other.groupKey ? -1 : one.groupKey > other.groupKey ? 1 : 0) ||
+      one.events - other.events ||
+      one.seedIndex - other.seedIndex,
+  );
+  const counts = new Map<string, number>();
+  return sorted.filter(({ groupKey, failure }) => {
+    const count = (counts.get(groupKey) ?? 0) + 1;
+    counts.set(groupKey, count);
+    return count <= maxPerGroup || failure.folder !== undefined;
+  });
+}
+
+function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): ShardFile {
+  const sameExploration = (one: ShardFile) =>
+    files.filter((other) => explorationKey(other) === explorationKey(one)).length;
+  return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
+}
+
+/** `toolVersion` is the version of tutti, and `plan` a hash of scenarios, code and options. */
+function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): string {
+  return `${toolVersion} ${plan} ${shard?.of ?? 1}`;
+}
+
+/** Incremented when the format changes. */
+const blobFormat = 9;
+
+/** Such as `shard-2-of-4.json`. */
+export function blobName({ index, of }: Shard): string {
+  return `shard-${index}-of-${of}.json`;
+}
+
+/** Lines without line ends. */
+export function* blobLines({ runs, ...results }: ExplorationResults): Generator<string> {
+  const checksum = createHash('sha256');
+  const recorded = results.recorded.map((one) => ({
+    ...one,
+    failure: JSON.parse(failureText(one.failure)) as unknown,
+  }));
+  for (const part of [{ blob: blobFormat, ...results, recorded }, ...runs]) {
+    const line = JSON.stringify(part, mapToJson);
+    checksum.update(line);
+    yield line;
+  }
+  yield checksumMark + checksum.digest('hex');
+}
+
+/** The last line begins with this. */
+const checksumMark = 'sha256 ';
+
+export function readBlob(lines: Iterable<string>, file: string): ExplorationResults | ScenarioError {
+  const fileError = (message: string) => errorAt({ file, line: 0, column: 0 }, message, 'run this shard again');
+  const checksum = createHash('sha256');
+  const parts: unknown[] = [];
+  let last = '';
+  try {
+    for (const line of lines) {
+      last = line;
+      if (line.startsWith(checksumMark)) break;
+      checksum.update(line);
+      parts.push(JSON.parse(line, mapFromJson));
+    }
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return fileError('is incomplete or damaged');
+  }
+  const [header, ...runs] = parts as [BlobHeader | null, ...RunRecord[]];
+  if (parts.length > 0 && header?.blob !== blobFormat) return fileError('was written by another version of tutti');
+  if (header == null || last !== checksumMark + checksum.digest('hex')) return fileError('is incomplete or damaged');
+  const { blob: _, ...results } = header;
+  const recorded: RecordedFailure[] = [];
+  for (const one of results.recorded) {
+    const failure = readFailure(JSON.stringify(one.failure), file);
+    if (!('schedule' in failure)) return failure;
+    recorded.push({ ...one, failure });
+  }
+  return { ...results, recorded, runs };
+}
+
+type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
+
+/** JSON has no maps. */
+interface MapJson {
+  readonly '#map': readonly (readonly [string, number])[];
+}
+
+function mapToJson(_key: string, value: unknown): unknown {
+  return value instanceof Map ? { '#map': [...value] } : value;
+}
+
+function mapFromJson(_key: string, value: unknown): unknown {
+  return isMapJson(value) ? new Map(value['#map']) : value;
+}
+
+function isMapJson(value: unknown): value is MapJson {
+  return typeof value === 'object' && value !== null && Object.hasOwn(value, '#map');
+}

@@ -1,0 +1,218 @@
+/**
+ * Runs tasks in worker threads, or in the main thread if there are none. If a worker runs out of memory or is silent
+ * for too long, only its current task is lost: the next task gets a new worker. The main thread is not watched.
+ */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { availableHeapMb } from '../batch/memory.ts';
+import type { SeedWorkers } from '../batch/seed-loop.ts';
+import type { SeedReply } from '../batch/tasks.ts';
+import {
+  type Heartbeat,
+  openTaskRunner,
+  type ShrinkRun,
+  type Task,
+  type TaskResult,
+  type TestCaseSource,
+} from './tasks.ts';
+import type { WorkerData } from './worker.ts';
+
+export interface PoolOptions {
+  /** Number of threads. 0 runs tasks in the main thread. */
+  readonly workers: number;
+  /** A worker that is silent for longer is ended. */
+  readonly heartbeatTimeoutMs: number;
+  /** Heap of each thread. Undefined: an equal share of the available memory. */
+  readonly memoryMb: number | undefined;
+  /** Without threads, a task blocks the caller of `stop`. So tasks poll this too. */
+  readonly isInterrupted?: (() => boolean) | undefined;
+  readonly onShrinkRun: () => void;
+  /** Called with the output of protocol code. */
+  readonly onOutput: (text: string) => void;
+}
+
+export interface Pool {
+  /** Number of parallel tasks, at least 1. */
+  readonly size: number;
+  /** `worker` counts from 0. Each worker takes one task at a time. */
+  run(task: Task, worker: number): Promise<TaskResult>;
+  /** Aborts the runs of seeds, and ends shrinking with the smallest failures so far. */
+  stop(): void;
+  /** Stops waiting: current and later tasks are answered with `given-up`. */
+  giveUp(): void;
+  close(): Promise<void>;
+}
+
+/**
+ * The pool with the narrower type that the loop over seeds needs. The cast is safe: that loop sends only a `SeedTask`,
+ * whose result is always a `SeedReply`.
+ */
+export function seedWorkersOf(pool: Pool): SeedWorkers {
+  return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };
+}
+
+/** `sources` are the scenarios and failure files that tasks refer to by index. */
+export function openPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
+  return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
+}
+
+function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkRun, isInterrupted }: PoolOptions): Pool {
+  let isStopped = false;
+  let hasGivenUp = false;
+  const taskRunner = openTaskRunner(sources, () => isStopped || isInterrupted?.() === true);
+  return {
+    size: 1,
+    async run(task) {
+      // Lets the process handle signals between tasks.
+      await nextTurn();
+      if (hasGivenUp) return { kind: 'given-up' };
+      return taskRunner.run(task, (status) => {
+        if (status.kind === 'shrink-run') onShrinkRun();
+      });
+    },
+    stop() {
+      isStopped = true;
+    },
+    giveUp() {
+      hasGivenUp = true;
+    },
+    close: async () => undefined,
+  };
+}
+
+/** Starting takes longer than answering: all workers load protocols at the same time. */
+const startTimeoutMs = 60_000;
+
+class ThreadPool implements Pool {
+  readonly size: number;
+  readonly #stop = new Int32Array(new SharedArrayBuffer(4));
+  readonly #start: () => WorkerThread;
+  readonly #threads: (WorkerThread | undefined)[];
+  #hasGivenUp = false;
+
+  constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
+    this.size = options.workers;
+    const memoryMb = options.memoryMb ?? heapPerWorkerMb(options.workers);
+    this.#start = () => new WorkerThread({ sources, stop: this.#stop }, { ...options, memoryMb });
+    this.#threads = Array.from({ length: options.workers });
+  }
+
+  async run(task: Task, worker: number): Promise<TaskResult> {
+    if (this.#hasGivenUp) return { kind: 'given-up' };
+    const previous = this.#threads[worker];
+    const thread = previous === undefined || previous.hasFailed ? this.#start() : previous;
+    this.#threads[worker] = thread;
+    const reply = await thread.run(task);
+    if (thread.hasFailed) {
+      this.#threads[worker] = undefined;
+      // Not awaited, because a worker that cannot be ended must not delay the others.
+      void thread.end();
+    }
+    return reply;
+  }
+
+  stop(): void {
+    Atomics.store(this.#stop, 0, 1);
+  }
+
+  giveUp(): void {
+    this.#hasGivenUp = true;
+    for (const thread of this.#threads) thread?.giveUp();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#threads.map((thread) => thread?.end()));
+  }
+}
+
+const checksPerTimeout = 10;
+
+/** A thread with its current task. */
+class WorkerThread {
+  /** Whether the thread has died or gone silent. It may also die between tasks. */
+  hasFailed = false;
+  readonly #worker: Worker;
+  readonly #heartbeatTimeoutMs: number;
+  #isReady = false;
+  #onReply: ((reply: TaskResult) => void) | undefined;
+  #heartbeatTimer: NodeJS.Timeout | undefined;
+  #checksWithoutHeartbeat = 0;
+
+  constructor(workerData: WorkerData, options: PoolOptions & { readonly memoryMb: number }) {
+    const { memoryMb, heartbeatTimeoutMs, onOutput, onShrinkRun } = options;
+    this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
+    this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
+      workerData,
+      resourceLimits: { maxOldGenerationSizeMb: memoryMb },
+      stdout: true,
+    });
+    this.#worker.stdout.setEncoding('utf8').on('data', onOutput);
+    this.#worker
+      .on('message', (message: 'ready' | ShrinkRun | Heartbeat | TaskResult) => {
+        if (message === 'ready') {
+          this.#started();
+          return;
+        }
+        this.#checksWithoutHeartbeat = 0;
+        if (message.kind === 'shrink-run') onShrinkRun();
+        else if (message.kind !== 'alive') this.#reply(message);
+      })
+      .on('error', (error: Error) => {
+        const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+        this.#fail(isMemory ? `out of memory, with ${memoryMb} MB of heap` : `its worker died: ${error.message}`);
+      })
+      .on('exit', (code) => this.#fail(`its worker ended by itself, with code ${code}`));
+  }
+
+  run(task: Task): Promise<TaskResult> {
+    return new Promise((resolve) => {
+      this.#onReply = resolve;
+      this.#watchHeartbeat(
+        this.#isReady ? this.#heartbeatTimeoutMs : Math.max(this.#heartbeatTimeoutMs, startTimeoutMs),
+      );
+      this.#worker.postMessage(task);
+    });
+  }
+
+  #started(): void {
+    this.#isReady = true;
+    if (this.#onReply !== undefined) this.#watchHeartbeat(this.#heartbeatTimeoutMs);
+  }
+
+  /** Counts several short intervals. If the whole process is suspended, only one of them passes. */
+  #watchHeartbeat(ms: number): void {
+    clearInterval(this.#heartbeatTimer);
+    this.#checksWithoutHeartbeat = 0;
+    this.#heartbeatTimer = setInterval(() => {
+      if (++this.#checksWithoutHeartbeat >= checksPerTimeout) this.#fail(`no sign of life for ${ms / 1000}s`);
+    }, ms / checksPerTimeout);
+  }
+
+  giveUp(): void {
+    this.#reply({ kind: 'given-up' });
+  }
+
+  async end(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  #reply(reply: TaskResult): void {
+    clearInterval(this.#heartbeatTimer);
+    this.#onReply?.(reply);
+    this.#onReply = undefined;
+  }
+
+  /** A worker that dies before it is ready is a bug in tutti, not the fault of a run. */
+  #fail(why: string): void {
+    this.hasFailed = true;
+    const bug = { message: `a worker cannot start: ${why}`, stack: why };
+    this.#reply(this.#isReady ? { kind: 'worker-died', why } : { kind: 'bug', ...bug });
+  }
+}
+
+/** An equal share of the available memory, between 256 and 4096 MB. */
+function heapPerWorkerMb(workers: number): number {
+  const partMb = Math.floor(availableHeapMb() / workers);
+  return Math.min(4096, Math.max(256, partMb));
+}

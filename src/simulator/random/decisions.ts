@@ -1,0 +1,110 @@
+import type { NodeId } from '../../contract/index.ts';
+import type { NodeNameLookup } from './decision-id.ts';
+import { deriveKey, hashText, mix32, type RandomKey } from './hash.ts';
+import {
+  type DecisionRecorder,
+  type IdTranslation,
+  type NodeIdLookup,
+  Overrides,
+  type RecordedDecision,
+} from './overrides.ts';
+import { PacketDecisions } from './packet-decisions.ts';
+import { type Schedule, seedOf } from './schedule.ts';
+
+/**
+ * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
+ * schedule (a seed, and overrides that fix values by id or by wildcard pattern) and the id, never on earlier decisions.
+ * So when the shrinker removes one fault, all other decisions keep their values.
+ */
+export class Decisions {
+  /** Decisions about packets: a fast path that builds no id strings. */
+  readonly packets: PacketDecisions;
+  /** Decisions that differ from their default, in order; undefined unless recording. */
+  readonly recorded: RecordedDecision[] | undefined;
+  /**
+   * Choices that the state of the run determined, such as which node "crash the leader" hit, as decisions that
+   * reproduce them. Undefined unless recording.
+   */
+  readonly determined: RecordedDecision[] | undefined;
+  readonly #key: RandomKey | undefined;
+  readonly #overrides: Overrides;
+  readonly #nameOf: NodeNameLookup;
+  readonly #nowUs: () => number;
+  readonly #record: DecisionRecorder | undefined;
+
+  /** `idOf` finds the nodes that overrides name. `nowUs` gives the time for recorded decisions. */
+  constructor(
+    schedule: Schedule,
+    options: {
+      readonly nameOf: NodeNameLookup;
+      readonly idOf?: NodeIdLookup;
+      readonly record?: boolean;
+      readonly nowUs?: () => number;
+      readonly translate?: IdTranslation | undefined;
+    },
+  ) {
+    const seed = seedOf(schedule);
+    this.#key = seed === undefined ? undefined : deriveKey(seed, 'decisions');
+    this.#nameOf = options.nameOf;
+    this.#overrides = new Overrides(schedule.overrides, options.idOf, options.translate);
+    this.recorded = options.record === true ? [] : undefined;
+    this.determined = options.record === true ? [] : undefined;
+    this.#nowUs = options.nowUs ?? (() => 0);
+    const { recorded } = this;
+    this.#record = recorded && ((decision) => recorded.push({ ...decision, atUs: this.#nowUs() }));
+    this.packets = new PacketDecisions({
+      key: seed === undefined ? undefined : deriveKey(seed, 'packets'),
+      nameOf: options.nameOf,
+      overrides: this.#overrides,
+      record: this.#record,
+    });
+  }
+
+  /**
+   * Returns the override for this id; else `draw` of a random unsigned 32-bit word; or the default if the schedule has
+   * no seed. Call it once per id, because each call may be recorded.
+   */
+  decide(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
+    const value = this.#valueAt(decisionId, defaultValue, draw);
+    if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
+      this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });
+    }
+    return value;
+  }
+
+  /** A random unsigned 32-bit word. Without a seed, each id has its own fixed word. */
+  word(decisionId: string): number {
+    // The hot path: protocols draw often, and few runs need the default.
+    const isFastPath = this.#key !== undefined && this.#record === undefined && !this.#overrides.hasAny;
+    return isFastPath
+      ? wordAt(this.#key as RandomKey, decisionId)
+      : this.decide(decisionId, wordAt(defaultKey, decisionId), (word) => word);
+  }
+
+  /** A decision that picks a node. The default is 0: no node. */
+  decideNode(decisionId: string, draw: (word: number) => NodeId): NodeId {
+    const value = this.#valueAt(decisionId, 0, draw);
+    if (value !== 0) this.#record?.({ decisionId, value: this.#nameOf(value), defaultValue: 0 });
+    return value;
+  }
+
+  /** Records that the state of the run, and not randomness, determined the node. */
+  recordDetermined(decisionId: string, node: NodeId): void {
+    this.determined?.push({ decisionId, value: this.#nameOf(node), defaultValue: 0, atUs: this.#nowUs() });
+  }
+
+  #valueAt(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
+    // A lookup costs more than a draw, and most runs have no overrides.
+    const override = this.#overrides.hasAny ? this.#overrides.get(decisionId) : undefined;
+    if (override !== undefined) return override;
+    return this.#key === undefined ? defaultValue : draw(wordAt(this.#key, decisionId));
+  }
+}
+
+/** The key for runs without a seed, where `word` must still differ between ids. */
+const defaultKey: RandomKey = { a: 0x243f6a88, b: 0x13198a2e };
+
+/** The unsigned 32-bit word of an id under a key. */
+function wordAt(key: RandomKey, decisionId: string): number {
+  return mix32(mix32(key.a ^ hashText(decisionId)) ^ key.b) >>> 0;
+}

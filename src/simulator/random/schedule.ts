@@ -1,0 +1,69 @@
+// A schedule fixes everything that is random in a run. Shrinking edits it, and a failure file stores it.
+
+import type { NodeId, Operation } from '../../contract/index.ts';
+
+/**
+ * Fixes a random decision by its id (`send s1>s3 append #1 loss`: whether the first `append` packet from s1 to s3 is
+ * lost), or all that match a pattern (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a
+ * decision about a node.
+ */
+export interface Override {
+  readonly decision: string;
+  readonly value: number | string;
+}
+
+/** An operation that the workload gives to a node at a time. */
+export interface TimedOperation {
+  readonly atUs: number;
+  readonly node: NodeId;
+  readonly operation: Operation;
+}
+
+/** As `TimedOperation`, with the node's name: ids depend on the number of nodes. */
+export interface ScheduledOperation {
+  readonly atUs: number;
+  readonly node: string;
+  readonly operation: Operation;
+}
+
+/** A virtual time, or a delay after a named event, such as `r2 receives append from r1 #7`. */
+export type FaultTime = { readonly atUs: number } | { readonly after: string; readonly delayUs: number };
+
+/** One injected fault: `crash-leader #3` is the third fault of the scenario's rule `crash-leader`. */
+export interface ScheduledFault {
+  readonly fault: string;
+  readonly when: FaultTime;
+}
+
+/** All random decisions of a run, as data. */
+export interface Schedule {
+  /** The source of all decisions without an override: a seed, or the default values, which are fault-free. */
+  readonly base: { readonly seed: string } | 'defaults';
+  readonly overrides: readonly Override[];
+  /** Replaces the operations of the workload. */
+  readonly operations?: readonly ScheduledOperation[];
+  /** Replaces the times at which the scenario's fault rules inject their faults. */
+  readonly faults?: readonly ScheduledFault[];
+  /** Ends the chaos phase (the time in which faults are injected) at this time, and cancels later faults. */
+  readonly healAtUs?: number;
+}
+
+/**
+ * The schedule that takes every decision from this seed.
+ *
+ * @example
+ * simulate('tutti.yaml', { schedule: { ...scheduleOfSeed('7'), healAtUs: 500_000 } });
+ */
+export function scheduleOfSeed(seed: string): Schedule {
+  return { base: { seed }, overrides: [] };
+}
+
+/** Undefined if the random choices that the schedule does not list take their defaults, as in a shrunk failure. */
+export function seedOf({ base }: Pick<Schedule, 'base'>): string | undefined {
+  return base === 'defaults' ? undefined : base.seed;
+}
+
+/** The seed as reports and traces name it. */
+export function describeSeed(schedule: Pick<Schedule, 'base'>): string {
+  return seedOf(schedule) ?? 'defaults';
+}

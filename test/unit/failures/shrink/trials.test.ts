@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { failureOf } from '../../../../src/failures/failure.ts';
+import { Trials } from '../../../../src/failures/shrink/trials.ts';
+import { prepare } from '../../../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { relay } from '../../../fixtures/protocols/relay.ts';
+import { failing, forgets } from '../../../support/failures.ts';
+
+it('aborts a trial in progress, but not the first one, and keeps no verdict of it', () => {
+  const { prepared, failure } = failing(forgets, '1');
+  const trials = new Trials(failure, { runs: 10, isStopped: () => false, abortsTrial: () => true });
+  const other = { prepared, schedule: scheduleOfSeed('2') };
+  expect(trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
+  expect(trials.reproduce(other, Number.POSITIVE_INFINITY)).toBeUndefined();
+  expect([trials.runs, trials.verdict(other)]).toEqual([1, undefined]);
+});
+
+it('says that a candidate runs too long if the event limit of the shrinker ends it', () => {
+  const protocol = relay('busy', (host) => {
+    if (host.random('throws') === 0) throw new Error('broken');
+    const tick = () => host.setTimer('tick', 50, tick);
+    tick();
+  });
+  const text = '{ protocol: busy, topology: { clients: 2, rooms: 1 }, workload: { broadcasts: 2, every: 10s } }';
+  const prepared = prepare(
+    { file: 'x.yaml', text },
+    { protocolSpecifier: 'busy', protocol, contractViolations: [], fingerprint: '' },
+  );
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const busy = { prepared, schedule: scheduleOfSeed('1') };
+  const schedule = { ...busy.schedule, overrides: [{ decision: 'random s1/1 throws #1', value: 0 }] };
+  const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10, isStopped: () => false });
+  expect(trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
+  expect(trials.reproduce(busy, Number.POSITIVE_INFINITY)).toBeUndefined();
+  expect(trials.verdict(busy)).toBe('runs too long');
+});

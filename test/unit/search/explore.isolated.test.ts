@@ -1,0 +1,345 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { colorsAt, explorationText } from '../../../src/report/index.ts';
+import { eventsToFailure } from '../../../src/search/batch/records.ts';
+import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
+import type { ExplorationResults } from '../../../src/search/results.ts';
+import { mergeShards } from '../../../src/search/shards.ts';
+import { summarize } from '../../../src/search/summary.ts';
+import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
+import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
+import { failing, forgets } from '../../support/failures.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
+
+/** What is said of the runs of some tests in place of running them. */
+const stand = vi.hoisted(
+  (): {
+    in: ((task: Task) => TaskResult) | undefined;
+    around?: ((task: Task, run: () => TaskResult) => TaskResult) | undefined;
+  } => ({ in: undefined }),
+);
+
+vi.mock('../../../src/search/workers/tasks.ts', async (original) => {
+  const actual = await original<typeof import('../../../src/search/workers/tasks.ts')>();
+  const openTaskRunner: typeof actual.openTaskRunner = (sources, isStopped) => {
+    const runner = actual.openTaskRunner(sources, isStopped);
+    return {
+      run: (task, hear) =>
+        stand.in?.(task) ?? stand.around?.(task, () => runner.run(task, hear)) ?? runner.run(task, hear),
+    };
+  };
+  return { ...actual, openTaskRunner };
+});
+
+async function exploredWith(answer: (task: Task) => TaskResult | undefined, given: Partial<ExplorationOptions> = {}) {
+  stand.in = answer as (task: Task) => TaskResult;
+  try {
+    return await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), given);
+  } finally {
+    stand.in = undefined;
+  }
+}
+
+const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), selfCheck: undefined });
+
+function seedsRun({ runs }: ExplorationResults): string[] {
+  return runs.map(({ testCase, result }) => `${testCase}:${result.seed}`);
+}
+
+describe('an exploration', () => {
+  it('runs every scenario with every seed, and reports in this order', async () => {
+    const heard: string[] = [];
+    const listener = {
+      onRun: ({ testCase, seedIndex }: { testCase: number; seedIndex: number }) =>
+        heard.push(`${testCase}:${seedIndex + 1}`),
+    };
+    const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
+      seeds: 2,
+      listener,
+    });
+    expect(heard).toEqual(['0:1', '1:1', '0:2', '1:2']);
+    expect(seedsRun(results)).toEqual(['0:1', '0:2', '1:1', '1:2']);
+    expect(summarize(results).batches.map(({ batch }) => [batch.scenario, batch.asExpected])).toEqual([
+      ['a', true],
+      ['b', true],
+    ]);
+  });
+
+  it('repeats a share of the runs', async () => {
+    const twice: string[] = [];
+    await exploredWith(
+      (task) => {
+        if (task.kind !== 'run') return undefined;
+        if (task.hasSelfCheck) twice.push(`${task.testCase}:${task.seed}`);
+        return held(task.seed);
+      },
+      { seeds: 5, selfCheckPpm: 300_000 },
+    );
+    expect(twice).toEqual(['0:1', '1:1', '0:5', '1:5']);
+  });
+
+  it('ends with the first failure, in order of seeds', async () => {
+    const plan = planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+    const results = await runExploration(plan, { seeds: 9, stopOnFirst: true });
+    const last = results.runs.at(-1);
+    expect(results.ended).toBe('first-failure');
+    expect(results.runs.filter(({ result }) => result.verdict === 'violated')).toEqual([last]);
+    expect(results.runs.length).toBeLessThan(18);
+  });
+
+  it('runs each scenario at least once, even if the time is short', async () => {
+    expect(
+      seedsRun(
+        await exploredWith((task) => (task.kind === 'run' ? held(task.seed) : undefined), {
+          seeds: undefined,
+          forMs: 0.001,
+        }),
+      ),
+    ).toEqual(['0:1', '1:1']);
+  });
+
+  it('continues with the uncovered scenarios, in turns, until everything is covered', async () => {
+    const plan = planOf({ a: 'protocol: rooms\nsometimes: [torn-tail-cut]' });
+    stand.in = (task) => {
+      const seed = task.kind === 'run' ? task.seed : '';
+      const names = plan.scenarios[0]?.prepared.protocol.sometimes ?? [];
+      const sometimes = new Map(seed === '5' ? names.map((name) => [name, 1]) : []);
+      // The second test case is the mutation check.
+      const violations = task.testCase === 1 ? [violationOf('persisted/lost')] : [];
+      return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), selfCheck: undefined };
+    };
+    const results = await runExploration(plan, { seeds: 2, untilCovered: true });
+    stand.in = undefined;
+    expect(results.runs).toHaveLength(6);
+  });
+
+  it('runs no seeds if the mutation check is missed', async () => {
+    const heldAll = (task: Task) => (task.kind === 'run' ? held(task.seed) : undefined);
+    stand.in = heldAll as (task: Task) => TaskResult;
+    const results = await runExploration(planOf({ a: 'protocol: chat-server' }));
+    stand.in = undefined;
+    expect(results.runs).toEqual([]);
+    expect(results.mutationChecks).toMatchObject([
+      { mutant: 'ack-before-sync', isCaught: false, description: expect.stringContaining('should be violated') },
+    ]);
+  });
+
+  it('refuses a mutation check whose scenario is missing', async () => {
+    const plan = planOf({ board: 'protocol: chat-server' });
+    const scenarios = plan.scenarios.map(({ input, prepared }) => {
+      const { protocol } = prepared;
+      const [[name, mutant] = []] = Object.entries(protocol.mutants ?? {});
+      if (name === undefined || mutant === undefined) throw new Error('it has mutants');
+      const mutants = { [name]: { ...mutant, failsIn: { scenario: 'baord', seed: '1' } } };
+      return { input, prepared: { ...prepared, protocol: { ...protocol, mutants } } };
+    });
+    const results = await runExploration({ ...plan, scenarios });
+    expect(results.runs).toEqual([]);
+    expect(results.errors).toMatchObject([
+      { file: 'chat-server', message: expect.stringMatching(/there is no scenario "baord"; did you mean "board"\?$/) },
+    ]);
+  });
+
+  it('reports a bug in tutti, and the results before it', async () => {
+    const results = await exploredWith((task) => {
+      if (task.kind !== 'run') return undefined;
+      return task.seed === '2' ? { kind: 'bug', message: 'broken', stack: 'there' } : held(task.seed);
+    });
+    expect(seedsRun(results)).toEqual(['0:1', '1:1']);
+    expect(results.bug?.message).toBe('broken');
+  });
+
+  it('stops running a scenario that does not fit its protocol', async () => {
+    const error = { file: 'a.yaml', line: 1, column: 1, message: 'there is no node "x"' };
+    const results = await exploredWith((task) => {
+      if (task.kind !== 'run') return undefined;
+      return task.testCase === 0 ? { kind: 'setup-error', error } : held(task.seed);
+    });
+    expect(results.errors).toEqual([error]);
+    expect(seedsRun(results)).toEqual(['1:1', '1:2', '1:3']);
+  });
+
+  it('reports no pass for a scenario that a later seed has aborted', async () => {
+    const error = { file: 'a.yaml', line: 1, column: 1, message: 'c1 has no listener' };
+    const results = await exploredWith((task) => {
+      if (task.kind !== 'run') return undefined;
+      return task.testCase === 0 && task.seed === '3' ? { kind: 'setup-error', error } : held(task.seed);
+    });
+    expect(summarize(results).batches.map(({ testCase }) => testCase)).toEqual([results.testCases[1]]);
+  });
+
+  it('ends at an interrupt, and records the failures so far', async () => {
+    const stopping = new AbortController();
+    const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && stopping.abort() };
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+    const results = await runExploration(plan, { seeds: 9, signal: stopping.signal, listener, shrinkRuns: 100 });
+    expect(results.ended).toBe('interrupted');
+    expect(seedsRun(results)).toEqual(['0:1', '0:2']);
+    const { failures } = summarize(results);
+    expect(failures.length).toBeGreaterThan(0);
+    expect(failures.every(({ file }) => file !== undefined && file.recorded.failure.counterexample === undefined)).toBe(
+      true,
+    );
+  });
+
+  it('records failures and does not shrink them if the time is over', async () => {
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+    const { failures } = summarize(await runExploration(plan, { seeds: undefined, forMs: 1, shrinkRuns: 100 }));
+    expect(failures.length).toBeGreaterThan(0);
+    for (const { file } of failures) {
+      expect(file?.recorded.failure.violation).toBeDefined();
+      expect(file?.recorded.failure.counterexample).toBeUndefined();
+    }
+  });
+
+  it('shrinks failures, and writes one file for equal ones', async () => {
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+    const written: string[] = [];
+    const results = await runExploration(plan, {
+      shrinkRuns: 100,
+      listener: {
+        onFailure: ({ seed, failure }) =>
+          written.push(`${seed}${failure.counterexample === undefined ? '' : ' shrunk'}`),
+      },
+    });
+    const { failures } = summarize(results);
+    expect(new Set(failures.map(({ file }) => file?.name)).size).toBe(failures.length);
+    expect(failures.every(({ file }) => (file?.recorded.failure.counterexample?.elements.length ?? 0) > 0)).toBe(true);
+    expect(written[0]).toMatch(/^\d$/);
+    const [first] = failures;
+    const fastest = results.runs
+      .filter(({ result }) => first?.seeds.includes(result.seed))
+      .sort((one, other) => eventsToFailure(one) - eventsToFailure(other))[0];
+    expect(first?.seed).toBe(fastest?.result.seed);
+  });
+});
+
+describe('a run that does not finish', () => {
+  const output = [{ node: 'db', lines: ['PANIC: no space left'] }];
+
+  /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
+  async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
+    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const answer = (task: Task): TaskResult | undefined => {
+      if (task.kind !== 'run') return undefined;
+      if (task.seed !== '2') return held(task.seed);
+      vi.advanceTimersByTime(240_000);
+      return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, output };
+    };
+    const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
+    const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
+    return { text, asExpected: summary.batches.map(({ batch }) => batch.asExpected) };
+  }
+
+  it('fails its scenario if it ran much longer than the others', async () => {
+    const { text, asExpected } = await reportAfter(113_000);
+    expect(asExpected).toEqual([false, true]);
+    expect(text).toMatch(/^✗ {2}unfinished /);
+    expect(text).toMatch(/no result +a seed 2: unfinished after 113s.*\n +last output of db:\n +PANIC: no space left/);
+    expect(text).toContain('3 runs were not started');
+  });
+
+  it('is listed, and does not fail, if the time ended soon after its start', async () => {
+    const { text, asExpected } = await reportAfter(3_000);
+    expect(asExpected).toEqual([true, true]);
+    expect(text).toMatch(/time is up +a seed 2: unfinished after 3s.*\n +3 runs were not started/);
+  });
+
+  it('fails its scenario at the timeout of a run', async () => {
+    expect((await reportAfter(3_000, { timeoutMs: 3_000 })).asExpected).toEqual([false, true]);
+  });
+
+  it('is given up at the timeout, also without a limit for the exploration', async () => {
+    const { runs, runsWithoutResult } = await runExploration(planOf({ a: 'protocol: newsfeed' }), { timeoutMs: 0 });
+    expect([runs, runsWithoutResult.map(({ seed }) => seed)]).toEqual([[], ['1', '2', '3']]);
+  });
+});
+
+describe('the time limit of an exploration', () => {
+  const plan = () => planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+
+  /** The tasks of `kind` take the rest of the time, from the first shrinking on. Returns their replies. */
+  async function repliesAfterTimeIsUp(kind: Task['kind']) {
+    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
+    const replies: TaskResult['kind'][] = [];
+    let isShrinking = false;
+    stand.around = (task, run) => {
+      isShrinking ||= task.kind === 'shrink';
+      if (!isShrinking || task.kind !== kind) return run();
+      vi.advanceTimersByTime(60_000);
+      const reply = run();
+      replies.push(reply.kind);
+      return reply;
+    };
+    onTestFinished(() => {
+      stand.around = undefined;
+      vi.useRealTimers();
+    });
+    const { failures } = summarize(await runExploration(plan(), { seeds: 9, forMs: 60_000, shrinkRuns: 5 }));
+    expect(failures.length).toBeGreaterThan(0);
+    expect(failures.filter(({ file }) => file === undefined)).toEqual([]);
+    return replies;
+  }
+
+  it('ends the shrinking in progress', async () => {
+    expect(await repliesAfterTimeIsUp('shrink')).toEqual(['given-up']);
+  });
+
+  it('ends the recording of further failures of a group that has a file', async () => {
+    expect(await repliesAfterTimeIsUp('record')).toEqual(['timed-out']);
+  });
+});
+
+describe('regressions', () => {
+  const { prepared, failure } = failing(forgets, '1');
+  const failureFile = { file: 'regressions/old.json', text: JSON.stringify({ ...failure, expect: 'held' }), failure };
+  const regressions = [{ name: 'old', failureFile, prepared }];
+
+  it('run first, once, in the first shard, and get no failure file', async () => {
+    const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
+    const results = await runExploration(plan, { seeds: 2 });
+    expect(results.runs.map(({ testCase, result }) => [testCase, result.scenario, result.verdict])).toEqual([
+      [0, 'old', 'violated'],
+      [1, 'a', 'held'],
+      [1, 'a', 'held'],
+    ]);
+    const { batches, failures } = summarize(results);
+    expect(failures).toEqual([]);
+    expect(batches.map(({ batch }) => batch.asExpected)).toEqual([false, true]);
+    const second = await runExploration(plan, { seeds: 2, shard: { index: 2, of: 2 } });
+    expect(second.runs.map(({ testCase }) => testCase)).toEqual([1]);
+  });
+
+  it('that fail again end an exploration that stops at the first failure', async () => {
+    const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
+    expect((await runExploration(plan, { stopOnFirst: true })).runs).toHaveLength(1);
+  });
+});
+
+describe('parts', () => {
+  it('merge to the results of the whole, apart from real time', async () => {
+    // The mutation check of the chat server runs in the scenario of this name.
+    const mutationCheck =
+      'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', 'chat-server-forgets': mutationCheck });
+    const given = { seeds: 4, selfCheckPpm: 300_000, shrinkRuns: 40 };
+    const parts = [1, 2].map(async (index) => {
+      return { file: `${index}`, results: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
+    });
+    const [first, ...others] = await Promise.all(parts);
+    if (first === undefined) throw new Error('two parts');
+    const { results, problems } = mergeShards([first, ...others]);
+    expect(problems).toEqual([]);
+
+    expect(told(summarize(results))).toEqual(told(summarize(await runExploration(plan, given))));
+  });
+});
+
+/** All that is concluded, without real time. */
+function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
+  const { mutationChecks, errors, ended } = results;
+  const text = JSON.stringify({ ...concluded, mutationChecks, errors, ended }, (key, value: unknown) => {
+    return key === 'wallMs' ? undefined : value instanceof Map ? [...value] : value;
+  });
+  return JSON.parse(text);
+}
