@@ -89,10 +89,8 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
   const { what, node, other, name, detail } = entry;
   const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
   switch (pattern.kind) {
-    // A process has reported something to the checker, such as a delivery.
     case 'observed':
       return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
-    // A process has reached a named coverage point.
     case 'sometimes': {
       if (what !== 'observe' || name !== 'sometimes') return false;
       return (detail as readonly unknown[])[0] === pattern.name && isAt(pattern.of, node);
@@ -134,7 +132,7 @@ export class EventNames {
   }
 
   #describe({ what, node, other, name, detail }: TraceEntry): string {
-    // `world` stands for events of no single node. A straggler is a copy of a packet that arrives much later.
+    // `world` stands for events of no single node.
     const at = node === 0 ? 'world' : this.#nameOf(node);
     switch (what) {
       case 'receive':

@@ -22,10 +22,8 @@ import { ProgramInjector } from './kinds/program.ts';
 export interface FaultInjectorOptions {
   readonly simulator: SimulatorControl;
   readonly cluster: ClusterView;
-  /** Limits disk corruption to as many copies of the data as the protocol claims to survive. */
   readonly badCopies: BadCopyBudget;
   readonly sendMessage?: SendMessage | undefined;
-  /** By region name. */
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
 }
 
@@ -70,16 +68,14 @@ export class FaultInjector {
     return this.#context.hasOccurred(pattern);
   }
 
-  /** Whether a fault's target, such as `servers`, includes this node right now. */
   matchesTarget(target: Target, node: NodeId): boolean {
     return this.#context.targets.matchesTarget(target, node);
   }
 
   /**
-   * Injects a fault, and returns false if no node fits its target. `decisionId` prefixes the names under which its
-   * random choices are recorded for replay. `eventNode` is the node of the event that triggered the fault, or 0.
-   * `onInjected` is called when the fault begins. A swizzle, which blocks the links of several nodes one by one, may
-   * begin later, or never if `freeze` comes first.
+   * Injects a fault, and returns false if no node fits its target. `decisionId` prefixes the ids of its decisions.
+   * `eventNode` is the node of the event that triggered the fault, or 0. `onInjected` is called when the fault begins:
+   * for a swizzle that may be later, or never if `freeze` comes first.
    */
   inject(action: FaultAction, decisionId: string, eventNode: NodeId, onInjected: () => void): boolean {
     this.#context.targets.eventNode = eventNode;

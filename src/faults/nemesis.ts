@@ -1,11 +1,6 @@
 /**
- * The nemesis (Jepsen's name for the fault injector) decides when each rule injects its fault. A rule is one entry of a
- * scenario's `faults:`, and `rule` below is its index. Faults of different rules may overlap. Random faults of packets,
- * disks and clocks are decided elsewhere.
- *
- * A rule's `verb` is its kind of fault, such as `crash`. Its `timing` is `at` a time, `every` so often, or `after` an
- * event. A *decision* is a random choice with an ID. A replay can override it. Other decisions come from the seed, or
- * have fault-free defaults if the replay has no seed.
+ * The nemesis (Jepsen's name) decides when each rule injects its fault. `rule` below is an index into the scenario's
+ * `faults:`. Faults of different rules may overlap. Random faults of packets, disks and clocks are decided elsewhere.
  */
 
 import type { NodeId } from '../contract/index.ts';
@@ -29,31 +24,25 @@ export interface NemesisOptions {
   readonly rules: readonly FaultRule[];
   /** Undefined if the protocol does not report leaders. */
   readonly leaderOf: ClusterView['leaderOf'];
-  /** The server that a client is connected to. Undefined if the protocol does not report connections. */
+  /** Undefined if the protocol does not report connections. */
   readonly gatewayOf?: ClusterView['gatewayOf'];
-  /** The replicas of a shard that count for its quorums. Default: all. */
+  /** Default: all replicas of the shard. */
   readonly votersOf?: ClusterView['votersOf'];
-  /** How many corrupted copies of data on the replicas' disks the protocol tolerates. Default: none. */
+  /** Default: no bad copy is tolerated. */
   readonly badCopies?: BadCopyBudget;
-  /** By region name, for partitions by zone. */
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
-  /** For the fault `burst`, in which a client sends many messages. */
   readonly sendMessage?: SendMessage;
   /** The last time for a fault of an `every` rule. */
   readonly chaosEndUs: number;
   /** If given, exactly these faults happen, whatever the rules say about times. */
   readonly scheduledFaults?: readonly ScheduledFault[] | undefined;
-  /**
-   * Gives each event a stable name, such as `r2 receives append from r1 #7`. Needed if `scheduledFaults` wait for
-   * events, or if `injectedFaults` has to name the events.
-   */
   readonly eventNames?: EventNames | undefined;
   /** Gives the name that `scheduledFaults` use for an event. */
   readonly translate?: IdTranslation | undefined;
 }
 
 /**
- * The IDs of the random decisions about a rule's nth fault begin with `fault LABEL #n`, and end with:
+ * The IDs of the decisions about a rule's nth fault begin with `fault LABEL #n`, and end with:
  *
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
@@ -112,7 +101,7 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether this is a `hold` rule (it delays packets until an event), and that event never came. */
+  /** Whether this is a `hold` rule whose event never came. */
   neverTriggered(rule: number): boolean {
     const faultRule = this.#rules[rule];
     return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.releaseOn);
@@ -130,7 +119,7 @@ export class Nemesis {
 
   /**
    * Schedules the first fault of every rule. Call it once. The times of rules and of `scheduledFaults` count from
-   * `workloadStartUs`, when the clients begin their operations.
+   * `workloadStartUs`.
    */
   start(workloadStartUs = 0): void {
     this.#workloadStartUs = workloadStartUs;
@@ -278,10 +267,6 @@ function ruleLabel(rule: FaultAction): string {
   return `${rule.verb}-${'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target)}`;
 }
 
-/**
- * A `cut` is the shape of a partition. `bridge`: only the target reaches both halves. `ring`: each node reaches a
- * different majority. `split`: each node is on a random side. `zone`: one region against the rest.
- */
 function cutLabel(cut: CutShape): string {
   switch (cut.kind) {
     case 'isolate':
@@ -303,13 +288,10 @@ function targetLabel(target: Target): string {
   switch (target.kind) {
     case 'named':
       return target.names.join('+');
-    // `it` is the node of the triggering event.
     case 'it':
       return 'it';
-    // A random node of a role.
     case 'one':
       return target.role;
-    // A random one of the nodes that run a program.
     case 'copy':
       return target.program;
     case 'all':

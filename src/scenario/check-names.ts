@@ -1,7 +1,7 @@
 /**
- * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants (variants with known
- * bugs), settings and `sometimes` names (coverage points), properties (checked guarantees), counters of faults. With
- * `--protocol`, names that only the file's own protocol knows are ignored and reported.
+ * Checks names that a scenario uses and that are defined elsewhere: the protocol, its mutants, settings and coverage
+ * points, properties, and counters of faults. With `--protocol`, names that only the file's own protocol knows are
+ * ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
 import { triggerEventsOf } from './checks.ts';
@@ -192,7 +192,7 @@ export interface KnownNames {
   readonly protocols: ReadonlyMap<string, ProtocolNames>;
   /** Every property, including those of protocols. */
   readonly properties: readonly string[];
-  /** The names under which reports count faults. `atLeast` demands a minimum count of some of them. */
+  /** The names under which reports count faults. */
   readonly counters: readonly string[];
 }
 

@@ -1,7 +1,4 @@
-/**
- * Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target (the nodes to hit)
- * is no program.
- */
+/** Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target is no program. */
 import { type LocatedTarget, targetsOf, triggerTargetsOf, type UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { joinShortened } from './fields.ts';
@@ -55,8 +52,6 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    // `last-batch` exempts the data of the last sync. `budget`, the default, also exempts all data whose loss the
-    // system does not claim to survive.
     if (rule?.verb === 'rot' && rule.exempt === 'budget') {
       const message = 'programs do not say what damage they survive, so nothing would rot';
       addError(['faults', index, 'rot'], message, 'add exempt: nothing, or exempt: last-batch');
@@ -112,7 +107,6 @@ function targetProblem(target: LocatedTarget[0], programs: Programs): string | u
     return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
-  // `it` is the node of the event that triggers the fault. `copy` is a random instance of a program.
   if (target.kind === 'it' || target.kind === 'copy') return undefined;
   if (isRole && target.role !== 'replica' && target.role !== 'gateway') return undefined;
   return `programs have no ${target.kind === 'gateway-of' ? 'gateways' : (wordOf(target) ?? `${target.kind} of a shard`)}`;

@@ -1,9 +1,4 @@
-/**
- * Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. A fault
- * has a *verb* (its kind, such as `crash`), and either a *target* (the nodes that it hits) or a *cut* (the shape of a
- * partition). The target `it` is the node of the event that triggers the fault. A scenario tests either
- * `programs` or a *protocol*: code that is written against the simulator's API.
- */
+/** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
 import { nameOfRoom } from '../contract/index.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -105,10 +100,7 @@ class SectionChecker {
     }
   }
 
-  /**
-   * A delay for late copies of packets (`straggler`) without their probability (`straggle`) is a mistake, but
-   * `straggle: 0%` may turn stragglers off for a while.
-   */
+  /** `straggler` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
   checkNetwork(): void {
     for (const { name: region, members } of this.#scenario.network?.regions ?? []) {
       for (const [index, member] of members.entries()) {
@@ -208,7 +200,6 @@ class SectionChecker {
   }
 
   #checkRoom(room: string, path: Path): void {
-    // A room that is deleted and created again has a generation number: `general~2`.
     const name = nameOfRoom(room);
     if (!this.#rooms.includes(name)) {
       const message = `there is no room "${name}"${didYouMean(name, this.#rooms)}`;
@@ -242,7 +233,7 @@ class SectionChecker {
 /** A target and its path in the entry. */
 export type LocatedTarget = readonly [target: Target, at: Path];
 
-/** The targets of a fault, and the clients of `gatewayOf` (the server that a client is connected to). */
+/** The targets of a fault, and the clients of `gatewayOf`. */
 export function targetsOf(action: FaultAction): readonly LocatedTarget[] {
   return directTargetsOf(action).flatMap(withClient);
 }
@@ -271,10 +262,7 @@ function directTargetsOf(action: FaultAction): readonly LocatedTarget[] {
   }
 }
 
-/**
- * The events that start a fault (`after`), limit when it repeats (`between`) or release the packets that it holds
- * (`releaseOn`), each with its path in the entry.
- */
+/** The events of `after`, `between` and `releaseOn`, each with its path in the entry. */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, Path])[] {
   const { timing } = rule;
   const events: (readonly [EventPattern, Path])[] = [];

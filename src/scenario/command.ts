@@ -1,7 +1,4 @@
-/**
- * Parses the commands of `exec:` and of `setup:`, which prepares a program's disk. As in make(1), a line goes to the
- * shell only if it needs one.
- */
+/** Parses the commands of `exec:` and of `setup:`. As in make(1), a line goes to the shell only if it needs one. */
 import { list, oneOf, text } from './fields.ts';
 import type { Command } from './types.ts';
 import { quoteValue } from './wording.ts';

@@ -59,7 +59,6 @@ function latencyOf(names: readonly string[]): z.ZodType<LatencyPlan> {
   return oneOf<LatencyPlan>([preset, quantiles], (value) => (isMapping(value) ? quantiles : preset));
 }
 
-/** `server` selects all nodes except clients, and `node` selects all. */
 const nodeGroups: ReadonlyMap<string, RegionMember> = new Map<string, RegionMember>([
   ['replicas', { kind: 'all', role: 'replica' }],
   ['gateways', { kind: 'all', role: 'gateway' }],
@@ -136,10 +135,9 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
   return { value: { kind: 'named', names } as const };
 }
 
-/** Replicas store the data. Gateways are the servers between clients and replicas. */
 export const rolePairs: readonly RolePair[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
 
-/** For pairs of roles that a file does not name. `stragglePpm`: packets of which a copy arrives much later. */
+/** For pairs of roles that a file does not name. */
 const defaultLink: LinkPlan = {
   latency: 'zone',
   lossPpm: 0,
@@ -255,7 +253,6 @@ export const networkSchema = mapping({
 
 export const diskLatencies: readonly string[] = ['ssd', 'hdd'];
 
-/** `disk:` */
 export const diskSchema = mapping({
   latency: latencyOf(diskLatencies)
     .prefault('ssd')
@@ -293,7 +290,6 @@ function diskFraction(description: string) {
   return quantity(fraction).prefault('0%').describe(description);
 }
 
-/** `clocks:` */
 export const clocksSchema = mapping({
   skew: quantity(duration).prefault('0s').describe('Largest error of a wall clock, in either direction.'),
   drift: quantity(fraction)
@@ -302,10 +298,6 @@ export const clocksSchema = mapping({
     .describe('Largest drift of a clock, fast or slow.'),
 }).transform((input) => ({ skewUs: input.skew, driftPpm: input.drift }));
 
-/**
- * `limits:` — the limits that end a run. A `handler` is one call into the protocol's code, such as for a packet or a
- * timer.
- */
 export const limitsSchema = mapping({
   events: count(1, 1_000_000_000).prefault(20_000_000).describe('Largest number of events.'),
   virtual: quantity(duration).prefault('30m').describe('Longest virtual time.'),

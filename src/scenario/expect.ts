@@ -1,7 +1,6 @@
 /**
- * The expectations of a scenario: rare events that must happen (`sometimes:`), minimum counts of faults (`atLeast:`)
- * and the verdict (`expect:`). Any name is accepted here, because the valid names depend on the protocol. A *property*
- * is a guarantee that is checked, such as `persisted`. A *finding* is one way to break it, such as `lost`.
+ * The expectations of a scenario: `sometimes:`, `atLeast:` and `expect:`. Any name is accepted here, because the valid
+ * names depend on the protocol.
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
@@ -10,7 +9,7 @@ import type { AtLeast, Expectation } from './types.ts';
 import { fraction } from './units.ts';
 import { quoteValue } from './wording.ts';
 
-/** `ofPpm` is the fraction of seeds that must reach the count, in parts per million. `fraction.max` is 100%. */
+/** `fraction.max` is 100%. */
 const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
   count: least,
   ofPpm: fraction.max,
@@ -45,10 +44,7 @@ const violated: z.ZodType<Expectation> = mapping({
     .describe('Kinds of findings, or properties. At least one must be found, and no other.'),
 }).transform((input): Expectation => ({ kind: 'violated', names: input.violated }));
 
-/**
- * `held` (no guarantee is broken), `stuck` (no progress), a finding such as `lost`, or
- * `{ violated: [duplicated, persisted] }`.
- */
+/** `held`, `stuck`, a finding such as `lost`, or `{ violated: [duplicated, persisted] }`. */
 export const expectSchema = oneOf<Expectation>([verdictWord, violated], (value) => {
   if (typeof value === 'object' && value !== null) return violated;
   return value === 'violated'

@@ -1,9 +1,4 @@
-/**
- * The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. A
- * *target* is the nodes that a fault hits, and a *cut* is the shape of a partition. A run is vacuous if too little
- * happened in it to mean anything. The *chaos* is the phase of a run in which faults happen. A *handler* is the code
- * that a process runs for one packet, timer or other event.
- */
+/** The `faults:` section of a scenario. Each verb (`crash`, `partition`, …) has one schema in the tables below. */
 import { NEVER, z } from 'zod';
 import { atLeastSchema } from './expect.ts';
 import {
@@ -39,7 +34,6 @@ const timingFields = {
     })
     .optional()
     .describe('With every: only after the first event, until the second.'),
-  // A process reports events to tutti, such as `becameLeader`.
   after: eventSchema.optional().describe('After an event of the run: a report, a packet or a sync.'),
   nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
   times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),
@@ -232,7 +226,6 @@ const programFaults: VerbSchemas<FaultRule> = new Map([
   ),
 ]);
 
-/** A user is the simulated person who operates a client. */
 const clientFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'disconnect',
@@ -319,7 +312,6 @@ const clockFaults: VerbSchemas<FaultRule> = new Map([
   ),
 ]);
 
-/** `clog` and `hold` keep packets back and deliver them later. `swizzle` is FoundationDB's sequence of clogs. */
 const linkFaults: VerbSchemas<FaultRule> = new Map([
   fault(
     'partition',
@@ -395,7 +387,6 @@ const diskFaults: VerbSchemas<FaultRule> = new Map([
     'rot',
     targetSchema.describe('Bits flip in one byte of one stored file.'),
     {
-      // The fault budget is the damage that a protocol claims to survive. A batch is the data of one sync.
       exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
         .prefault('budget')
         .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),

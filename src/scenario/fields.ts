@@ -1,7 +1,6 @@
 /**
  * Building blocks of the scenario schema. zod provides structure, defaults and the JSON Schema for editors. Each block
- * has its own error messages, so that users never see zod's. An *issue* is one validation error: its `problem`, and
- * advice on how to fix it (`remedy`).
+ * has its own error messages, so that users never see zod's.
  */
 import { z } from 'zod';
 import { type Issue, type QuantityKind, type ReadResult, readCountRange, readQuantity, readRange } from './units.ts';
@@ -220,8 +219,8 @@ function unitJson(kind: QuantityKind, range: boolean): JsonSchema {
 export type VerbSchemas<Entry> = ReadonlyMap<string, z.ZodType<Entry>>;
 
 /**
- * An entry of `faults` or `operations` (actions of clients): a mapping with exactly one verb, such as `crash`. `noun`
- * includes its article: `a fault`.
+ * An entry of `faults` or `operations`: a mapping with exactly one verb, such as `crash`. `noun` includes its article:
+ * `a fault`.
  */
 export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
   const words = [...verbs.keys()];
@@ -251,7 +250,6 @@ function missingVerb(noun: string, keys: readonly string[], words: readonly stri
   return { problem: `${noun} without a verb`, remedy };
 }
 
-/** `true` or `false`. */
 export function flag() {
   return scalar<boolean>(
     (value) =>

@@ -1,4 +1,4 @@
-/** Scenario files: the YAML that describes the programs, topology, workload and faults of a run. */
+/** Reads and checks scenario files. */
 
 export { allowedClasses, faultClasses } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames, SettingBounds } from './check-names.ts';

@@ -106,8 +106,6 @@ function readParts(data: unknown) {
     programs,
     // A scenario runs either programs or a protocol. For programs, the protocol's name is a placeholder.
     protocol: isMapping(data) && 'programs' in data ? programsProtocol : read('protocol', sections.protocol),
-    // `mutant` names a deliberate bug in the protocol, `heal` the recovery after faults end, and `sometimes` the rare
-    // events that a run must reach.
     mutant: read('mutant', sections.mutant),
     topology: read('topology', sections.topology),
     settings: read('settings', sections.settings) ?? {},

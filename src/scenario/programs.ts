@@ -1,7 +1,4 @@
-/**
- * The `programs:` section: unmodified Node and Linux programs, each on its own nodes. A scenario without it tests a
- * protocol: code written against tutti's own API.
- */
+/** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
 import { isMap } from 'yaml';
 import type { z } from 'zod';
 import { command } from './command.ts';
@@ -104,10 +101,7 @@ function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>
   return /^c\d+$/.test(firstNode) ? `"${firstNode}" is the name of a client` : undefined;
 }
 
-/**
- * Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover.
- * `heal.within` is the time allowed for recovery after faults end, and `deadlines.response` for answering a request.
- */
+/** Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover. */
 export const programDefaults = [
   [['heal', 'within'], '3m'],
   [['deadlines', 'response'], '2m'],
@@ -142,7 +136,7 @@ function targetOf({ name, nodes }: ProgramPlan): Target {
   return nodes[0] === name ? { kind: 'named', names: nodes } : { kind: 'copy', program: name, names: nodes };
 }
 
-/** How a scenario file writes the target (the nodes that a fault hits), if that is a single word. */
+/** How a scenario file writes the target, if that is a single word. */
 export function wordOf(target: Target): string | undefined {
   switch (target.kind) {
     case 'one':

@@ -1,7 +1,4 @@
-/**
- * The schema of scenario files, and its JSON Schema for editors. *The chaos* is the phase of a run in which faults are
- * injected; they are *healed* at its end. A run is *vacuous* if too little happened to prove anything.
- */
+/** The schema of scenario files, and its JSON Schema for editors. */
 
 import type { Deadlines } from '../contract/index.ts';
 import { chaosSchema, faultClasses } from './chaos.ts';

@@ -1,6 +1,6 @@
 /**
- * Schemas for the parts of a fault: target nodes, cuts (partition shapes) and trigger events. Node names are checked
- * later, against the nodes of the system under test.
+ * Schemas for the parts of a fault: targets, cuts and trigger events. Node names are checked later, against the nodes
+ * of the system under test.
  */
 import { z } from 'zod';
 import { observationNames } from '../contract/index.ts';
@@ -8,10 +8,6 @@ import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts'
 import type { ClientTarget, CutShape, EventPattern, Target } from './types.ts';
 import { didYouMean, quoteValue } from './wording.ts';
 
-/**
- * `it` is the node of the event that triggered the fault. A singular role means a random node of that role. A gateway
- * connects clients to replicas.
- */
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
   ['leader', { kind: 'leader', shard: undefined }],
@@ -168,14 +164,13 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
   .meta({ id: 'cut' })
   .describe(`Where: ${examples}.`);
 
-/** `copy` is any one instance of a program with `count`. */
 const singleNodeKinds: readonly Target['kind'][] = ['one', 'copy', 'leader', 'it', 'gateway-of'];
 
 function isGroup(target: Target): boolean {
   return target.kind === 'named' ? target.names.length >= 3 : !singleNodeKinds.includes(target.kind);
 }
 
-/** Events that a process reports, such as `becameLeader`. Coverage points (`sometimes`) have their own schema below. */
+/** Coverage points have their own schema below. */
 const observations = observationNames.filter((name) => name !== 'sometimes' && name !== 'printed');
 
 const observed: z.ZodType<EventPattern> = mapping({

@@ -1,5 +1,4 @@
 // The types of a parsed scenario. A `…Plan` is one section of the file, with units converted and defaults filled in.
-// A scenario tests either unchanged programs or a *protocol*: a system written against tutti's own API.
 
 import type { Deadlines, Guarantees, Role, RoomSpec } from '../contract/index.ts';
 
@@ -16,8 +15,8 @@ export interface LatencyQuantiles {
 }
 
 /**
- * Roles at the ends of a link: `client-gateway` if one end is a client, else `gateway-replica` if one is a
- * gateway (a server between clients and replicas), else `replica-replica`.
+ * Roles at the ends of a link: `client-gateway` if one end is a client, else `gateway-replica` if one is a gateway,
+ * else `replica-replica`.
  */
 export type RolePair = 'client-gateway' | 'gateway-replica' | 'replica-replica';
 
@@ -28,7 +27,6 @@ export interface LinkPlan {
   readonly duplicatePpm: number;
   /** Fraction of packets delayed by one to four extra median latencies, so that later ones overtake them. */
   readonly reorderPpm: number;
-  /** Fraction of packets that get a second copy, which arrives much later. */
   readonly stragglePpm: number;
   /** Fraction of packets with flipped bits; needs `wire: encoded`. */
   readonly corruptPpm: number;
@@ -44,7 +42,6 @@ export interface BandwidthPlan {
 export interface NetworkPlan extends Readonly<Record<RolePair, LinkPlan>> {
   /** `encoded`: every packet passes through the protocol's codec. */
   readonly wire: 'plain' | 'encoded';
-  /** Delay of stragglers: copies that arrive much later. */
   readonly stragglerUs: Range;
   /** In the order of their names. */
   readonly regions: readonly RegionPlan[];
@@ -87,7 +84,7 @@ export interface ClockPlan {
 }
 
 export interface WorkloadPlan {
-  /** Number of messages sent to rooms (broadcasts), over all clients and rooms. */
+  /** Over all clients and rooms. */
   readonly broadcasts: number;
   /** Gap between one broadcast and the next. */
   readonly everyUs: Range;
@@ -105,9 +102,7 @@ export interface WorkloadPlan {
   /** The numbers of typing signals and of presence queries, spread over the same time. */
   readonly typing: number;
   readonly presence: number;
-  /**
-   * Fraction of the broadcasts that may be refused. Above it, the run is vacuous: too little happened to mean anything.
-   */
+  /** Fraction of the broadcasts that may be refused. Above it, the run is vacuous. */
   readonly refusedPpm: number;
 }
 
@@ -128,7 +123,7 @@ export interface PlannedOperation {
       };
 }
 
-/** The expected verdict. `held`: no guarantee is broken. `stuck`: something that is due never happens. */
+/** The expected verdict. */
 export type Expectation =
   | { readonly kind: 'held' }
   | { readonly kind: 'stuck' }
@@ -146,10 +141,7 @@ export interface TopologyPlan {
   readonly retention: number;
 }
 
-/**
- * How the system is healed after the chaos phase (the time in which faults are injected), and how long recovery may
- * take.
- */
+/** How the system is healed after the chaos phase, and how long recovery may take. */
 export interface HealPlan {
   /** `all`: everything heals. `quorum`: only a quorum of each shard's replicas heals, and the others never do. */
   readonly mode: 'all' | 'quorum';
@@ -204,7 +196,6 @@ export interface Scenario {
   readonly protocol: string;
   /** The programs that run in place of a protocol. */
   readonly programs?: readonly ProgramPlan[] | undefined;
-  /** The name of a variant of the protocol with a known bug. */
   readonly mutant: string | undefined;
   readonly guarantees: Guarantees;
   readonly topology: TopologyPlan;
@@ -225,7 +216,7 @@ export interface Scenario {
   readonly heal: HealPlan;
   /** Bounds on a run. `handlerMs` is the real CPU time that one event may take. */
   readonly limits: { readonly events: number; readonly virtualUs: number; readonly handlerMs: number };
-  /** Coverage points (rare events that the code reports) that the run must reach, by name. */
+  /** The coverage points that the run must reach. */
   readonly sometimes: readonly string[];
   /** Minimum counts of faults, by their names in the report. */
   readonly atLeast: Readonly<Record<string, AtLeast>>;
@@ -239,11 +230,11 @@ export interface Range {
 }
 
 /**
- * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role
- * (`replica`, `gateway`, `client`, `server` (any non-client), `node`). Several: `replicas`, `gateways`,
- * `clients`, `servers`, `nodes` (all of them), `minority`, `majority` (of a shard's replicas), or a list of names.
- * After an event: `it`, the node where the event happened. `gateway-of`: the gateway that a client is
- * connected to, or any gateway if that one cannot be hit. `copy`: a random one of a program's nodes.
+ * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
+ * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
+ * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
+ * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `copy`:
+ * a random one of a program's nodes.
  */
 export type Target =
   | { readonly kind: 'it' }
@@ -255,7 +246,6 @@ export type Target =
   | { readonly kind: 'minority' | 'majority'; readonly shard: number | undefined }
   | { readonly kind: 'gateway-of'; readonly client: ClientTarget };
 
-/** One client: by name, any connected one, or the one where an event happened. */
 export type ClientTarget =
   | { readonly kind: 'it' }
   | { readonly kind: 'named'; readonly names: readonly [string] }
@@ -286,10 +276,7 @@ export interface TriggeredTiming {
   readonly delayUs: Range;
 }
 
-/**
- * Describes events of a run by kind and nodes. `observed`: an event that a node reports to the checker, such as
- * `becameLeader`. `sometimes`: a coverage point.
- */
+/** Describes events of a run by kind and nodes. */
 export type EventPattern =
   | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
   | {
@@ -327,7 +314,7 @@ export interface ActionOnNodes<Verb extends string> {
   readonly durationUs: Range;
 }
 
-/** A fault of the links that cross a cut, which is a division of the nodes into sides. */
+/** A fault of the links that cross a cut. */
 export interface ActionOnCut<Verb extends string> {
   readonly verb: Verb;
   readonly cut: CutShape;
@@ -352,7 +339,6 @@ export interface DeployAction extends ActionOnNodes<'deploy'> {
   readonly graceUs: Range;
 }
 
-/** Faults of the links between nodes. */
 export type LinkAction = CutAction | HoldAction | FlapAction | GreyAction | SwizzleAction | HalfOpenAction;
 
 /** Packets over the cut are lost (`partition`), or held until the end (`clog`). */
@@ -375,10 +361,7 @@ export interface GreyAction extends ActionOnNodes<'grey'> {
   readonly delayUs: Range;
 }
 
-/**
- * Each node of the target is clogged (its packets are held) with probability 1/2, one after another, and released in
- * another order.
- */
+/** Each node of the target is clogged with probability 1/2, one after another, and released in another order. */
 export type SwizzleAction = ActionOnNodes<'swizzle'>;
 
 /** The links of clients fail in one direction. */
@@ -419,7 +402,6 @@ export type SlowdownAction =
   | ActionOnNodes<'stop-reading'>
   | (ActionOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });
 
-/** Faults of clocks. */
 export type ClockAction =
   | (ActionOnNodes<'clock-step'> & { readonly byUs: Range; readonly direction: 'forward' | 'back' | 'either' })
   | (ActionOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
@@ -455,5 +437,4 @@ export interface PlannedBroadcasts {
   readonly everyUs?: number | undefined;
 }
 
-/** A class of faults that `chaos` can draw. */
 export type FaultClass = 'network' | 'disconnects' | 'deploys' | 'crashes' | 'power-loss' | 'disk-errors' | 'clocks';

@@ -1,7 +1,4 @@
-/**
- * `workload:`, the generated operations, and `operations:`, the scripted ones. A *broadcast* is a message to a room. A
- * *position* is its sequence number there. A run is *vacuous* if too little happened to prove anything.
- */
+/** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
 import {
@@ -50,7 +47,6 @@ const sendersList: z.ZodType<Senders> = list('clients', sender).refine(
 );
 const senders = oneOf([sendersWord, sendersList], (value) => (Array.isArray(value) ? sendersList : sendersWord));
 
-/** `workload:` */
 export const workloadSchema = mapping({
   broadcasts: count(0, 10_000_000)
     .prefault(100)
@@ -201,5 +197,5 @@ const verbs: VerbSchemas<PlannedOperation> = new Map([
   ['command', command],
 ]);
 
-/** One entry of `operations:`. Its verb is the key that names the action, such as `join`. */
+/** One entry of `operations:`. */
 export const operationSchema = verbSchema('an operation', verbs);

@@ -1,7 +1,7 @@
 /**
  * Takes events from the queue and handles them at their nodes: a packet arrives, a timer fires, a disk operation
  * completes. Each event is logged before its handler runs, so an injected fault may crash the node in between. A queued
- * event is two integers: `kindAndNode`, and `slot`, its index in the table of packets, timers or disk completions.
+ * event is two integers: `kindAndNode`, and its `slot`.
  */
 import type { AnyPacket, NodeId } from '../contract/index.ts';
 import type { DiskCompletions, DiskOutcome } from './disk/context.ts';
@@ -96,12 +96,11 @@ export class EventDispatcher {
     const contentHash = inFlight.contentHash(slot);
     const cause = inFlight.cause(slot);
     inFlight.remove(slot);
-    // `wire` is the codec, if packets travel as bytes.
     if (this.#transport.wire !== undefined && packet instanceof EncodedPacket) {
       this.#deliverEncoded(node, from, packet, contentHash, cause);
       return;
     }
-    // A node that runs a program is off only without power: its simulated kernel takes packets after the program exits.
+    // A program's node is off only without power: its kernel takes packets after the program exits.
     if (node.isOff) {
       log.trace('lost', from, node.id, cause, packet, 'down');
       return;
@@ -161,14 +160,13 @@ export class EventDispatcher {
     this.serviceQueues.enqueue(node, kindAndNode, this.#completions.add({ ...completion, complete: () => outcome }));
   }
 
-  /** Undefined when the disk stalls, or when the process that issued the operation (`incarnation`) is gone. */
+  /** Undefined when the disk stalls, or when the process that issued the operation is gone. */
   #completeDiskOperation(node: SimNode, slot: number): DiskOutcome | undefined {
     const { incarnation, complete } = this.#completions.take(slot);
     const outcome = complete();
     if (outcome === undefined || !node.awaitsDisk(incarnation)) return undefined;
     if ((outcome.failure === 'io' || outcome.failure === 'full') && !node.hasDiskFailure && node.state !== 'down') {
       node.hasDiskFailure = true;
-      // Tells the checker of guarantees that the node runs, but may fail to serve in time.
       this.#log.observer.degraded(node.id);
     }
     return outcome;
@@ -176,7 +174,6 @@ export class EventDispatcher {
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {
     const description = `somebody changed the bytes of a packet ${packet.kind} from ${this.#nodes[from]?.name} after it was sent`;
-    // `impure` names the broken rule: a packet must not change after it was sent.
     this.#log.recordContractViolation(from, { check: 'impure', description });
   }
 }

@@ -54,7 +54,6 @@ export class FloodDetector {
     return byCount.slice(0, maxListed).map(([name, count]) => `${count} × ${name}`);
   }
 
-  /** `slot` is the handle of the event's timer or packet. */
   #describe(kindAndNode: number, slot: number): string | undefined {
     const { inFlight, nodes, timers } = this.#parts;
     const kind = kindOf(kindAndNode);

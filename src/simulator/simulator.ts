@@ -1,7 +1,7 @@
 /**
  * The discrete-event simulator: nodes, packets, timers and disks in virtual time. It handles one event at a time and
- * knows no protocol. Every fault is a random decision or is injected through `control/`. Left out: handlers take no
- * virtual time, and memory has no bound.
+ * knows no protocol. Every fault is a decision or is injected through `control/`. Left out: handlers take no virtual
+ * time, and memory has no bound.
  */
 
 import { newArena } from '../contract/bytes/index.ts';
@@ -128,7 +128,6 @@ export class Simulator {
     return this.#log.digest;
   }
 
-  /** The API object of the process whose handler runs; undefined between events. */
   get runningHost(): unknown {
     return this.#runner.runningHost;
   }
@@ -158,7 +157,6 @@ export class Simulator {
     this.#transport.onSend = onSend;
   }
 
-  /** @throws Error when no node has this id. */
   node(id: NodeId): SimNode {
     return nodeWithId(this.nodes, id);
   }
@@ -176,7 +174,7 @@ export class Simulator {
     for (const node of this.nodes) if (node !== undefined) this.#runner.powerOff(node);
     const changes = undoChanges();
     // Protocol code must not modify built-ins. That violation takes precedence over an error, which it may have caused.
-    // `Starved` is a timeout that no handler is known to have caused. The caller then repeats the run.
+    // After `Starved` the caller repeats the run.
     if (changes.length > 0 && !(failure?.error instanceof Starved)) {
       const description = `protocol code changes ${changes.join(', ')}, which the whole program uses`;
       this.#log.recordContractViolation(0, { check: 'banned', description });
@@ -190,7 +188,7 @@ export class Simulator {
   #runBatches(): EndReason {
     this.#endReason = undefined;
     const { limits, layout } = this.#options;
-    // A user's program runs on a simulated kernel, which enforces the CPU time limit itself.
+    // A program's kernel enforces the CPU time limit itself.
     const enforcesOwnLimit = layout[0]?.program !== undefined;
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {
@@ -210,21 +208,20 @@ export class Simulator {
     this.#queue.schedule(timeUs, callback);
   }
 
-  /** Passes an operation of the workload to a node; false if its process is down or paused. */
+  /** Passes an operation to a node; false if its process is down or paused. */
   perform(id: NodeId, operation: Operation): boolean {
     const node = this.node(id);
     if (node.state !== 'up') return false;
-    // Sealing freezes a value and hashes it.
     const contentHash = this.#transport.sealer.seal(operation);
     this.#log.recordEvent(eventKinds.operation, id, 0, contentHash, 0, operation);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
-    // A node that a fault has slowed down queues its events. The operation keeps it busy, which delays them.
+    // The operation keeps a slow node busy, which delays its queued events.
     if (node.mayQueueEvents) this.#dispatcher.serviceQueues.charge(node);
     return true;
   }
 
-  /** Ends all faults and boots every node that is down. Retired (permanently removed) nodes are skipped. */
+  /** Ends all faults and boots every node that is down. Retired nodes are skipped. */
   heal(): void {
     this.#log.recordEvent(eventKinds.heal, 0, 0, 0);
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));
@@ -246,7 +243,6 @@ export class Simulator {
     }
   }
 
-  /** A flood: packets and timers keep causing more of them, while virtual time barely passes. */
   #endIfFlooded(): void {
     const description = this.#floods.findFlood();
     if (description === undefined) return;
@@ -268,11 +264,10 @@ export interface SimulatorOptions {
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;
-  /** The kinds of events (such as `delivered`) that the protocol may report to the checker; default: all. */
+  /** The observations that the protocol may report; default: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
-  /** The names of the rare code paths that the protocol may report as reached; default: any. */
+  /** The coverage points that the protocol may report; default: any. */
   readonly sometimes?: readonly string[] | undefined;
-  /** Whether the sequence numbers of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;
   /** Whether packets travel as encoded bytes. Needs `codec`. */
   readonly encodesPackets?: boolean | undefined;
@@ -287,7 +282,7 @@ export interface SimulatorOptions {
   readonly tracer?: Tracer | undefined;
   /** Called between batches of events. Must not change the run. */
   readonly betweenEventBatches?: (() => void) | undefined;
-  /** The events after which the running hash of the run is saved, to find where two runs diverge. */
+  /** The events after which the digest is saved, to find where two runs diverge. */
   readonly checkpoints?: CheckpointOptions | undefined;
   /** Keeps a hash of each process's inputs, from which `stateHasher` computes the state of the run. */
   readonly hashesStates?: boolean | undefined;

@@ -9,8 +9,8 @@ import type { Timers } from './nodes/timers.ts';
 /**
  * A hash of the state of a run: the time, the history of each process (its inputs since it booted), each disk with its
  * pending operations, and every pending event with its time. Two runs of one scenario in the same state stay equal as
- * long as their random decisions are equal. Computed from scratch at each call, so that runs that never compare states
- * pay nothing. Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its
+ * long as their decisions are equal. Computed from scratch at each call, so that runs that never compare states pay
+ * nothing. Left out: link faults, slowed processes, changed clocks, and the order of a rescheduled timer within its
  * microsecond.
  */
 export class StateHasher {
@@ -26,7 +26,6 @@ export class StateHasher {
     const state = new RunningHash();
     state.add(queue.nowUs | 0);
     state.add(extra);
-    // The hash of all that the checker of guarantees has seen. `a` and `b` are its two 32-bit halves.
     state.add(histories.checkerInput.a);
     state.add(histories.checkerInput.b);
     for (const node of nodes) {
@@ -52,7 +51,7 @@ export class StateHasher {
     return (state.a >>> 0) * 2 ** 21 + (state.b >>> 11);
   }
 
-  /** `slot` is the event's index in the table for its kind. Undefined for an event that will have no effect. */
+  /** Undefined for an event that will have no effect. */
   #pendingEvent(timeUs: number, kindAndNode: number, slot: number): PendingEvent | undefined {
     const { inFlight, timers, completions, nodes } = this.#run;
     switch (kindOf(kindAndNode)) {

@@ -1,7 +1,4 @@
-/**
- * The system under test: the programs of a scenario, or a protocol (code written against tutti's API instead of
- * Node's). The type is internal; users write a `Protocol`.
- */
+/** The system under test: the programs of a scenario, or a protocol. The type is internal; users write a `Protocol`. */
 import type { AnyPacket, NodeId, NodeSpec, Protocol, Topology } from '../contract/index.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
@@ -10,7 +7,7 @@ import type { ProgramStatus } from './nodes/program-status.ts';
 export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
   /** Lists the nodes. Each run calls this once, so the nodes may hold state of the run. */
   layout(topology: Topology): readonly SimNodeSpec[];
-  /** The names of its coverage points (rare code that some runs should reach) are not known before the run. */
+  /** The names of its coverage points are not known before the run. */
   readonly hasDynamicCoveragePoints?: boolean;
 }
 
@@ -25,10 +22,7 @@ interface ProtocolNodeSpec extends NodeSpec {
 export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends Omit<NodeSpec, 'boot' | 'role'> {
   readonly role: 'server' | 'client';
   readonly program: ProgramStatus;
-  /**
-   * A client that boots only for the final read, which checks that messages were persisted. Faults and workload skip
-   * it.
-   */
+  /** Boots only for the final read. Faults and workload skip it. */
   readonly isOnlyForFinalRead: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;

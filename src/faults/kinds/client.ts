@@ -1,9 +1,6 @@
 /**
  * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
  * A client that has restarted in between has reconnected by itself, and is left alone.
- *
- * Each random decision has an ID, by which shrinking can reset it to its default. The ID is the fault's `decisionId`
- * plus a suffix, such as `target` (which clients) or `lasts` (how long).
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -14,13 +11,12 @@ import { drawInRange, type FaultContext, type FaultTarget, type Injectors, param
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
 
-/** Asks a client to broadcast a new message. `decisionId` names the decision to send it. */
 export type SendMessage = (client: NodeId, decisionId: string) => void;
 
 export class ClientInjector {
   readonly #context: FaultContext;
   readonly #sendMessage: SendMessage;
-  /** Clients disconnected by a fault, each with its incarnation (boot count) at that time. */
+  /** Clients disconnected by a fault, each with its incarnation at that time. */
   readonly #disconnected = new Map<NodeId, number>();
   readonly injectors: Injectors<ClientAction | StormAction | BurstAction> = {
     burst: (action, decisionId) => this.#burst(action, decisionId),

@@ -21,14 +21,12 @@ export class ClockInjector {
   }
 
   /**
-   * Each random decision has an ID, by which a replay can set its value. Here the IDs are `decisionId` plus `target`,
-   * `by` (the amount), `direction` (0 is back or slow) or `lasts` (the duration). If the fault can hit several nodes,
-   * all but `target` end with the name of the node.
+   * Decides `target`, `by`, `direction` (0 is back or slow) and `lasts`. If the fault can hit several nodes, all but
+   * `target` end with the name of the node.
    */
   #inject(action: ClockAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const busy = this.#busyNodes(action);
-    // A retired node is permanently removed.
     const targetIds = targets.resolve(
       action.target,
       `${decisionId} target`,

@@ -1,8 +1,4 @@
-/**
- * Helpers for all kinds of faults: resolves targets (such as `leader`) to nodes, draws durations, and schedules the end
- * of a fault. Each random choice is a decision with an ID, by which a replay can fix its value. In a run without a
- * seed, such as a shrunk failure, all other decisions take their default values.
- */
+/** Helpers for all kinds of faults: resolves targets to nodes, draws durations, and schedules the end of a fault. */
 
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { ClientTarget, EventPattern, FaultAction, Range, Target } from '../../scenario/types.ts';
@@ -19,8 +15,8 @@ import { type Decisions, uniformBelow } from '../../simulator/random/index.ts';
 import { matchesEvent } from '../events.ts';
 
 /**
- * By verb (`crash`, `partition`, …): injects a fault now, and returns false if no node fits its target. The IDs of its
- * random decisions begin with `decisionId`.
+ * By verb: injects a fault now, and returns false if no node fits its target. The IDs of its decisions begin with
+ * `decisionId`.
  */
 export type Injectors<Action extends FaultAction> = {
   readonly [Verb in Action['verb']]: (action: Action & { readonly verb: Verb }, decisionId: string) => boolean;
@@ -29,7 +25,6 @@ export type Injectors<Action extends FaultAction> = {
 export class FaultContext {
   readonly simulator: SimulatorControl;
   readonly targets: TargetResolver;
-  /** By region name. */
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly #waiting = new Set<{ readonly pattern: EventPattern; readonly undo: () => void }>();
   /** Awaited patterns that have matched an event. */
@@ -80,7 +75,7 @@ export class FaultContext {
     }
   }
 
-  /** Draws the duration of a fault. The ID of this random decision ends with `lasts`. */
+  /** Draws the duration of a fault. The decision ID ends with `lasts`. */
   drawDurationUs(decisionId: string, range: Range): number {
     return drawInRange(this.simulator, `${decisionId} lasts`, range);
   }
@@ -108,10 +103,6 @@ export function drawInRange(
   return decisions.decide(decisionId, Math.floor((min + max) / 2), draw);
 }
 
-/**
- * Whether the target means a single node. `one`: any node of a role. `copy`: any of the nodes that run the same
- * program. `it`: the node of the triggering event.
- */
 export function isSingleNode({ kind }: Target): boolean {
   return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
 }
@@ -128,11 +119,9 @@ export function anyNode(): boolean {
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
-  /** A final reader is a client that starts at the end of a run to read what was persisted. Faults skip it. */
   readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isOnlyForFinalRead' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
-  /** Whether it is permanently removed. */
   readonly retired: boolean;
 }
 
@@ -142,7 +131,6 @@ export interface SimulatorControl {
   /** The number of events so far. */
   readonly events: number;
   readonly decisions: Decisions;
-  /** The API object of the process whose handler is running; undefined between handlers. */
   readonly runningHost: unknown;
   readonly counters: Counters;
   /** By id. */
@@ -152,7 +140,6 @@ export interface SimulatorControl {
   readonly hasMoreEventsNow: boolean;
   readonly nodeControl: Omit<NodeControl, 'heal' | 'unmetDependenciesOf'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
-  /** `clog` holds packets back, and `grey` makes links slow and lossy. */
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;
   /** Asks a node to do something, such as disconnect; false if it is down or paused. */
@@ -165,7 +152,6 @@ export interface SimulatorControl {
  */
 export interface ClusterView {
   readonly leaderOf: ((shard: number) => NodeId | undefined) | undefined;
-  /** The gateway that a client is connected to. */
   readonly gatewayOf: ((client: NodeId) => NodeId | undefined) | undefined;
   /** The sets of voters of a shard. A quorum needs a majority of each. */
   readonly votersOf: ((shard: number) => readonly (readonly NodeId[])[]) | undefined;

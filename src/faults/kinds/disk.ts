@@ -1,11 +1,4 @@
-/**
- * Faults of disks: stalls, full disks, bit rot, and rolled-back files. The option `exempt` says which data bit rot
- * avoids: `nothing`, `last-batch` (the data of the latest sync), or `budget` (also every file whose corruption would
- * exceed the faults that the protocol claims to tolerate).
- *
- * An *action* is a fault as the scenario states it, and its `verb` is the kind. Each random choice is a *decision* with
- * an ID, by which a replay can fix its value.
- */
+/** Faults of disks: stalls, full disks, bit rot, and rolled-back files. */
 
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
@@ -24,7 +17,6 @@ type ActionWithVerb<Name extends DiskAction['verb']> = Extract<DiskAction, { ver
 
 export class DiskInjector {
   readonly #context: FaultContext;
-  /** Limits how many copies of the replicated data may be corrupted. */
   readonly #badCopies: BadCopyBudget;
   readonly injectors: Injectors<DiskAction> = {
     'disk-stall': (action, decisionId) => this.#inject(action, decisionId),
@@ -55,7 +47,6 @@ export class DiskInjector {
 
   #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
     const { disks } = this.#context.simulator;
-    // Skip permanently removed (`retired`) nodes, and nodes without files whose role does not store messages.
     if (retired || (!storesMessages(spec.role) && disks.files(id).length === 0)) return false;
     switch (action.verb) {
       case 'disk-stall':

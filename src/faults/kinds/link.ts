@@ -1,8 +1,6 @@
 /**
- * Faults of links between nodes: partitions, clogs (packets are held), flapping, grey (slow and lossy) and half-open
- * links. Faults may overlap, and each ends on its own. Each random choice is a *decision* with an ID, by which a replay
- * can fix its value. It is drawn from a random 32-bit `word`, or has a default value in a run without a seed. A
- * `target` selects the nodes that a fault hits: by name, by role, or at random.
+ * Faults of links between nodes: partitions, clogs, flapping, grey and half-open links. Faults may overlap, and each
+ * ends on its own.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -45,10 +43,7 @@ export class LinkInjector {
     this.#shapes = new PartitionShapes(context);
   }
 
-  /**
-   * The IDs of its random decisions end with `lasts` (the duration), or with a suffix that the methods below list as
-   * "Decision IDs".
-   */
+  /** Decision IDs: `lasts`, and those that the methods below list. */
   #inject(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
     const isInjected = this.#begin(action, decisionId);
     if (isInjected) this.#context.simulator.counters.count(action.verb);
@@ -86,7 +81,6 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
-    // A final reader is a client that boots at the end of the run to read what was persisted. Faults skip it.
     const others = simulator.nodes.flatMap((node) =>
       node === undefined || node.id === id || node.spec.isOnlyForFinalRead ? [] : [node.id],
     );

@@ -1,7 +1,6 @@
 /**
  * Faults of nodes: crashes, power losses, pauses and wiped disks. When a fault ends, a node that has restarted in the
- * meantime is left alone: its `incarnation`, which numbers its boots, has changed. Each random choice is a *decision*
- * with an ID, by which a replay can fix its value. The IDs of one fault begin with its `decisionId`.
+ * meantime is left alone.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -18,7 +17,6 @@ import {
 
 export class NodeInjector {
   readonly #context: FaultContext;
-  /** By verb (the kind of fault): injects the fault now, and returns false if no node fits its target. */
   readonly injectors: Injectors<NodeAction | WipeAction> = {
     crash: (action, decisionId) => this.#inject(action, decisionId),
     'power-loss': (action, decisionId) => this.#inject(action, decisionId),
@@ -30,10 +28,7 @@ export class NodeInjector {
     this.#context = context;
   }
 
-  /**
-   * The IDs of its decisions end with `target`, and `lasts` (the duration). If the target is a group of nodes, each has
-   * its own duration: `lasts s1`.
-   */
+  /** Decision IDs: `target` and `lasts`. In a group, each node has its own duration: `lasts s1`. */
   #inject(action: NodeAction, decisionId: string): boolean {
     const { targets } = this.#context;
     const isEligible = (node: FaultTarget) => (action.verb === 'pause' ? node.state === 'up' : isRunning(node));
@@ -60,7 +55,7 @@ export class NodeInjector {
     return true;
   }
 
-  /** Erases disks. Decision ID: `target`. Includes nodes that are down, but not retired (permanently removed) ones. */
+  /** Erases disks. Decision ID: `target`. Includes nodes that are down, but not retired ones. */
   #wipe({ target }: WipeAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(target, `${decisionId} target`, ({ retired }) => !retired);

@@ -1,4 +1,4 @@
-/** Faults that apply only to programs (unmodified services and clients): signals, and rolling deploys. */
+/** Faults that apply only to programs: signals, and rolling deploys. */
 import type { NodeId } from '../../contract/index.ts';
 import type { DeployAction, SignalAction, Target } from '../../scenario/types.ts';
 import { drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning, parameterId } from './context.ts';
@@ -23,7 +23,7 @@ export class ProgramInjector {
     this.#context = context;
   }
 
-  /** Random choices are recorded for replay under keys such as `<decisionId> lasts` (the time until the restart). */
+  /** Decision `lasts` is the time until the restart. */
   #signal(action: SignalAction, decisionId: string): boolean {
     const { targets, simulator } = this.#context;
     const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);

@@ -1,8 +1,7 @@
 /**
- * Loads a user's protocol: a TypeScript or JavaScript module that defines nodes against tutti's API (the *contract*).
- * `jiti` evaluates the module, so every version of Node behaves the same. The module's code runs in the sandbox, which
- * reports banned calls (nondeterministic APIs such as `Math.random`) and limits its time. Errors name the user's file
- * and line. Nothing is cached between two evaluations, except CommonJS files and packages, which Node keeps.
+ * Loads a user's protocol from a TypeScript or JavaScript module. `jiti` evaluates the module in the sandbox, so every
+ * version of Node behaves the same. Errors name the user's file and line. Nothing is cached between two evaluations,
+ * except CommonJS files and packages, which Node keeps.
  */
 import { createRequire, SourceMap } from 'node:module';
 import { dirname, extname, relative, resolve } from 'node:path';
@@ -168,7 +167,7 @@ function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
   };
 }
 
-/** Runs unguarded, which means outside the sandbox: the compiler may make banned calls. */
+/** Unguarded, because the compiler may make banned calls. */
 function compile(source: TransformOptions, compiler: Jiti): TransformResult {
   return runUnguarded(() => {
     const file = source.filename ?? '';

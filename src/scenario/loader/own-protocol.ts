@@ -1,6 +1,6 @@
 /**
- * Loads a user's own protocol (a system under test, written against tutti's API) in place of a built-in one. The
- * scenario names its file, relative to the scenario's folder: `protocol: ./my-protocol.ts`.
+ * Loads a user's own protocol in place of a built-in one. The scenario names its file, relative to the scenario's
+ * folder: `protocol: ./my-protocol.ts`.
  */
 import { basename, dirname, join } from 'node:path';
 import { errorAt, InputError } from '../errors.ts';

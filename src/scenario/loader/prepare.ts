@@ -1,8 +1,4 @@
-/**
- * Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. A
- * *protocol* is a system written against tutti's own API (the contract); *programs* are unchanged services. A
- * scenario's `data` is its file as plain JSON values. A *schedule* fixes all random choices of a run.
- */
+/** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
@@ -33,7 +29,7 @@ export interface ChosenProtocol {
   readonly protocol: Protocol;
   /** Evaluates its modules again, which resets their variables. */
   readonly reloadProtocol?: () => Protocol;
-  /** Calls of banned APIs (such as `Math.random`) while its module was loaded. */
+  /** Calls of banned APIs while its module was loaded. */
   readonly contractViolations: readonly ContractViolation[];
   /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
   readonly fingerprint?: string;
@@ -45,7 +41,6 @@ export interface ScenarioInput {
   readonly text: string;
   /** Values of `--set`: `key=value`. */
   readonly set?: readonly string[] | undefined;
-  /** The name of a variant of the protocol with a known bug. */
   readonly mutant?: string | undefined;
   /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
@@ -67,12 +62,9 @@ export interface PreparedScenario extends ParsedScenario {
   readonly protocolSpecifier: string | undefined;
   /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
   readonly fingerprint: string;
-  /**
-   * A shorter time limit for the protocol's event handlers than the scenario's. It speeds up shrinking when a handler
-   * never returns.
-   */
+  /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
-  /** The kind of violation (`lost`, `duplicated`, `stuck`, …) to report first, if a run has several. */
+  /** The kind of violation to report first, if a run has several. */
   readonly leadingKind?: FindingKind | undefined;
   /** Whether `chaos` generated this scenario from a seed. */
   readonly isGenerated?: true;
@@ -314,7 +306,7 @@ export function runPrepared(
   );
 }
 
-/** Also returns checkpoints: hashes taken during the run. */
+/** Also returns the checkpoints of the digest. */
 export function runWithCheckpoints(
   prepared: PreparedScenario,
   schedule: Schedule,

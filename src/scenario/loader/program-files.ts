@@ -11,10 +11,7 @@ interface MissingPart {
   readonly remedy: string;
 }
 
-/**
- * The first folder, file or binary of the program that is missing. `run` is a Node module. `exec` and `setup` are
- * command lines of Linux binaries; `setup` runs once beforehand, and may build the binary of `exec`.
- */
+/** The first folder, file or binary of the program that is missing. `setup` may build the binary of `exec`. */
 export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = resolve(folder, cwd);

@@ -1,8 +1,4 @@
-/**
- * Checks, member by member, that a value is a protocol: a system under test that is written against tutti's own API.
- * Its `layout` lists the nodes for a topology (numbers of clients, replicas and so on). That list is checked when
- * `layout` is called.
- */
+/** Checks, member by member, that a value is a protocol. Its list of nodes is checked when `layout` is called. */
 import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../../contract/index.ts';
 
@@ -22,7 +18,6 @@ const setting = bounds
   .refine(({ min, max, chaos = { min, max } }) => min <= chaos.min && chaos.min <= chaos.max && chaos.max <= max);
 
 const commandValues = z.array(z.union([z.string(), z.number(), z.boolean()])).min(1);
-/** An operator's command to a node. `followedBy` names the command that the node gets shortly after it. */
 const command = z.object({
   name: name.regex(/^[a-z]/),
   arguments: z.record(z.string(), z.enum(commandArgumentKinds).or(commandValues)).optional(),
@@ -33,7 +28,6 @@ const commands = z.array(line.or(command)).refine((all) => {
   return specs.every(({ name, followedBy = name }) => specs.some((other) => other.name === followedBy));
 });
 
-/** A variant with a deliberate bug. It `breaks` these properties, and `failsIn` is a run known to catch it. */
 const mutant = z.object({
   breaks: lines,
   failsIn: z.object({ scenario: line, seed: line }).optional(),
@@ -50,19 +44,13 @@ const protocolSchema = z.object({
     z.record(z.string(), setting),
     'settings by name, each { summary, default, min, max, chaos? } with integers in order',
   ),
-  // `key` identifies a packet, so that a replay applies a recorded loss or delay to the same packet.
   codec: optional(
     z.object({ encode: callable, decode: callable, key: callable.optional() }),
     '{ encode, decode, key? } with functions',
   ),
-  // Whether a client may send a packet.
   admits: optional(callable, 'a function of a packet and the rights of a client'),
-  // Reads a node's log from its durable bytes.
   diskReader: optional(callable, 'a function of a node'),
-  // The events that the protocol reports to the checker.
   observes: optional(z.array(z.enum(observationNames)), `a list of observations (${observationNames.join(', ')})`),
-  // The damage that the protocol claims to survive. `badCopies`: on how many replicas an entry may be corrupted.
-  // `redundantFiles`: files that are copies of each other, so one must stay intact.
   faultBudget: optional(
     z.object({ badCopies: count, lostNodes: count.or(z.literal('minority')), redundantFiles: lines.optional() }),
     '{ badCopies, lostNodes, redundantFiles? } with whole numbers, or lostNodes: minority, and names of files',
@@ -71,13 +59,10 @@ const protocolSchema = z.object({
     z.partialRecord(z.enum(roles), commands),
     `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
   ),
-  // Whether the sequence numbers of delivered messages may have holes.
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of kinds of packets'),
   neverQuiescent: optional(z.boolean(), 'true or false'),
-  // Coverage points: rare events that runs should reach.
   sometimes: optional(lines, 'a list of names'),
-  // Its own checks.
   properties: optional(
     z.array(z.object({ name: line, checks: z.object(), create: callable })),
     'a list of { name, summary, checks, create }',

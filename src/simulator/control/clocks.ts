@@ -14,9 +14,8 @@ export type ClockChange =
 
 /**
  * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
- * monotonic clock. While that clock is frozen, the node is *degraded*: the checker expects no progress from it. A
- * frozen wall clock is no such excuse, because a protocol must not depend on it. A call that would change nothing is
- * ignored.
+ * monotonic clock. While that clock is frozen, the node counts as degraded. A frozen wall clock is no such excuse,
+ * because a protocol must not depend on it. A call that would change nothing is ignored.
  */
 export class ClockControl {
   readonly #queue: EventQueue;
@@ -69,10 +68,7 @@ export class ClockControl {
     node.timers?.reschedule();
   }
 
-  /**
-   * Ends freezes and extra drift, except on retired (permanently removed) nodes. The offset that a clock has built up
-   * stays.
-   */
+  /** Ends freezes and extra drift, except on retired nodes. The offset that a clock has built up stays. */
   heal(): void {
     for (const node of this.#nodes) {
       if (node === undefined || node.retired) continue;

@@ -85,7 +85,7 @@ export class DiskControl {
     this.#disk(id).rollBack(file, bytes);
   }
 
-  /** Ends all disk faults, except on retired (permanently removed) nodes. Lost or corrupted data is not repaired. */
+  /** Ends all disk faults, except on retired nodes. Lost or corrupted data is not repaired. */
   heal(): void {
     const isActive = (id: NodeId) => !nodeWithId(this.#nodes, id).retired;
     for (const id of [...this.#stalled].filter(isActive)) this.resume(id);

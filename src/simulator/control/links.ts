@@ -9,7 +9,7 @@ type LinkEnds = readonly [from: readonly NodeId[], to: readonly NodeId[]];
 
 /**
  * Injects link faults, and records each as an event. A fault applies from a set of senders to a set of receivers, and
- * is reported to the checker of guarantees as an outage.
+ * is reported to the checker as an outage.
  */
 export class LinkControl {
   readonly #log: EventLog;
@@ -32,19 +32,17 @@ export class LinkControl {
     return this.#startFault(eventKinds.clog, { kind: 'clog', held: [], ...linksBetween(ends) });
   }
 
-  /** A grey failure: packets sent from now on take longer, and some are lost. */
   grey(from: readonly NodeId[], to: readonly NodeId[], strength: GreyStrength): GreyLink {
     return this.#startFault(eventKinds.grey, { kind: 'grey', ...strength, ...linksBetween([from, to]) });
   }
 
-  /** Ends one fault. */
   end(fault: LinkFault): void {
     const { from, to } = fault;
     this.#log.recordEvent(eventKinds['link-restored'], 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
     this.#endFault(fault);
   }
 
-  /** Ends all random packet faults, and all link faults except on links of retired (permanently removed) nodes. */
+  /** Ends all random packet faults, and all link faults except on links of retired nodes. */
   heal(retired: ReadonlySet<NodeId>): void {
     this.#network.disableRandomFaults();
     for (const fault of this.#network.linkFaults.all) {

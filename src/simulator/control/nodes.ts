@@ -20,12 +20,10 @@ type Ending = 'exit' | 'SIGKILL';
 
 /**
  * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
- * restarts programs. A node runs either a program (unmodified, on a simulated kernel) or a protocol (written for
- * tutti). Pauses and slowdowns end with the process. A call that would change nothing is ignored.
+ * restarts programs. Pauses and slowdowns end with the process. A call that would change nothing is ignored.
  */
 export class NodeControl {
   readonly #nodes: SimNodes;
-  /** The backlog of a paused or slow node: unread packets (`inbox`), and events that it has yet to handle (`work`). */
   readonly #serviceQueues: ServiceQueues;
   readonly #services: SimulatorServices;
   readonly #log: EventLog;
@@ -42,7 +40,7 @@ export class NodeControl {
     this.#runner = services.runner;
   }
 
-  /** Boots a node that is down and not retired (permanently removed). A program first waits for its dependencies. */
+  /** Boots a node that is down and not retired. A program first waits for its dependencies. */
   restart(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'down' || node.retired) return;
@@ -85,7 +83,6 @@ export class NodeControl {
     const base = new ProcessHost(node, this.#services);
     const host = Object.assign(base, {
       device: node.disk,
-      // A random choice that is recorded for replay. `draw` maps 32 random bits to its value.
       decide: (name: string, draw: (word: number) => number) =>
         this.#services.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
@@ -108,7 +105,6 @@ export class NodeControl {
   }
 
   #bootProtocol(node: SimNode, spec: NodeSpec): void {
-    // The host is the process's API for packets, timers and disk.
     const host = new ProcessHost(node, this.#services);
     node.host = host;
     this.#runner.run(node, 'boot', '', () => {
@@ -231,8 +227,8 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers (clients that start
-   * last, to read what was persisted). A process that got a disk error may stop serving, so it is restarted.
+   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers. A process that got
+   * a disk error may stop serving, so it is restarted.
    */
   heal(): void {
     this.#backoff.reset();

@@ -1,4 +1,3 @@
-/** The digest of a run: a running hash of all its events, which shows whether two runs are equal. */
 import type { NodeId } from '../../contract/index.ts';
 import { eventKindOf } from '../engine/events.ts';
 import { mix32 } from '../random/index.ts';
@@ -33,9 +32,8 @@ export interface CheckpointOptions {
 const MAX_CHECKPOINTS = 4096;
 
 /**
- * A hash that identifies a run. It covers the time, kind, nodes, content and details of each event. A random packet
- * loss and a loss that a replay forces hash the same. Checkpoints show where two runs diverge without storing either
- * run. Not cryptographic.
+ * The digest covers the time, kind, nodes, content and details of each event. A random packet loss and a loss that a
+ * replay forces hash the same. Checkpoints show where two runs diverge without storing either run. Not cryptographic.
  */
 export class RunDigest {
   events = 0;
@@ -71,8 +69,8 @@ export class RunDigest {
   }
 
   /**
-   * `timeUs` is an integer from 0 to 2^53 - 1; the others are 32-bit integers. `other` depends on the kind: for
-   * example the sender of a packet, or the boot count of a process.
+   * `timeUs` is an integer from 0 to 2^53 - 1; the others are 32-bit integers. `other` depends on the kind: for example
+   * the sender of a packet, or the incarnation of a process.
    */
   addEvent(timeUs: number, kind: number, node: number, other: number, contentHash: number): void {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
@@ -83,7 +81,7 @@ export class RunDigest {
   /**
    * Adds a detail: something that happened during the last event, such as a delivery or a violated guarantee. All
    * arguments are 32-bit integers. `tag` identifies the kind of detail, and is greater than any event kind's number.
-   * `number` depends on the tag: for example the sequence number of a delivered message.
+   * `number` depends on the tag: for example the position of a delivered message.
    */
   addDetail(tag: number, node: number, number: number, contentHash: number): void {
     this.#mix(0, 0, tag, node, number, contentHash);
@@ -176,7 +174,7 @@ export function findDivergence(one: Checkpoints, other: Checkpoints): Divergence
  * process is deterministic, so equal histories mean equal states.
  */
 export class ProcessHistories extends RunDigest {
-  /** All inputs of the checker of guarantees, in order. */
+  /** All inputs of the checker, in order. */
   readonly checkerInput = new RunningHash();
   readonly #processes: RunningHash[];
 

@@ -24,7 +24,6 @@ export class SealError extends Error {
   override readonly name = 'SealError';
 }
 
-/** A packet, or an operation that the workload asks a node to perform. */
 export interface Sealable {
   readonly kind: string;
 }
@@ -272,13 +271,11 @@ function rehashValue(value: unknown, depth: number): number {
 /** The maximum nesting depth, including the packet itself. */
 const MAX_DEPTH = 64;
 
-/** A plain object: an object literal, or an object without a prototype. */
 function isRecord(object: object): object is Record<string, unknown> {
   const prototype = Object.getPrototypeOf(object);
   return prototype === Object.prototype || prototype === null;
 }
 
-/** A plain array. */
 function isList(object: object): object is unknown[] {
   return Array.isArray(object) && Object.getPrototypeOf(object) === Array.prototype;
 }

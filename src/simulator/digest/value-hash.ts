@@ -83,8 +83,8 @@ export function finishRecordHash(sum: number, properties: number): number {
 }
 
 /**
- * The digest is the running hash of a run's events. These tags precede the details of a disk operation or of a violated
- * guarantee in it. They differ from all other tags in the digest.
+ * These tags precede the details of a disk operation or of a violation in the digest. They differ from all its other
+ * tags.
  */
 export const DigestTag = { disk: 47, violation: 48 } as const;
 
@@ -116,8 +116,8 @@ function returnObject(object: object): object {
 }
 
 /**
- * Marks an object as sealed (frozen, because it was sent in a packet), with its content hash in a private field of the
- * object itself. No other code can see, copy or remove the mark. It costs a few nanoseconds; a WeakMap costs hundreds.
+ * Marks an object as sealed, with its content hash in a private field of the object itself. No other code can see, copy
+ * or remove the mark. It costs a few nanoseconds; a WeakMap costs hundreds.
  */
 class SealMark extends (returnObject as unknown as new (object: object) => object) {
   readonly #contentHash: number;

@@ -30,9 +30,8 @@ export interface DurableChangeListener {
 }
 
 /**
- * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `rot` is bit rot,
- * and the last batch is the data of the last sync. `roll-back` returns a file to an older state. `wipe` loses the
- * whole disk.
+ * Damage that the process gets no error for. A lying sync reports success and makes nothing durable. `roll-back`
+ * returns a file to an older state. `wipe` loses the whole disk.
  */
 export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
 
@@ -53,7 +52,6 @@ export interface DiskOutcome {
 }
 
 export interface DiskCompletion {
-  /** Identifies the process that issued the operation: each restart of a node begins a new incarnation. */
   readonly incarnation: number;
   /** Digest of the operation. */
   readonly requestHash: number;
@@ -89,7 +87,7 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
 
 /** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
-  /** Called once per change. `decisionId` names this random choice. */
+  /** Called once per change. */
   isKept(decisionId: string): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
   tornHalf(decisionId: string): 0 | 1 | 2;

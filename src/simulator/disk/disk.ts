@@ -31,10 +31,7 @@ export interface DiskModel {
   readonly faults?: DiskFaults;
 }
 
-/**
- * The bytes that bit rot may corrupt. The last batch is the data of the last sync of any file with the same masked
- * name: the name with `#` for each number, as in `log-#`.
- */
+/** The bytes that bit rot may corrupt. Files with the same masked name share one last batch. */
 export interface RotTarget {
   readonly file: string;
   readonly excludesLastBatch: boolean;
@@ -48,7 +45,7 @@ export interface UnsyncedChanges {
   readonly inFlight: number;
 }
 
-/** The random decisions that a power loss would make now. */
+/** The decisions that a power loss would make now. */
 export interface PowerLossDecisions {
   /** The ids of the decisions `… kept`: whether an unsynced sector, truncation or name survives. */
   readonly kept: readonly string[];
@@ -59,7 +56,7 @@ export interface PowerLossDecisions {
 /**
  * The disk of one node, across restarts.
  *
- * The ids of its random decisions, here for a node `s2`. Values are 1 or 0 unless stated otherwise:
+ * The ids of its decisions, here for a node `s2`. Values are 1 or 0 unless stated otherwise:
  *
  * - `write s2 log-# #17 latency`: how long the 17th write to a `log-#` file takes, in microseconds
  * - `write s2 log-# #17 order`: how many times its completion is requeued behind other events of the same microsecond
@@ -68,8 +65,8 @@ export interface PowerLossDecisions {
  * - `truncate s2 log-# #3 kept`: whether the truncation survives
  * - `write s2 log-# #17 name kept`, also for `rename` and `remove`: whether the change of names survives
  * - `write s2 log-# #17 sector 2 torn`: 0, or which half of the sector alone survives (1, 2)
- * - `write s2 log-# #17 failure`, also for every other operation: 0, or the failure mode. A failed write
- *   has no effect (1) or its full effect (2); a failed sync keeps its sectors in the cache (1) or evicts them (2)
+ * - `write s2 log-# #17 failure`, also for every other operation: 0, or the failure mode. A failed write has no effect
+ *   (1) or its full effect (2); a failed sync keeps its sectors in the cache (1) or evicts them (2)
  * - `sync s2 log-# #5 lie`: whether it reports success and makes nothing durable
  * - `write s2 log-# #17 misdirected`: 0, or 1 + the sector that is written instead
  */
@@ -84,7 +81,7 @@ export class SimDisk {
   /** Whether all data is permanently lost. */
   isWiped = false;
 
-  /** `initial` is durable, and is reported to the listener `context.durableChangeListener` at once. */
+  /** `initial` is durable, and is reported to `context.durableChangeListener` at once. */
   constructor(options: {
     readonly node: DiskOwner;
     readonly model: DiskModel;
@@ -97,7 +94,7 @@ export class SimDisk {
     for (const [name, bytes] of options.initial ?? []) this.#addInitialFile(name, bytes);
   }
 
-  /** The disk API for one boot (`incarnation`) of the node. Each method first calls `check` with its name. */
+  /** The disk API for one incarnation. Each method first calls `check` with its name. */
   processDisk(incarnation: number, check: (call: keyof Disk) => void): Disk {
     return new ProcessDisk(() => this.#parts(), incarnation, check);
   }
@@ -134,7 +131,7 @@ export class SimDisk {
     changeFeed.renamed(names);
   }
 
-  /** Removes all data, and all operations in flight. The listener `context.durableChangeListener` is not notified. */
+  /** Removes all data, and all operations in flight. `context.durableChangeListener` is not notified. */
   wipe(): void {
     this.#created?.operations.discardAll();
     this.#created = undefined;

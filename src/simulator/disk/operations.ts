@@ -1,8 +1,7 @@
 /**
  * The operations of a disk: their latency, their effect, and their random faults. Operations complete in any order.
  * During a stall they wait, and complete afterwards in the order in which they became due. Left out: a queue in the
- * device. A *decision* is a random choice with an id, by which a replay can fix its value, and a default for runs
- * without a seed.
+ * device.
  */
 
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
@@ -14,7 +13,6 @@ import type { DiskCompletion, DiskContext, DurableChangeListener, OperationKind 
 import type { DurableNames } from './directory.ts';
 import type { DiskFile, DurableChange } from './file.ts';
 
-/** The node that a disk belongs to. */
 export interface DiskOwner {
   readonly id: NodeId;
   readonly name: string;
@@ -39,9 +37,8 @@ export interface DiskResult<Value> {
 
 export interface DiskOperation<Value> {
   readonly kind: OperationKind;
-  /** The file's name with its numbers masked (`log-#`). Part of the ids of the operation's random decisions. */
   readonly maskedName: string;
-  /** Its arguments without the callback, for the hash that shows whether two runs are identical. */
+  /** Its arguments without the callback, for the digest. */
   readonly diskArguments: readonly unknown[];
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
@@ -94,10 +91,7 @@ export class DiskOperations {
     this.#context = context;
   }
 
-  /**
-   * Begins an operation. Its effect and then `done` follow, unless a crash comes first. `incarnation` identifies the
-   * calling process among the node's restarts.
-   */
+  /** Begins an operation. Its effect and then `done` follow, unless a crash comes first. */
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;
     const series = this.#seriesOf(kind, operation.maskedName);
@@ -162,7 +156,6 @@ export class DiskOperations {
     );
   }
 
-  /** No operation completes until `resume`. */
   stall(): void {
     this.#stalled ??= [];
   }
@@ -260,7 +253,6 @@ const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
   syncDirectory: 'sync',
 };
 
-/** Decides the random faults of each operation. A fault with probability 0 needs no decision. */
 export class DiskFaultInjector {
   readonly #node: DiskOwner;
   readonly #context: DiskContext;

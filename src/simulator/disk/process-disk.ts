@@ -1,7 +1,7 @@
 /**
- * The `Disk` of one incarnation of a process, from boot to crash. It checks and copies the arguments, and turns each
- * call into an operation whose `effect` runs later. A wrong argument throws at once; a disk failure is passed to the
- * callback, with the operation's `valueOnError` in place of a result.
+ * The `Disk` of one incarnation. It checks and copies the arguments, and turns each call into an operation whose
+ * `effect` runs later. A wrong argument throws at once; a disk failure is passed to the callback, with the operation's
+ * `valueOnError` in place of a result.
  */
 import { copyOf } from '../../contract/bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
@@ -11,7 +11,6 @@ import type { DiskFaultInjector, DiskOperation, DiskOperations, DiskResult, Dura
 
 export const maxFileBytes = 2 ** 30;
 
-/** The parts of a simulated disk, which all incarnations share. */
 export interface DiskParts {
   readonly sectorBytes: number;
   readonly directory: DiskDirectory;
@@ -19,10 +18,7 @@ export interface DiskParts {
   readonly names: FileNames;
   readonly changeFeed: DurableChangeFeed;
   readonly faultInjector: DiskFaultInjector;
-  /**
-   * By masked name (`log-#`): the last *batch*, the sectors that one sync made durable. They can be exempt from bit
-   * rot.
-   */
+  /** By masked name. These sectors can be exempt from bit rot. */
   readonly lastBatches: Map<string, LastBatch>;
   /** While full, no file grows, and none is created. */
   isFull: boolean;
@@ -33,7 +29,6 @@ export function lastBatchWithDurableName(last: LastBatch | undefined): LastBatch
   return last?.file.durableName === undefined ? last?.previous : last;
 }
 
-/** A batch: the sectors that one sync made durable. */
 export interface LastBatch {
   /** The fallback while the name of `file` is not durable: the latest batch in a file with a durable name. */
   readonly previous?: LastBatch | undefined;

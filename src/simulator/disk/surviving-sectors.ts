@@ -1,7 +1,6 @@
 /** Decides which unsynced sectors of a file survive a power loss. */
 import type { PowerLoss } from './context.ts';
 
-/** A write that took effect in the cache. */
 export interface CachedWrite {
   readonly operationId: string;
   readonly firstSector: number;
@@ -10,8 +9,8 @@ export interface CachedWrite {
 }
 
 /**
- * The prefix of the ids of random decisions about a sector. `write s2 log-# #17 sector 2` is the second sector of node
- * s2's 17th write to files named `log-<number>`.
+ * The prefix of the ids of decisions about a sector. `write s2 log-# #17 sector 2` is the second sector of node s2's
+ * 17th write to files named `log-<number>`.
  */
 export function sectorIdOf(sector: number, write: CachedWrite): string {
   return `${write.operationId} sector ${sector - write.firstSector + 1}`;

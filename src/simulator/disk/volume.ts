@@ -7,11 +7,11 @@ export interface StoredFile {
   readonly size: number;
   readonly digest: number;
   readonly unsyncedSectors: number;
-  /** A power loss keeps or drops each unsynced sector and truncation at random. These ids name those choices. */
+  /** The ids of the decisions that a power loss makes about unsynced sectors and truncations. */
   readonly powerLossDecisions: readonly string[];
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
-  /** The durable bytes for checking the guarantees: without injected corruption, if the file keeps a clean copy. */
+  /** The durable bytes for the checker: without injected corruption, if the file keeps a clean copy. */
   bytesForChecker(): Uint8Array;
   /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[];
@@ -25,11 +25,10 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** The ids of the random decisions that a power loss makes about unsynced directory entries. */
+  /** The ids of the decisions that a power loss makes about unsynced directory entries. */
   readonly powerLossDecisions: readonly string[];
 }
 
-/** A mounted file system. */
 export interface Volume extends StoredFiles {
   /** The sectors that the last sync of a durable file wrote. */
   lastBatch(name: string): readonly number[];

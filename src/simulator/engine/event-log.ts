@@ -1,6 +1,6 @@
 /**
  * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
- * digest (a running hash of the run), the tracer, the counters and the observer.
+ * digest, the tracer, the counters and the observer.
  */
 import type { ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
@@ -9,10 +9,7 @@ import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
 import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
 
-/**
- * Receives the observations of processes (reports such as `delivered`) and environment events such as crashes. In a
- * run, this is the checker.
- */
+/** Receives observations and environment events. In a run, this is the checker. */
 export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
   readonly isDecided: boolean;
@@ -21,7 +18,7 @@ export interface RunObserver extends Observations, EnvironmentEvents {
 export class EventLog {
   /** The number of the current event, which is also the count of events so far. */
   event = 0;
-  /** How many observations processes have reported, not counting coverage points (`sometimes`). */
+  /** How many observations processes have reported, not counting coverage points. */
   reports = 0;
   readonly observer: RunObserver;
   readonly digest: RunDigest;
@@ -76,7 +73,6 @@ export class EventLog {
     this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
   }
 
-  /** Reports that the code under test did something that the simulator forbids, such as reading the real clock. */
   recordContractViolation(node: NodeId, violation: ContractViolation): void {
     this.trace('violation', node, 0, this.event, violation);
     this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.check));

@@ -221,7 +221,7 @@ const DIGIT_MASK = 1023;
 const ROTATION_US = 2 ** 30;
 const LOW_MASK = ROTATION_US - 1;
 
-/** Kinds of queued events. Each kind has a table of details; an event's second word, `slot`, is its index there. */
+/** Kinds of queued events. Each kind has a table of details, which the event's second word, `slot`, indexes. */
 export const QueuedEvent = { packet: 0, timer: 1, disk: 2, callback: 3 } as const;
 
 /** The first word of a queued event: its kind, and its node (0 for a callback). */

@@ -11,13 +11,13 @@ interface Traits {
   readonly fault?: 'node' | 'link' | 'packet';
   /** The process ends, and its memory is lost. */
   readonly endsProcess?: true;
-  /** The event changes the checker's state, so model checking (`explore --exhaustive`) adds it to the state hash. */
+  /** The event changes the checker's state, so the exhaustive search adds it to the state hash. */
   readonly changesChecker?: true;
 }
 
 export interface EventKind<Name extends string = string> {
   readonly name: Name;
-  /** Identifies the kind in the hash of a run, so it must never change; -1 for a step within an event. */
+  /** Identifies the kind in the digest, so it must never change; -1 for a step within an event. */
   readonly number: number;
   readonly fault: Traits['fault'];
   readonly endsProcess: boolean;
@@ -54,33 +54,24 @@ export const eventKinds = byName({
   'power-loss': event(6, 'power-loss', { fault: 'node', endsProcess: true, changesChecker: true }),
   pause: event(7, 'pause', { fault: 'node' }),
   resume: event(8, 'resume'),
-  /** Links begin to lose every packet. */
   cut: event(9, 'cut', { fault: 'link' }),
   'link-restored': event(10, 'link-restored'),
-  /** All faults end. */
   heal: event(11, 'heal', { changesChecker: true }),
   'disk-fault': event(12, 'disk-fault', { fault: 'node' }),
-  /** Links begin to hold their packets. */
   clog: event(13, 'clog', { fault: 'link' }),
-  /** Links become slow and lossy. */
   grey: event(14, 'grey', { fault: 'link' }),
   corrupt: event(15, 'corrupt', { fault: 'packet' }),
   degrade: event(16, 'degrade', { fault: 'node' }),
   'slowdown-end': event(17, 'slowdown-end'),
-  /** A node is lost with its disk. */
   wipe: event(18, 'wipe', { fault: 'node', endsProcess: true, changesChecker: true }),
   clock: event(19, 'clock', { fault: 'node' }),
-  /** A node is permanently removed: it is never restarted or healed. */
   retire: event(20, 'retire', { fault: 'node' }),
   signal: event(21, 'signal', { fault: 'node' }),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
-  /** A copy of the packet will arrive much later. */
   straggler: duringEvent('straggler', { fault: 'packet' }),
-  /** A process reports to the checker, for example a delivery. */
   observe: duringEvent('observe'),
-  /** Code written against tutti's own API breaks a rule of that API, for example by calling `Date.now`. */
   violation: duringEvent('violation'),
 });
 
@@ -88,7 +79,6 @@ export function eventKindOf(number: number): EventKind {
   return kindsByNumber[number] as EventKind;
 }
 
-/** One entry of a trace. */
 export interface TraceEntry {
   /** The number of the event, from 1. */
   readonly event: number;

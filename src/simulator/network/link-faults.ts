@@ -2,19 +2,16 @@
 
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 
-/** Packets sent during a cut are lost. */
 export interface Cut extends LinkOutage {
   readonly kind: 'cut';
 }
 
-/** Packets sent during a clog are held, and released when it ends. */
 export interface Clog extends LinkOutage {
   readonly kind: 'clog';
   /** In order of sending. */
   readonly held: HeldPacket[];
 }
 
-/** A grey failure: packets take longer, and some are lost. */
 export interface GreyLink extends LinkOutage, GreyStrength {
   readonly kind: 'grey';
 }
@@ -25,15 +22,12 @@ export interface GreyStrength {
   readonly delayUs: { readonly min: number; readonly max: number };
 }
 
-/** A packet that a clog holds. */
 export interface HeldPacket {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Its index in the table of packets in flight. */
   readonly slot: number;
   /** When it would have arrived without the clog. */
   readonly arrivalUs: number;
-  /** How many times it is requeued on arrival, behind simultaneous events. This randomizes the order of ties. */
   readonly deferrals: number;
 }
 

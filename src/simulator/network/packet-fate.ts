@@ -1,10 +1,7 @@
 /**
  * Decides the fate of each packet. Packets are datagrams: each may be lost, duplicated, delayed, corrupted, or followed
- * minutes later by a copy (a straggler). A link fault affects only packets that are sent while it is active, not those
- * already in flight. Loopback packets take a microsecond and never fail.
- *
- * Each `PacketDecisionKind` of a packet (loss, latency, …) is a separate random decision. A *word* is 32 random bits,
- * and `Ppm` is a probability in parts per million.
+ * by a straggler, each by a separate decision. A link fault affects only packets that are sent while it is active, not
+ * those already in flight. Loopback packets take a microsecond and never fail.
  */
 import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
@@ -80,7 +77,6 @@ class FullBuffers {
   }
 }
 
-/** Why a packet was lost: at random, by a partition, by a grey (slow and lossy) link, by a full buffer. */
 export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
 /** The fate of one packet. A delay is the time until its arrival; -1 is never. */
@@ -91,12 +87,10 @@ export interface Fate {
   copyDelayUs: number;
   stragglerDelayUs: number;
   lossReason: LossReason | undefined;
-  /** A clog is a link fault that holds the packet and its copies until the fault ends. */
   clog: Clog | undefined;
-  /** A word that selects the bits to flip; 0 for none. */
+  /** Selects the bits to flip; 0 for none. */
   flips: number;
   copyFlips: number;
-  /** How often the packet moves behind other events of its microsecond. */
   deferrals: number;
   copyDeferrals: number;
 }
@@ -107,10 +101,6 @@ export class Network {
   hasBandwidthLimit: boolean;
   readonly #links: LinkTable;
   readonly #stragglerUs: NetworkModel['stragglerUs'];
-  /**
-   * `begin` selects the packet. `resolve(decisionKind, default, drawn)` returns the drawn value, unless a replay fixes
-   * another one. A replay may also use the fault-free defaults in place of a seed.
-   */
   readonly #decisions: PacketDecisions;
   readonly #counters: Counters;
   readonly #linkQueues = new LinkQueues();
@@ -169,10 +159,7 @@ export class Network {
     this.#sizeBytes = sizeBytes;
   }
 
-  /**
-   * The fate of a packet that is sent now. `kind` is its type, and `key` tells packets of one type apart in a replay.
-   * The result is reused by the next call.
-   */
+  /** The fate of a packet that is sent now. The result is reused by the next call. */
   decide(from: NodeId, to: NodeId, kind: string, key: string | undefined): Readonly<Fate> {
     const fate = this.#fate;
     if (!fate.arrivesNormally) resetFate(fate);
@@ -255,13 +242,12 @@ export class Network {
     );
   }
 
-  /** A Bernoulli trial. `decisionKind` selects one of the independent random decisions about the current packet. */
   #happens(decisionKind: number, ppm: number): boolean {
     const drawn = ppm > 0 && bernoulli(this.#decisions.word(decisionKind), ppm) ? 1 : 0;
     return this.#decisions.resolve(decisionKind, 0, drawn) !== 0;
   }
 
-  /** The delay of the straggler; -1 if there is none. The random decision records none as 0. */
+  /** The delay of the straggler; -1 if there is none. The decision records none as 0. */
   #drawStragglerUs(ppm: number): number {
     const word = this.#decisions.word(PacketDecisionKind.straggle);
     const { min, max } = this.#stragglerUs;
@@ -345,8 +331,8 @@ export interface RegionModel {
 }
 
 /**
- * Links by class: `client-gateway` when one end is a client, else `gateway-replica` when one end is a
- * gateway (a node between clients and replicas). The latency between two regions replaces that of the class.
+ * Links by class: `client-gateway` when one end is a client, else `gateway-replica` when one end is a gateway. The
+ * latency between two regions replaces that of the class.
  */
 export interface NetworkModel {
   readonly 'client-gateway': LinkModel;

@@ -1,6 +1,6 @@
 /**
- * Carries packets from one node to another: freezes each packet, asks the network whether and when it arrives (its
- * fate), and stores it until it arrives. The path of one packet:
+ * Carries packets from one node to another: freezes each packet, asks the network whether and when it arrives, and
+ * stores it until it arrives. The path of one packet:
  *
  * | File | Step |
  * |---|---|
@@ -8,7 +8,7 @@
  * | network/transport.ts | `send`: takes the packet through the steps below |
  * | digest/seal.ts | `seal`: freezes the packet and hashes its content |
  * | network/packet-fate.ts | `decide`: when the packet arrives, how often, or why it is lost |
- * | random/packet-decisions.ts | `word`, `resolve`: 32 random bits, and the decision made from them |
+ * | random/packet-decisions.ts | `word`, `resolve`: the decisions about the packet |
  * | engine/event-queue.ts | `enqueue`: the packet waits for its time |
  * | dispatcher.ts | `handleNext`: takes the packet from the queue and records the event |
  * | nodes/handler-runner.ts | `receive`: runs the handler of the receiving process |
@@ -167,8 +167,8 @@ export class Transport {
   }
 
   /**
-   * Releases the packets that a clog (a blocked link) held, in order. Each arrives now, or at its original time if that
-   * is later. A packet whose link has another clog is held again.
+   * Releases the packets that a clog held, in order. Each arrives now, or at its original time if that is later. A
+   * packet whose link has another clog is held again.
    */
   release(clog: Clog): void {
     const { nowUs } = this.#queue;
@@ -198,11 +198,7 @@ export class Transport {
     return false;
   }
 
-  /**
-   * `wirePacket` is the packet as it travels: encoded, or as it is. A straggler is a copy that arrives much later. A
-   * deferral moves a packet behind the other events of its microsecond. `flips` selects the bits to corrupt.
-   * The arrival times of a fate count from now; -1 is never.
-   */
+  /** `wirePacket` is the packet as it travels: encoded, or as it is. */
   #sendWithFaults(
     from: NodeId,
     to: NodeId,
@@ -337,7 +333,7 @@ class Wire {
         );
       read = decoded;
     });
-    // A node that runs a program has a kernel (`machine`), which receives packets even while the program is down.
+    // A program's kernel receives packets even while the program is down.
     return node.state === 'up' || node.machine !== undefined ? read : undefined;
   }
 }

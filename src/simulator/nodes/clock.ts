@@ -109,7 +109,7 @@ class LinearClock {
   }
 }
 
-/** A random integer in [-bound, bound]; a run without a seed, such as a shrunk failure, defaults to 0. */
+/** A random integer in [-bound, bound]; default 0. */
 function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
   return bound === 0 ? 0 : decisions.decide(decisionId, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
 }

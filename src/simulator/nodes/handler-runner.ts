@@ -1,8 +1,7 @@
 /**
- * Runs the handlers of processes, one at a time. While a handler runs, nondeterministic functions throw (`guard`), and
- * only that process may call its host (its API for packets, timers and disk). Afterwards every contract violation (a
- * broken rule for protocol code, such as calling `Date.now`) is reported, even if the process caught the exception, and
- * a process that threw is ended. A node that runs a program has a simulated kernel (`machine`), which runs unguarded.
+ * Runs the handlers of processes, one at a time. While a handler runs, the guard is on, and only that process may call
+ * its host. Afterwards every contract violation is reported, even if the process caught the exception, and a process
+ * that threw is ended. A program's kernel runs unguarded.
  */
 import type { AnyPacket, ContractViolation, Host, NodeId, Operation } from '../../contract/index.ts';
 import { SealError } from '../digest/seal.ts';
@@ -63,7 +62,6 @@ export class HandlerRunner {
     if (returned !== undefined || guard.contractViolations.length > 0) this.#checkReturned(node, returned);
   }
 
-  /** Hands the process a request of the application or an operator, such as sending a message. */
   perform(node: SimNode, operation: Operation): void {
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }
@@ -120,7 +118,7 @@ export class HandlerRunner {
     machine?.runQueue.clear();
     if (machine === undefined) this.#detach(node);
     else this.run(node, 'kill', '', () => machine.kernel.killProcess());
-    // The checker was told of each impairment (`degraded`). All end with the process, so each needs a `recovered`.
+    // All degradations end with the process, so the checker needs a `recovered` for each.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
       Number(node.hasDiskFailure) +
@@ -128,7 +126,6 @@ export class HandlerRunner {
     node.state = 'down';
     node.hasDiskFailure = false;
     node.isTerminating = false;
-    // `inbox` holds unread packets, and `work` the events of a paused or slow process.
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;
@@ -159,7 +156,6 @@ export class HandlerRunner {
     // The kernel is tutti's code, so its exception is not the program's fault.
     if (this.#node?.spec.program !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
-    // Sealing (freezing) a sent packet fails if the packet is not plain data.
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
     else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);
   }

@@ -17,19 +17,17 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   powerOff(): void;
 }
 
-/** The API that the simulator gives to a kernel: packets, timers, disk, and the calls below. */
 export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<Packet> {
   /** The raw device under `disk`, for the kernel to mount its file system on. */
   readonly device: Pick<SimDisk, 'mount'>;
   /**
    * A random value that depends on the seed, the name, and how often the name was used since the process started.
-   * `draw` turns a random 32-bit word into the value. A run without a seed, such as a shrunk failure, gets 0
-   * unless it has a recorded value.
+   * `draw` turns a random 32-bit word into the value. Default: 0.
    */
   decide(name: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
-  /** Virtual time. It is only for reports, so the hash that compares a run with its replay ignores it. */
+  /** Virtual time. It is only for reports, so the digest ignores it. */
   nowUs(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;

@@ -7,20 +7,14 @@ import type { RunQueue } from './run-queue.ts';
 import type { ServiceQueue } from './service-queue.ts';
 import type { ProcessTimers } from './timers.ts';
 
-/**
- * A simulated computer with its clocks and its disk. It survives crashes; its process does not. It runs either code
- * written against tutti's API, or a *program*: an unchanged service on a simulated kernel.
- */
+/** A simulated computer with its clocks and its disk. It survives crashes; its process does not. */
 export class SimNode {
   // Hot fields come first: with 100,000 nodes, loading a second cache line costs more than the read.
   readonly id: NodeId;
   /** Whether events may have to wait in `inbox` or `work`. */
   mayQueueEvents = false;
   state: 'up' | 'paused' | 'down' = 'down';
-  /**
-   * Defined while up or paused, like `timers` and `host` (its API for packets, timers and disk). For a program, all
-   * three exist until the power fails.
-   */
+  /** Defined while up or paused, like `timers` and `host`. For a program, all three exist until the power fails. */
   process: Process<AnyPacket> | undefined;
   host: Host<AnyPacket> | undefined;
   timers: ProcessTimers | undefined;
@@ -33,9 +27,7 @@ export class SimNode {
   hasDiskFailure = false;
   /** Whether its process is in the grace period of a deploy, and may have stopped serving. */
   isTerminating = false;
-  /** How often it has booted. */
   incarnation = 0;
-  /** Whether the node is permanently removed: it never boots again, not even when all faults are healed. */
   retired = false;
   /** Packets that its application has not read yet. */
   inbox: ServiceQueue | undefined;
@@ -67,7 +59,6 @@ export class SimNode {
 /** The nodes of a run by id; index 0 is empty. */
 export type SimNodes = readonly (SimNode | undefined)[];
 
-/** @throws Error when no node has this id. */
 export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
   const node = nodes[id];
   if (node === undefined) throw new Error(`node ids are 1 to ${nodes.length - 1}, not ${id}`);

@@ -1,8 +1,7 @@
 /**
- * Validates each observation (a report of a process, such as `delivered`) before the checker gets it: the node has the
- * right role, the protocol declares the observation, and the arguments are well-formed. An invalid one is reported as a
- * bug of the protocol. A position is the sequence number of a message in its room. Position NaN, for example, would
- * make every comparison false, and a check would pass.
+ * Validates each observation before the checker gets it: the node has the right role, the protocol declares the
+ * observation, and the arguments are well-formed. An invalid one is reported as a bug of the protocol. Position NaN,
+ * for example, would make every comparison false, and a check would pass.
  */
 import {
   type ArgumentKind,
@@ -22,9 +21,8 @@ import { describeThrown } from '../sandbox/stack-trace.ts';
 export interface DeclaredObservations {
   /** The observations that the protocol declares, including the required ones; undefined: all. */
   readonly observes?: ReadonlySet<ObservationName> | undefined;
-  /** The names of the coverage points that it may report with `sometimes`; undefined: any. */
+  /** The coverage points that it may report; undefined: any. */
   readonly sometimes?: readonly string[] | undefined;
-  /** Whether the positions of a room's messages are 1, 2, 3 and so on, or may have gaps (`sparse`). */
   readonly positions?: 'consecutive' | 'sparse' | undefined;
   /** The nodes, in the order of their ids. */
   readonly layout: readonly { readonly role: Role; readonly shard?: number | undefined }[];

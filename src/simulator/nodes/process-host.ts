@@ -1,7 +1,6 @@
 /**
- * The host of a process: its API for clocks, randomness, packets, timers, disk and observations. An observation is a
- * report to the checker, such as `delivered`. Each one is validated, added to the digest (a running hash of the run),
- * and passed on. A *position* is the sequence number of a message in its room; *sparse* positions may have gaps.
+ * The host of a process: clocks, randomness, packets, timers, disk and observations. Each observation is validated,
+ * added to the digest, and passed on.
  */
 import {
   type AnyPacket,
@@ -41,11 +40,11 @@ export interface SimulatorServices {
 
 /**
  * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
- * call is rejected unless this process is handling an event, such as a packet or a timer.
+ * call is rejected unless this process is handling an event.
  *
  * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
- * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are
- * bound on each access.
+ * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are bound
+ * on each access.
  */
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
@@ -59,7 +58,9 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   readonly #node: SimNode;
   readonly #timers: ProcessTimers;
   readonly #drawCounts = new Map<string, number>();
-  /** The boot that `#drawCounts` belongs to. A node that runs a program keeps its host when the program restarts. */
+  /**
+   * The incarnation that `#drawCounts` belongs to. A node that runs a program keeps its host when the program restarts.
+   */
   #drawIncarnation = 0;
   /** Created on first use: most clients never touch their disk. */
   #disk?: Disk;
@@ -100,7 +101,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     return this.#parts.decisions.word(`random ${ProcessHost.nextDrawId(this, name)}`) / 2 ** 32;
   };
 
-  /** The id of the next random decision: `s1/2 backoff #3`. Static, to hide it from protocols. */
+  /** The id of the next decision: `s1/2 backoff #3`. Static, to hide it from protocols. */
   static nextDrawId(host: ProcessHost, name: string): string {
     const node = host.#node;
     if (host.#drawIncarnation !== node.incarnation) host.#drawCounts.clear();
@@ -151,14 +152,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.delivered(this.id, room, position, message);
   };
 
-  /** The client had delivered all positions up to `cursor` before its restart. */
   resumed(room: RoomId, cursor: number): void {
     if (!this.#accepts('resumed', room, cursor)) return;
     this.#addToDigest('resumed', cursor, hashString(room));
     this.#observer.resumed(this.id, room, cursor);
   }
 
-  /** Retention has removed these messages, so the client skips them. */
   truncated(room: RoomId, from: number, to: number): void {
     if (!this.#accepts('truncated', room, from, to)) return;
     this.#addToDigest('truncated', from, hashAppend(hashString(room), to));
@@ -195,7 +194,6 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.readStarted(this.id, read, room);
   }
 
-  /** `head` and `oldest` are the room's newest and oldest retained positions. */
   readReturned(read: number, from: number, items: readonly Message[], head: number, oldest: number): void {
     if (!this.#accepts('readReturned', read, from, items, head, oldest)) return;
     const contentHash = hashAppend(hashAppend(hashAppend(hashMessages(items), from), head), oldest);
@@ -211,7 +209,6 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.applied(this.id, room, position, message);
   };
 
-  /** The replica has loaded all positions up to `position` from a snapshot or its disk. */
   restored(room: RoomId, position: number): void {
     if (!this.#accepts('restored', room, position)) return;
     this.#addToDigest('restored', position, hashString(room));
@@ -236,7 +233,6 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.roomDeleted(this.id, room, position);
   }
 
-  /** The room has moved to this node's shard. */
   roomArrived(room: RoomId, moveCount: number): void {
     if (!this.#accepts('roomArrived', room, moveCount)) return;
     this.#addToDigest('roomArrived', moveCount, hashString(room));
@@ -249,7 +245,6 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.becameLeader(this.id, shard, epoch);
   }
 
-  /** Reports that a coverage point was reached: rare code that some runs should execute. */
   sometimes(name: string): void {
     if (!this.#accepts('sometimes', name)) return;
     this.#addToDigest('sometimes', 0, hashString(name));

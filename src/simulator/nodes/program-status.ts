@@ -1,12 +1,10 @@
-/**
- * The status of a program across all its restarts. The run and its reports read it; the checks of guarantees do not.
- */
+/** The status of a program across all its restarts. The run and its reports read it; the checker does not. */
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 
 export interface ProgramStatus {
   /** The program's name in the scenario. */
   readonly name: string;
-  /** The kinds of requests from tutti that the program listens for, such as `broadcast` (send a message) and `join`. */
+  /** The kinds of requests from tutti that the program listens for, such as `broadcast` and `join`. */
   readonly handledRequests: ReadonlySet<string>;
   /** By room, the messages that the program has reported as delivered. */
   readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;

@@ -1,7 +1,6 @@
 /**
- * The pending tasks of a program's process, such as handling a readable socket. They wait while a fault pauses or slows
- * the node. The node's `work` says when any task may run, and its `inbox` when a network read may. A delayed task gets
- * its own simulator event.
+ * The pending tasks of a program's process. They wait while a fault pauses or slows the node. The node's `work` says
+ * when any task may run, and its `inbox` when a network read may. A delayed task gets its own simulator event.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';

@@ -9,10 +9,7 @@ export class ServiceQueue {
   readyUs = 0;
   /** The time of the scheduled wake-up callback; -1 if there is none. */
   wakeUs = -1;
-  /**
-   * Two integers per event, from `#next` on. `kindAndNode` packs the event's kind and its node's id. `slot` is its
-   * index in the table of packets, timers or disk completions.
-   */
+  /** Two integers per event, from `#next` on: `kindAndNode` and `slot`. */
   #waiting: number[] = [];
   #next = 0;
 

@@ -1,16 +1,14 @@
 /**
  * Events for a paused or slow node wait in two queues. `inbox` holds packets that the process has not read yet, and
  * feeds `work`, which holds all events that the process has to handle. When the fault ends, the events are served at
- * once, in order. The queues end with the process. Only nodes written against tutti's own API queue events here: a node
- * that runs an unchanged program has a `machine` with its own run queue. An event's `slot` is the handle of its packet,
- * timer or disk operation.
+ * once, in order. The queues end with the process. Only the nodes of a protocol queue events here: a program's node has
+ * a run queue.
  */
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, kindOf, QueuedEvent } from '../engine/event-queue.ts';
 import type { SimNode } from './node.ts';
 import { ServiceQueue } from './service-queue.ts';
 
-/** `kindAndNode` packs the event's kind and its node's id into one integer. */
 type HandleEvent = (node: SimNode, kindAndNode: number, slot: number) => void;
 
 export class ServiceQueues {
@@ -35,7 +33,7 @@ export class ServiceQueues {
       );
   }
 
-  /** A user's operation, such as sending a message, keeps a slow node busy for as long as an event does. */
+  /** An operation keeps a slow node busy for as long as an event does. */
   charge({ work }: SimNode): void {
     work?.charge(this.#queue.nowUs);
   }

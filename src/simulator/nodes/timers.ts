@@ -9,7 +9,6 @@ import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue
 import { hashText } from '../random/index.ts';
 import type { NodeClock } from './clock.ts';
 
-/** One named timer of one process. */
 export class Timer {
   readonly node: NodeId;
   readonly name: string;
@@ -28,10 +27,7 @@ export class Timer {
   queuedUs = -1;
   /** Events in the queue that refer to it, stale ones included. */
   queuedEntries = 0;
-  /**
-   * To shuffle simultaneous events, a due timer goes back in the queue, behind the others, a random number of times.
-   * This is the remaining number; -1 until it is chosen.
-   */
+  /** The deferrals that remain; -1 until they are decided. */
   deferrals = -1;
 
   constructor(node: NodeId, name: string, slot: number) {
@@ -44,7 +40,7 @@ export class Timer {
 
 function doNothing(): void {}
 
-/** The timers of all nodes, by slot: the index that a timer's events in the queue carry. */
+/** The timers of all nodes, by slot. */
 export class Timers {
   /** Once set, no timer fires. */
   areStopped = false;
@@ -94,7 +90,7 @@ export class Timers {
 
   /**
    * Whether a popped timer is due but deferred within its microsecond. If so, it is queued again. `eventId` gives the
-   * id of the random decision about that, and is called once per expiry.
+   * id of the decision about that, and is called once per expiry.
    */
   isDeferred(timer: Timer, eventId: () => string): boolean {
     const { nowUs } = this.#queue;
@@ -159,7 +155,7 @@ export class ProcessTimers {
   readonly #node: TimerOwner;
   readonly #timers: Timers;
   readonly #byName = new Map<string, Timer>();
-  /** How often each timer has expired; part of the ids of random decisions about the event order. */
+  /** How often each timer has expired; part of the ids of decisions about the event order. */
   #dueCounts?: Map<string, number>;
 
   constructor(node: TimerOwner, timers: Timers) {

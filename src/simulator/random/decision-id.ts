@@ -1,13 +1,11 @@
-// The ids of random decisions: readable strings that say what is decided, such as `send s1>s3 append #1 loss`.
+// The ids of decisions: readable strings that say what is decided, such as `send s1>s3 append #1 loss`.
 
 import type { NodeId } from '../../contract/index.ts';
 
-/** The name of a node, as used in decision ids. */
 export type NodeNameLookup = (node: NodeId) => string;
 
 /**
- * The decisions about one packet. `copy 2` is its duplicate. `straggle`: a copy arrives much later. `grey`: on a slow
- * and lossy link. `order`: its place among the events of one microsecond.
+ * The decisions about one packet. `copy 2` is its duplicate, and `order` its place among the events of one microsecond.
  */
 export const packetDecisionKinds = [
   'loss',
@@ -44,10 +42,7 @@ export function wildcardPatternOf(decisionId: string): string {
   return decisionId.replaceAll(/#\d+/g, '#*').replace(/ sector \d+ /, ' sector * ');
 }
 
-/**
- * The id of a packet, and the prefix of its decision ids: `send s1>s3 append 3/17 #1`. The protocol's `key` (`3/17`)
- * tells packets of one kind apart.
- */
+/** The id of a packet, and the prefix of its decision ids: `send s1>s3 append 3/17 #1`. */
 export function packetId(from: string, to: string, kind: string, key: string | undefined, occurrence: number): string {
   return key === undefined
     ? `send ${from}>${to} ${kind} #${occurrence}`

@@ -12,9 +12,8 @@ import { PacketDecisions } from './packet-decisions.ts';
 import { type Schedule, seedOf } from './schedule.ts';
 
 /**
- * The only source of randomness in a run. A decision is an integer, looked up by its id. Its value depends only on the
- * schedule (a seed, and overrides that fix values by id or by wildcard pattern) and the id, never on earlier decisions.
- * So when the shrinker removes one fault, all other decisions keep their values.
+ * The only source of randomness in a run. A decision's value depends only on the schedule and on its id, never on
+ * earlier decisions. So when the shrinker removes one fault, all other decisions keep their values.
  */
 export class Decisions {
   /** Decisions about packets: a fast path that builds no id strings. */

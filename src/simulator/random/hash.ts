@@ -1,4 +1,4 @@
-/** Stateless randomness: hash functions that turn a seed and the id of a random decision into a number. */
+/** Stateless randomness: hash functions that turn a seed and the id of a decision into a number. */
 import seedrandom from 'seedrandom';
 
 /**

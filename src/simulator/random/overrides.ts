@@ -1,10 +1,10 @@
-// An override fixes the value of a random decision of a run, by the decision's id or by a wildcard pattern.
+// Looks up the overrides of a schedule, by decision id or by wildcard pattern.
 
 import type { NodeId } from '../../contract/index.ts';
 import { wildcardPatternOf } from './decision-id.ts';
 import type { Override } from './schedule.ts';
 
-/** A random decision whose value differs from its default (the fault-free value), or from its pattern's override. */
+/** A decision whose value differs from its default, or from its pattern's override. */
 export interface RecordedDecision {
   readonly decisionId: string;
   /** The pattern whose override applied, if any. */

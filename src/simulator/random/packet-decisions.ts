@@ -1,6 +1,6 @@
 /**
- * The random decisions about packets, such as loss and latency. Each has an id, such as `send s1>s3 append #1 loss`.
- * This is a hot path, so that string is built only to record or replay a decision.
+ * The decisions about packets. This is a hot path, so an id such as `send s1>s3 append #1 loss` is built only to record
+ * or replay a decision.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { type NodeNameLookup, packetDecisionKinds, packetId } from './decision-id.ts';
@@ -63,11 +63,7 @@ export class OccurrenceCounter {
   }
 }
 
-/**
- * The random decisions about a packet. The numbers index the names in `packetDecisionKinds`. `copy…` is about its
- * duplicate, `straggle` about a copy that arrives much later, `grey…` about a slow and lossy link, and `order` about
- * its place among the events of one microsecond.
- */
+/** The numbers index the names in `packetDecisionKinds`. */
 export const PacketDecisionKind = {
   loss: 0,
   latency: 1,
@@ -88,24 +84,21 @@ export const PacketDecisionKind = {
 const decisionKindWords = packetDecisionKinds.map((decisionKind) => hashText(decisionKind) | 1);
 
 /**
- * Random decisions about packets. A packet is identified by (from, to, kind, key, occurrence), where the key is an
- * optional label from the protocol's codec. Call `begin` for each packet, then `word` and `resolve` for each decision:
- * loss, latency, duplication and so on.
+ * A packet is identified by (from, to, kind, key, occurrence), where the key is an optional label from the protocol's
+ * codec. Call `begin` for each packet, then `word` and `resolve` for each decision: loss, latency, duplication and so
+ * on.
  */
 export class PacketDecisions {
   readonly #counts = new OccurrenceCounter();
   readonly #kinds = new Map<string, number>();
-  /** Two words derived from the seed. Undefined in a run without one, where decisions have their fault-free default. */
+  /** Undefined in a run without a seed. */
   readonly #seedKey: RandomKey | undefined;
   readonly #seedA: number;
   readonly #seedB: number;
   readonly #nameOf: NodeNameLookup;
   readonly #overrides: Overrides;
   readonly #record: DecisionRecorder | undefined;
-  /**
-   * Whether `resolve` needs its slow path: without a seed, with overrides (values fixed for a replay), or when
-   * recording.
-   */
+  /** Whether `resolve` needs its slow path: without a seed, with overrides, or when recording. */
   readonly #needsLookup: boolean;
   #word = 0;
   #from = 0;
@@ -190,7 +183,7 @@ export class PacketDecisions {
     return hash;
   }
 
-  /** An override names one decision by its id, or many by a pattern: an id with `*` for key and occurrence. */
+  /** The pattern of a packet's decision has `*` for key and occurrence. */
   #resolveWithLookup(decisionKind: number, defaultValue: number, drawn: number): number {
     let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {

@@ -3,9 +3,9 @@
 import type { NodeId, Operation } from '../../contract/index.ts';
 
 /**
- * Fixes a random decision by its id (`send s1>s3 append #1 loss`: whether the first `append` packet from s1 to s3 is
- * lost), or all that match a pattern (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a
- * decision about a node.
+ * Fixes a decision by its id (`send s1>s3 append #1 loss`: whether the first `append` packet from s1 to s3 is lost), or
+ * all that match a pattern (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a decision
+ * about a node.
  */
 export interface Override {
   readonly decision: string;
@@ -37,14 +37,14 @@ export interface ScheduledFault {
 
 /** All random decisions of a run, as data. */
 export interface Schedule {
-  /** The source of all decisions without an override: a seed, or the default values, which are fault-free. */
+  /** The source of all decisions without an override: a seed, or the default values. */
   readonly base: { readonly seed: string } | 'defaults';
   readonly overrides: readonly Override[];
   /** Replaces the operations of the workload. */
   readonly operations?: readonly ScheduledOperation[];
   /** Replaces the times at which the scenario's fault rules inject their faults. */
   readonly faults?: readonly ScheduledFault[];
-  /** Ends the chaos phase (the time in which faults are injected) at this time, and cancels later faults. */
+  /** Ends the chaos phase at this time, and cancels later faults. */
   readonly healAtUs?: number;
 }
 
@@ -58,7 +58,7 @@ export function scheduleOfSeed(seed: string): Schedule {
   return { base: { seed }, overrides: [] };
 }
 
-/** Undefined if the random choices that the schedule does not list take their defaults, as in a shrunk failure. */
+/** Undefined if the schedule has no seed, as in a shrunk failure. */
 export function seedOf({ base }: Pick<Schedule, 'base'>): string | undefined {
   return base === 'defaults' ? undefined : base.seed;
 }

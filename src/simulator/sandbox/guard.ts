@@ -1,9 +1,8 @@
 /**
- * The guard stops protocol code (a system written against tutti's own API, the *contract*) from calling sources of
- * nondeterminism: the time of day, randomness, timers, promises, files, sockets, the locale. Each banned function is
- * replaced once by a trap, which checks a flag and records a contract violation. Calls by Node itself, module loaders
- * and test runners pass.
- * Left out: calls through a reference that was taken before the traps were installed.
+ * The guard stops protocol code from calling sources of nondeterminism: the time of day, randomness, timers, promises,
+ * files, sockets, the locale. Each banned function is replaced once by a trap, which checks a flag and records a
+ * contract violation. Calls by Node itself, module loaders and test runners pass. Left out: calls through a reference
+ * that was taken before the traps were installed.
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import type { ContractViolation } from '../../contract/index.ts';
@@ -11,7 +10,7 @@ import { callSite, describeThrown, isCalledByUser } from './stack-trace.ts';
 
 type Callable = (...args: readonly unknown[]) => unknown;
 
-/** A plain object, because the simulator writes to it twice per handler (a callback of protocol code). */
+/** A plain object, because the simulator writes to it twice per handler. */
 export interface Guard {
   /** True exactly while protocol code runs. */
   isGuarding: boolean;
@@ -29,8 +28,8 @@ export class BannedCall extends Error {
 }
 
 /**
- * Thrown into protocol code that misuses its host (its API for packets, timers and disk). The contract violation is
- * recorded first, so catching does not hide it.
+ * Thrown into protocol code that misuses its host. The contract violation is recorded first, so catching does not hide
+ * it.
  */
 export class HostMisuse extends Error {
   override readonly name = 'HostMisuse';

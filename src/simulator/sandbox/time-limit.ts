@@ -1,11 +1,8 @@
 /**
- * Aborts protocol code (the user's event handlers, which run in this thread) that does not return. JavaScript cannot
- * interrupt itself, but `node:vm` can abort a script after a wall-clock timeout. So events are handled in batches, each
- * called from a script. Aborted code skips its `catch` and `finally`. If it got too little CPU time before the timeout,
- * the whole run is retried. SIGINT can abort a whole run in the same way.
- *
- * The *guard* bans nondeterministic functions in protocol code. It `isGuarding` while such code runs, and `isRecording`
- * while contract violations (breaches of the rules for such code) can be reported.
+ * Aborts protocol code that does not return. JavaScript cannot interrupt itself, but `node:vm` can abort a script after
+ * a wall-clock timeout. So events are handled in batches, each called from a script. Aborted code skips its `catch` and
+ * `finally`. If it got too little CPU time before the timeout, the whole run is retried. SIGINT can abort a whole run
+ * in the same way.
  */
 
 import { promiseHooks } from 'node:v8';
@@ -32,7 +29,6 @@ let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
 const nowMs = performance.now.bind(performance);
-/** Reads CPU time in milliseconds. If it also counts other threads, its `overcountFactor` raises the limits. */
 const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */

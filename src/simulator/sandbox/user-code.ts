@@ -1,5 +1,5 @@
 /**
- * Sandboxes protocol code that runs outside any event handler: a module's top level, or the function that lists the
+ * Sandboxes protocol code that runs outside any handler: a module's top level, or the function that lists the
  * protocol's nodes.
  */
 import type { ContractViolation } from '../../contract/index.ts';
