@@ -23,6 +23,5 @@ export {
 } from './run-text.ts';
 export { type ChangesSinceRecording, changesSinceRecordingSection, checkedText } from './sections.ts';
 export { survivalText } from './survival.ts';
-export { testSnippet } from './test-snippet.ts';
 export { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
 export { failureTitle, timelineLines, violationLines } from './violation.ts';

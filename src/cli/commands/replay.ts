@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { commandLine, isFixed, replayText, testSnippet, timelineStepLines } from '../../report/index.ts';
+import { commandLine, isFixed, replayText, timelineStepLines } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
@@ -51,7 +51,6 @@ const replayOptions = {
   ...optionGroup('Output:', {
     trace: traceOption,
     ...pictureOptions,
-    vitest: { help: 'print a vitest test that fails until the bug is fixed, and replay nothing' },
     json: jsonOption,
   }),
 } as const;
@@ -78,7 +77,6 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     return compareRuns(given, options.against, options, terminal);
   }
   requireMode(options, 'against', ['set']);
-  if (options.vitest === true) allowOnly(options, 'vitest', ['found', 'protocol']);
   const { until, follow, found, protocol, step = false, json = false } = options;
   const keyboard = step ? processStepTerminal() : undefined;
   if (step && json) throw conflictError('--step', '--json');
@@ -92,7 +90,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     openedFailure = openFailure(given, protocol, found);
   } catch (error) {
     // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
-    if (!(error instanceof NoFailureError) || json || options.vitest === true) throw error;
+    if (!(error instanceof NoFailureError) || json) throw error;
     terminal.log(error.message);
     return ExitCode.asExpected;
   }
@@ -100,10 +98,6 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, prepared.protocolSpecifier]);
-  if (options.vitest === true) {
-    terminal.print(vitestSnippet(openedFailure).trimEnd());
-    return ExitCode.asExpected;
-  }
   terminal.progress(`${file}  replaying`);
   const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options.trace));
   const listing =
@@ -145,13 +139,6 @@ function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | 
   } finally {
     trace.close();
   }
-}
-
-function vitestSnippet({ failure, prepared }: PreparedFailure): string {
-  const { protocolSpecifier } = prepared;
-  return testSnippet(failure, {
-    protocolFile: protocolSpecifier !== undefined && /[./\\]/.test(protocolSpecifier) ? protocolSpecifier : undefined,
-  });
 }
 
 /** @throws InputError unless the text is an event number or a time. */

@@ -46,17 +46,6 @@ function edited(was: string, is: string, of = text): string {
 }
 
 describe('tutti replay', () => {
-  it('prints nothing but a test under --vitest', async () => {
-    const { code, printed } = await replayed(failure, { vitest: true });
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^\/\/ persisted\/overwritten: (?:.|\n)*\}\);$/);
-    expect(printed).toContain("simulate(scenario, { protocol: 'chat-server', mutant: 'ack-before-sync', schedule })");
-    expect(await refused(failure, { vitest: true, json: true })).toBe(
-      '--json: cannot go with --vitest\n  leave one of them out',
-    );
-    expect(await refused(failure, { vitest: true, until: '7' })).toContain('--until: cannot go with --vitest');
-  });
-
   it('replays a shrunk failure as it was found under --found', async () => {
     const { scenario, schedule, violation, digest = '' } = failure;
     const shrunk: Failure = {
