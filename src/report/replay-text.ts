@@ -52,7 +52,7 @@ export function replayText(
 }
 
 /** Steps with times and events in columns. */
-export function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
+function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): string[] {
   const rows = listed.map(({ atUs, event }) => [formatTimestamp(atUs), formatCount(event)]);
   const widths = columnWidths(rows);
   return listed.map(({ text, mark }, index) => {

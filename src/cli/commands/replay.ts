@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { commandLine, isFixed, replayText, timelineStepLines } from '../../report/index.ts';
+import { commandLine, isFixed, replayText } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/units.ts';
@@ -16,7 +16,6 @@ import {
 } from '../inputs.ts';
 import {
   allowOnly,
-  conflictError,
   defineCommand,
   jsonOption,
   type OptionValues,
@@ -26,7 +25,6 @@ import {
   setOption,
 } from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
-import { processStepTerminal, stepThrough } from '../stepper.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
 import { compareRuns } from './replay-against.ts';
@@ -39,7 +37,6 @@ const replayOptions = {
   ...optionGroup('Events:', {
     until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
     follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
-    step: { help: 'step through the events, forwards and backwards' },
   }),
   ...optionGroup('Comparison:', {
     against: {
@@ -77,13 +74,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     return compareRuns(given, options.against, options, terminal);
   }
   requireMode(options, 'against', ['set']);
-  const { until, follow, found, protocol, step = false, json = false } = options;
-  const keyboard = step ? processStepTerminal() : undefined;
-  if (step && json) throw conflictError('--step', '--json');
-  if (step && keyboard === undefined) {
-    const advice = 'use --until or --follow, which print the events';
-    throw InputError.of('--step', 'needs an interactive terminal', advice);
-  }
+  const { until, follow, found, protocol, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   let openedFailure: PreparedFailure;
   try {
@@ -101,9 +92,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   terminal.progress(`${file}  replaying`);
   const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options.trace));
   const listing =
-    until === undefined && follow === undefined && !step
-      ? undefined
-      : listEvents(openedFailure, result, listingOptions);
+    until === undefined && follow === undefined ? undefined : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
   const command = commandLine({ command: 'replay', file, options: { found, protocol } });
   writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
@@ -112,14 +101,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     return exitCode;
   }
   if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
-  if (keyboard !== undefined && listing !== undefined) {
-    const lines = timelineStepLines(listing.steps, terminal.colors);
-    await stepThrough(keyboard, { events: listing.steps.map(({ event }) => event), lines });
-  }
   const { colors } = terminal;
-  terminal.print(
-    replayText(result, { colors, file, protocol, found, toolVersion, listing: step ? undefined : listing?.steps }),
-  );
+  terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps }));
   return exitCode;
 }
 

@@ -272,8 +272,6 @@ describe('tutti replay', () => {
   it.each<[string, ReplayRequest, string]>([
     ['an end that is none', { until: 'soon' }, '--until: expected the number of an event or a time, found "soon"'],
     ['an unknown name', { follow: 'c22' }, '--follow: no event concerns "c22"; did you mean "c2"?'],
-    ['steps as JSON', { step: true, json: true }, '--step: cannot go with --json'],
-    ['steps without a terminal', { step: true }, '--step: needs an interactive terminal'],
   ])('refuses %s', async (_, options, message) => {
     expect(await refused(failure, options)).toContain(message);
   });
