@@ -89,12 +89,6 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/shrink.ts')).shrinkCommand,
   },
   {
-    name: 'explain',
-    group: 'Work with results:',
-    summary: 'compare a failure with a similar run that holds',
-    load: async () => (await import('./commands/explain.ts')).explainCommand,
-  },
-  {
     name: 'merge',
     group: 'Work with results:',
     summary: 'combine the shards of an exploration on several machines',

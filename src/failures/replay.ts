@@ -114,17 +114,11 @@ export function replay(
  * Compares the hashes of the code under test. False for a protocol that was passed as an object instead of a file: its
  * code is unknown, and its hash is empty.
  */
-export function isProtocolChanged(
-  { fingerprint: recorded }: Failure,
-  { fingerprint: current }: PreparedScenario,
-): boolean {
+function isProtocolChanged({ fingerprint: recorded }: Failure, { fingerprint: current }: PreparedScenario): boolean {
   return recorded !== current && recorded !== '' && current !== '';
 }
 
-export function changedBinariesOf(
-  { binaries = {} }: Failure,
-  { scenario, folder }: PreparedScenario,
-): readonly string[] {
+function changedBinariesOf({ binaries = {} }: Failure, { scenario, folder }: PreparedScenario): readonly string[] {
   const hashesByName = binaryBuilds(scenario.programs ?? [], folder);
   return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
 }

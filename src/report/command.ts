@@ -5,7 +5,7 @@ type OptionValues = Readonly<Record<string, string | boolean | readonly string[]
 
 /** An invocation of the command line. */
 export interface CommandCall {
-  readonly command: 'run' | 'replay' | 'explain' | 'explore' | 'shrink';
+  readonly command: 'run' | 'replay' | 'explore' | 'shrink';
   readonly file: string;
   readonly options?: OptionValues;
 }

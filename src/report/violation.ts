@@ -103,7 +103,7 @@ const maxElements = 30;
 const maxUnprovenMessages = 3;
 
 /** The random choices of programs count as one element, their timing, as they do in `sizeBeforeShrinking`. */
-export function sizeAfterShrinking({ counterexample, scenario }: ShrunkFailure): number {
+function sizeAfterShrinking({ counterexample, scenario }: ShrunkFailure): number {
   const { elements = [] } = counterexample ?? {};
   const others = elements.filter(({ kind }) => kind !== 'random');
   return scenario?.programs === undefined ? elements.length : Math.min(elements.length, others.length + 1);

@@ -1,4 +1,4 @@
-/** How a user gets from a failing seed to its file, and from there to its explanation. */
+/** How a user gets from a failing seed to its file, and from there to its replay. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -17,7 +17,7 @@ network: { loss: 40% }
 it('leads from a seed to a file, and from there to the same failure', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const run = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3']);
-  const [, file = ''] = /^ {2}explain +npx tutti explain (failures\/\S+\.json)$/m.exec(run.out) ?? [];
+  const [, file = ''] = /^ {2}shrink +npx tutti shrink (failures\/\S+\.json)$/m.exec(run.out) ?? [];
   expect((await tutti(folder, ['replay', file])).out).toMatch(/^✗ {2}reproduced {2}lossy {2}newsfeed {2}seed 3\n/);
 
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '-n', '3', '--json']);
@@ -27,11 +27,11 @@ it('leads from a seed to a file, and from there to the same failure', async () =
   expect(existsSync(join(folder, failure?.file ?? 'none'))).toBe(true);
 });
 
-it('replay, shrink and explain take a scenario with a seed', async () => {
+it('replay and shrink take a scenario with a seed', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy, 'calm.yaml': lossy.replace('40%', '0%') });
   const held = await tutti(folder, ['replay', 'calm.yaml:3']);
   expect(held).toMatchObject({ code: 0, err: expect.stringContaining('calm.yaml:3: does not fail with seed 3') });
-  for (const command of ['replay', 'shrink', 'explain']) {
+  for (const command of ['replay', 'shrink']) {
     const { code, out } = await tutti(folder, [command, 'lossy.yaml:3']);
     expect(code).toBe(command === 'replay' ? 1 : 0);
     expect(out).toMatch(/^ {2}repeat +npx tutti \w+ failures\/lossy-newsfeed-[a-z-]+-3-\w+(-shrunk)?\.json$/m);
@@ -43,5 +43,5 @@ it('run writes the failure and the page to --out', async () => {
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
   const [failure, page] = readdirSync(join(folder, 'o')).sort();
   expect([code, page]).toEqual([1, 'report.html']);
-  expect(out).toContain(`npx tutti explain o/${failure}`);
+  expect(out).toContain(`npx tutti shrink o/${failure}`);
 });

@@ -318,10 +318,10 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, ter
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
   return (batch: Batch, one: ScenarioRuns, failureFile: string | undefined) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const explain = failureFile === undefined ? [] : [commandLine({ command: 'explain', file: failureFile })];
+    const shrink = failureFile === undefined ? [] : [commandLine({ command: 'shrink', file: failureFile })];
     const text = [
       batchText(batch, { colors, widths, detail, rerun }),
-      ...section('explain', explain, colors.strong),
+      ...section('shrink', shrink, colors.strong),
     ].join('\n');
     terminal.print(text.includes('\n\n') && planned.length > 1 ? `${text}\n` : text);
   };

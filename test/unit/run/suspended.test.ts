@@ -6,7 +6,6 @@ import { shrink } from '../../../src/failures/shrink/index.ts';
 import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
 import { checkDeterminism } from '../../../src/run/self-check.ts';
-import { explain } from '../../../src/search/explain/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { runUnguarded } from '../../../src/simulator/sandbox/guard.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
@@ -100,10 +99,9 @@ describe('a failure, while the machine sleeps now and then', () => {
     expect(replay(failure, sleepy)).toEqual(replay(failure, prepared));
   });
 
-  it('is shrunk and explained in the same way', () => {
+  it('is shrunk in the same way', () => {
     const small = shrink(prepared, failure, { runs: 5 });
     if (small === undefined) throw new Error('seed 1 must fail again');
     expect(shrink(sleepy, failure, { runs: 5 })).toEqual(small);
-    expect(explain(sleepy, small)).toEqual(explain(prepared, small));
   });
 });

@@ -4,7 +4,6 @@ import { shrink } from '../../../../src/failures/shrink/index.ts';
 import { scheduleOfSeed } from '../../../../src/index.ts';
 import { loadProtocol } from '../../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../../src/scenario/loader/prepare.ts';
-import { explain } from '../../../../src/search/explain/index.ts';
 
 /** Time limits that ended a handler, in milliseconds. The test waits for a tenth of each. */
 const limitsMs = vi.hoisted((): number[] => []);
@@ -48,9 +47,4 @@ limits: { handler: 1500ms }
   expect(small?.scenario).toMatchObject({ limits: { handler: '1500ms' } });
   expect(limitsMs.length).toBeGreaterThan(3);
   expect(limitsMs.splice(0).filter((ms) => ms > 400)).toEqual([1_500]);
-
-  // To explain it takes one such run, and then as little patience.
-  expect(small && explain(prepared, small)).toMatchObject({ wasShrunkFirst: false });
-  expect(limitsMs.filter((ms) => ms > 1_000)).toEqual([1_500]);
-  expect(limitsMs.length).toBeLessThan(20);
 });
