@@ -55,7 +55,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'replay',
     group: 'Simulate:',
-    summary: 'repeat a failure, or compare two runs (--against)',
+    summary: 'repeat a failure',
     load: async () => (await import('./commands/replay.ts')).replayCommand,
   },
   {

@@ -1,9 +1,5 @@
-import { InputError } from '../api/inputs.ts';
-import type { TraceLines } from '../failures/difference.ts';
-import { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
+import { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
-import { errorAt } from '../scenario/errors.ts';
-import { readCompleteLines } from '../scenario/files/read.ts';
 import { openStream } from '../scenario/files/write.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem } from './errors.ts';
@@ -89,60 +85,4 @@ export function openTrace(path: string): TraceFile {
     },
     close,
   };
-}
-
-/** Reads a trace file line by line. */
-export interface TraceReader extends TraceLines {
-  readonly header: TraceHeader;
-  /** The hash of the run, from the last line. Undefined before that is read, and in an incomplete trace. */
-  digest(): string | undefined;
-  /** Whether the end was reached without the last line of a complete trace. */
-  isTruncated(): boolean;
-}
-
-/** Undefined if the file is no trace. @throws InputError for another version of the format, and FileError. */
-export function readTrace(file: string): TraceReader | undefined {
-  const all = readCompleteLines(file);
-  const first = all.next();
-  const header = first.done === true ? undefined : parseObject(first.value);
-  if (header?.format !== 'tutti-trace') {
-    all.return('');
-    return undefined;
-  }
-  if (header.version !== 1) {
-    const message = `is a trace of format ${header.version}, but this version of tutti reads format 1`;
-    throw new InputError([errorAt({ file, line: 1, column: 1 }, message, 'write it again with run --trace')]);
-  }
-  let digest: string | undefined;
-  let isAtEnd = false;
-  function* entryLines(): Generator<string> {
-    for (const line of all) {
-      const isLast = line.startsWith('{"format":"tutti-trace-end"');
-      if (isLast) digest = String(parseObject(line)?.digest);
-      else yield line;
-    }
-    isAtEnd = true;
-  }
-  return {
-    header: header as unknown as TraceHeader,
-    lines: entryLines(),
-    digest: () => digest,
-    isTruncated: () => isAtEnd && digest === undefined,
-    parseLine(line) {
-      const { event, atUs, text } = parseObject(line) ?? {};
-      if (typeof event === 'number' && typeof atUs === 'number' && typeof text === 'string')
-        return { event, atUs, text };
-      const message = `this line is not part of a trace: ${line.slice(0, 60)}`;
-      throw InputError.of(file, message, 'take the trace as it was written');
-    },
-  };
-}
-
-function parseObject(line: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : undefined;
-  } catch {
-    return undefined;
-  }
 }

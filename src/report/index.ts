@@ -4,7 +4,6 @@ export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
 export { type CommandCall, commandLine, pathInFolder } from './command.ts';
 export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaustive-text.ts';
-export { differenceText } from './explain-text.ts';
 export { explorationText, foundText } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
 export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
@@ -19,9 +18,8 @@ export {
   counterexampleText,
   passText,
   runText,
-  runTitle,
 } from './run-text.ts';
 export { type ChangesSinceRecording, changesSinceRecordingSection, checkedText } from './sections.ts';
 export { survivalText } from './survival.ts';
-export { type TraceEntry, type TraceHeader, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
+export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
 export { failureTitle, timelineLines, violationLines } from './violation.ts';

@@ -85,9 +85,7 @@ function findFirstDifference(options: RunOptions, isShared: boolean): FirstDiffe
     execute(options, { ...executionOptions, isolateProcesses });
   const view = firstDivergence(executeWith(false), executeWith(isShared));
   if (view === undefined) return undefined;
-  const { event } = view;
-  const first = view.first.get(event) ?? [];
-  const second = view.second.get(event) ?? [];
+  const { event, first, second } = view;
   const maxLength = Math.max(first.length, second.length);
   let nth = 0;
   while (nth < maxLength && first[nth]?.text === second[nth]?.text && first[nth]?.atUs === second[nth]?.atUs) nth++;
@@ -111,15 +109,12 @@ export interface DescribedEvent {
   readonly text: string;
 }
 
-/** By event number. */
-export type EventDescriptions = ReadonlyMap<number, readonly DescribedEvent[]>;
-
-/** Two runs around their first difference. */
+/** The first event in which two runs differ. */
 export interface DivergenceView {
   /** The first event that differs in its entries, in its content, or because one run has ended. */
   readonly event: number;
-  readonly first: EventDescriptions;
-  readonly second: EventDescriptions;
+  readonly first: readonly DescribedEvent[];
+  readonly second: readonly DescribedEvent[];
 }
 
 /** How many events are traced in full. The digest of each of them is a checkpoint. */
@@ -128,10 +123,9 @@ const maxTracedEvents = 4096;
 /**
  * Finds the first difference between two runs by bisecting the checkpoints of their digests. Then
  * it executes both again, and traces the events around the difference. Undefined if the runs are
- * equal, or the difference does not show again. `around` is how many events to describe on each
- * side.
+ * equal, or the difference does not show again.
  */
-export function firstDivergence(one: Execute, other: Execute, around = 0): DivergenceView | undefined {
+export function firstDivergence(one: Execute, other: Execute): DivergenceView | undefined {
   const both = (trace: (run: Execute) => WindowTrace) => [trace(one), trace(other)] as const;
   let window: EventWindow | undefined = { after: 0, by: Number.POSITIVE_INFINITY };
   while (window !== undefined && window.by - window.after > maxTracedEvents) {
@@ -144,16 +138,12 @@ export function firstDivergence(one: Execute, other: Execute, around = 0): Diver
     window = part !== undefined && part.by - part.after < current.by - current.after ? part : undefined;
   }
   if (window === undefined) return undefined;
-  const { after, by } = window;
-  const described = { after: after - around, by: by + around };
-  const traces = both((run) => traceWindow(run, { after, by }, described));
+  const described = window;
+  const traces = both((run) => traceWindow(run, described, described));
   const event = divergingWindow(traces, window)?.by;
-  if (event === undefined || event > by) return undefined;
-  const [first, second] = traces.map(({ descriptions }) => descriptionsNear(descriptions, event, around)) as [
-    EventDescriptions,
-    EventDescriptions,
-  ];
-  return { event, first, second };
+  if (event === undefined || event > window.by) return undefined;
+  const [first, second] = traces;
+  return { event, first: first.descriptions.get(event) ?? [], second: second.descriptions.get(event) ?? [] };
 }
 
 /** Events after `after`, up to and including `by`. */
@@ -167,7 +157,8 @@ interface WindowTrace {
   readonly events: number;
   readonly digest: string;
   readonly checkpoints: ReturnType<Execution['simulator']['digest']['checkpoints']>;
-  readonly descriptions: EventDescriptions;
+  /** By event number. */
+  readonly descriptions: ReadonlyMap<number, readonly DescribedEvent[]>;
 }
 
 function traceWindow(run: Execute, { after, by }: EventWindow, described?: EventWindow): WindowTrace {
@@ -208,8 +199,4 @@ function divergingWindow(
     after: Math.max(after, Math.min(...lastCommon.map((event) => event ?? 0))),
     by: one.events === other.events ? shorter : shorter + 1,
   };
-}
-
-function descriptionsNear(descriptions: EventDescriptions, event: number, around: number): EventDescriptions {
-  return new Map([...descriptions].filter(([at]) => Math.abs(at - event) <= around));
 }

@@ -16,13 +16,10 @@ function folderWithScenario(): string {
 }
 
 describe.skipIf(process.platform === 'win32')('with a full disk', () => {
-  it('a trace is reported as incomplete, and is no proof that runs are the same', async () => {
+  it('a trace is reported as incomplete', async () => {
     const folder = folderWithScenario();
     const { code, err } = await tutti(folder, ['run', 's.yaml', '--trace', 't.jsonl'], { maxFileBlocks: 2 });
     expect([code, err]).toEqual([2, `t.jsonl: ${tooLarge}\n  the trace is incomplete\n`]);
-    const compared = await tutti(folder, ['replay', 't.jsonl', '--against', 't.jsonl']);
-    expect(compared.code).toBe(2);
-    expect(compared.err).toContain('t.jsonl: this trace ends before its run did');
   });
 
   it('init leaves no files, and can be repeated', async () => {

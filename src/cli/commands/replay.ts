@@ -14,20 +14,10 @@ import {
   scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
-import {
-  allowOnly,
-  defineCommand,
-  jsonOption,
-  type OptionValues,
-  optionGroup,
-  protocolOption,
-  requireMode,
-  setOption,
-} from '../options.ts';
+import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption } from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
-import { compareRuns } from './replay-against.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
@@ -37,13 +27,6 @@ const replayOptions = {
   ...optionGroup('Events:', {
     until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
     follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
-  }),
-  ...optionGroup('Comparison:', {
-    against: {
-      value: 'run',
-      help: 'find the first event at which this run differs; both runs may also be traces of run --trace',
-    },
-    set: { ...setOption, help: 'change the compared scenarios, for example --set network.loss=5% (repeatable)' },
   }),
   ...optionGroup('Output:', {
     trace: traceOption,
@@ -63,17 +46,11 @@ export const replayCommand = defineCommand({
   1   the recorded failure is still there; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
   4   the run fails with another violation, or differs although the code has not changed
-  70  a bug in tutti
-With --against: 0 if the runs are the same, 1 if they differ.`,
+  70  a bug in tutti`,
   action: replayFailure,
 });
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
-  if (options.against !== undefined) {
-    allowOnly(options, 'against', ['set', 'protocol', 'json']);
-    return compareRuns(given, options.against, options, terminal);
-  }
-  requireMode(options, 'against', ['set']);
   const { until, follow, found, protocol, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   let openedFailure: PreparedFailure;

@@ -37,7 +37,6 @@ const commands: Readonly<Record<string, (file: string, good: string) => readonly
   'explore --exhaustive': (file) => ['explore', file, '--exhaustive'],
   replay: (file) => ['replay', file],
   shrink: (file) => ['shrink', file],
-  'replay --against': (file, good) => ['replay', good, '--against', file],
   merge: (file) => ['merge', file],
   list: (file) => ['list', 'scenarios', file],
 };

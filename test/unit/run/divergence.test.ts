@@ -40,24 +40,22 @@ describe('two runs', () => {
     expect(firstDivergence(executed(), executed())).toBeUndefined();
   });
 
-  it('differ first at one event, however late, and the events around it are described', () => {
+  it('differ first at one event, however late, and that event is described', () => {
     const events = times.size;
     expect(events).toBeGreaterThan(5001);
     const atUs = timeOf(events - 15) + 1;
-    const closeUp = firstDivergence(executed(), executed(laterTimer(atUs)), 2);
+    const closeUp = firstDivergence(executed(), executed(laterTimer(atUs)));
     const event = closeUp?.event ?? 0;
     expect(event).toBeGreaterThan(events - 20);
-    expect(closeUp?.second.get(event)).toEqual([{ atUs, text: 'gw1: timer later fires' }]);
-    expect([...(closeUp?.first.keys() ?? [])]).toEqual([event - 2, event - 1, event, event + 1, event + 2]);
-    expect(closeUp?.first.get(event - 1)).toEqual(closeUp?.second.get(event - 1));
+    expect(closeUp?.second).toEqual([{ atUs, text: 'gw1: timer later fires' }]);
   });
 
   it('differ where one of them ends', () => {
     const shorter = { scenario: { ...scenario, limits: { ...scenario.limits, events: 5001 } } };
-    const closeUp = firstDivergence(executed(shorter), executed(), 1);
+    const closeUp = firstDivergence(executed(shorter), executed());
     expect(closeUp?.event).toBe(5002);
-    expect([...(closeUp?.first.keys() ?? [])]).toEqual([5001]);
-    expect([...(closeUp?.second.keys() ?? [])]).toEqual([5001, 5002, 5003]);
+    expect(closeUp?.first).toEqual([]);
+    expect(closeUp?.second).not.toEqual([]);
   });
 
   it('may differ after their last common checkpoint', () => {
