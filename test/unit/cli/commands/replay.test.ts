@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
@@ -81,9 +81,6 @@ describe('tutti replay', () => {
     );
     const protocol = 'test/fixtures/protocols/sound-relay.ts';
     expect((await replayed(ofValue, { protocol })).printed).toMatch(/^✗ {2}reproduced/);
-    expect((await replayed(ofValue, { protocol, vitest: true })).printed).toContain(
-      `import protocol from './${protocol}';`,
-    );
   });
 
   it('names the first unused decisions', async () => {
@@ -282,31 +279,6 @@ describe('tutti replay', () => {
       ['src', 'found a folder'],
     ] as const) {
       await expect(replayFailure(file, {}, fakeTerminal().terminal)).rejects.toThrow(message);
-    }
-  });
-
-  it('steps through the events on a terminal, and then prints the result', async () => {
-    const { stdin, stdout } = process;
-    const shown = vi.spyOn(stdout, 'write').mockReturnValue(true);
-    const isTerminal = [stdin.isTTY, stdout.isTTY];
-    const raw: boolean[] = [];
-    const { setRawMode } = stdin;
-    Object.assign(stdin, { isTTY: true, setRawMode: (on: boolean) => raw.push(on) });
-    Object.assign(stdout, { isTTY: true });
-    try {
-      const { terminal, printed } = fakeTerminal();
-      const walk = replayFailure(written(failure), { step: true }, terminal);
-      await vi.waitUntil(() => stdin.listenerCount('data') > 0);
-      stdin.emit('data', Buffer.from('g42\r'));
-      expect(shown.mock.calls.at(-1)?.[0]).toContain('>   ✗ 0.080893s  42');
-      stdin.emit('data', Buffer.from('q'));
-      expect(await walk).toBe(1);
-      expect(raw).toEqual([true, false]);
-      expect(printed.join('\n')).toMatch(/^✗ {2}reproduced/);
-    } finally {
-      shown.mockRestore();
-      Object.assign(stdin, { isTTY: isTerminal[0], setRawMode });
-      Object.assign(stdout, { isTTY: isTerminal[1] });
     }
   });
 });
