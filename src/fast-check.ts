@@ -11,7 +11,7 @@ import { keywordIssue } from './scenario/fields.ts';
 import { formatDuration } from './scenario/index.ts';
 
 export interface PlanConstraints {
-  /** The system under test, written against tutti's own API. Its nodes are the targets of the faults. */
+  /** Its nodes are the targets of the faults. */
   readonly protocol: ProtocolSource;
   /**
    * `budget`, the default: only faults that the protocol must survive (its fault budget). `anything`: also wiped and
@@ -64,7 +64,6 @@ export function scenarios(constraints: ScenarioConstraints): fc.Arbitrary<Scenar
   const clusters = smallClusters(protocol);
   return fc
     .record({
-      // The order of events in the same microsecond.
       order: fc.constantFrom('fifo', 'random'),
       topology: fc.constantFrom(...clusters.map(({ topology }) => topology)),
       clients: fc.integer({ min: 2, max: Math.max(2, maxClients) }),
@@ -155,8 +154,6 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
     fc.record({ from: servers, to: fc.constant('clients') }),
     fc.record({ from: fc.constant('clients'), to: servers }),
   );
-  // `clog` holds packets back, `grey` makes links slow and lossy, and in a `storm` many clients reconnect at once.
-  // A `slow` node takes time for each event that it handles.
   const withinBudget = [
     faultRule({ crash: anyNode }, { restart: durations }),
     faultRule({ 'power-loss': anyNode }, { restart: durations }),
@@ -180,7 +177,7 @@ function faultRules(roles: readonly ('replica' | 'gateway')[], within: FaultLimi
   const storageNodes = fc.constant(roles.includes('replica') ? 'replica' : 'server');
   const beyondBudget = [
     faultRule({ 'roll-back': storageNodes }, { restart: durations }),
-    // `rot` flips bits. `exempt: 'last-batch'` spares the data of the last sync, where damage looks like a torn write.
+    // Damage in the last batch looks like a torn write.
     faultRule({ rot: storageNodes }, { exempt: fc.constantFrom('last-batch', 'nothing') }),
     faultRule({ wipe: storageNodes }, {}),
   ];
@@ -203,7 +200,6 @@ const timings: fc.Arbitrary<ScenarioData> = fc.oneof(
   fc.record({ at: milliseconds(1, 600) }),
   fc.record(
     {
-      // Events at clients. At `outcome`, a sender's message is confirmed or refused, or the sender gives up.
       after: fc.constantFrom(...['broadcast', 'delivered', 'outcome'].map((observed) => ({ observed }))),
       nth: fc.integer({ min: 1, max: 20 }),
       wait: milliseconds(0, 50),

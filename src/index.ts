@@ -1,8 +1,7 @@
 /**
- * The public API for tests, protocols (systems written against tutti's own interfaces) and properties (checks of
- * guarantees). Importing it installs a guard, which reports nondeterministic calls (such as `Math.random`) in protocol
- * code that is loaded later. Code that also runs in production imports `tutti/contract` and `tutti/bytes` instead,
- * which have no side effects.
+ * The public API for tests, protocols and properties. Importing it installs a guard, which reports nondeterministic
+ * calls (such as `Math.random`) in protocol code that is loaded later. Code that also runs in production imports
+ * `tutti/contract` and `tutti/bytes` instead, which have no side effects.
  */
 import { installNondeterminismGuard } from './simulator/sandbox/guard.ts';
 

@@ -1,8 +1,7 @@
 /**
- * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A run *holds* if it violates no
- * guarantee. A pass prints what it exercised. If the run fails, the matcher shrinks the failure, prints it, and writes
- * a failure file for `tutti replay`. `explore()` and the matcher stop before the timeout of the test, and print what
- * they have found.
+ * `import 'tutti/vitest'` adds a matcher to vitest: `expect(simulate(…)).toHold()`. A pass prints what it exercised. If
+ * the run fails, the matcher shrinks the failure, prints it, and writes a failure file for `tutti replay`. `explore()`
+ * and the matcher stop before the timeout of the test, and print what they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
@@ -113,10 +112,7 @@ function isRunOrExploration(received: unknown): received is RunOrExploration {
   return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failing' in received);
 }
 
-/**
- * The worst verdict of an exploration's batches (one for each scenario). `vacuous`: too little happened to mean
- * anything. `unknown`: runs are missing, or differ when repeated.
- */
+/** The worst verdict of an exploration's batches. `unknown`: runs are missing, or differ when repeated. */
 function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
   const { batches, runsWithoutResult, isInterrupted } = received;
@@ -164,7 +160,7 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   if (failureFound === undefined) {
     return `${runText(run)}\n\nthe failure did not happen again: does the protocol keep state between runs, for example in a variable of its module?`;
   }
-  // `digest`, the run's hash, is missing if a time limit ended the run. Shrinking would wait that long in every run.
+  // `digest` is missing if a time limit ended the run. Shrinking would wait that long in every run.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
   const isStopped = () => (currentTimeLimit()?.usedFraction() ?? 0) >= 1;
   const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;

@@ -1,7 +1,4 @@
-/**
- * `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. Each scenario is one test
- * case, with a batch of runs.
- */
+/** `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. */
 
 import { type Batch, signatureOf } from '../run/index.ts';
 import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
@@ -23,7 +20,7 @@ import { asRun, type Run } from './simulate.ts';
 import { currentTimeLimit, exploreFractionOfTimeout } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
-  /** A variant of the protocol with a known bug. */
+  /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
   /** How many seeds each scenario gets, counted from 1, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
@@ -85,7 +82,6 @@ export async function explore(
     prepareScenario(scenario, { protocol, set, mutant }),
   );
   const seedList = seedsOf(seeds);
-  // `testCase` is the index of the scenario.
   const requests = prepared.flatMap((_, testCase) =>
     seedList.map((seed, seedIndex) => ({ testCase, seed, seedIndex })),
   );
@@ -117,7 +113,6 @@ export async function explore(
     await pool.close();
   }
   if (loop.setupErrors.size > 0) throw new InputError([...loop.setupErrors.values()]);
-  // A bug in tutti itself.
   if (loop.bug !== undefined) throw Object.assign(new Error(loop.bug.message), loop.bug);
   return explorationOf(prepared, loop, seedList.length);
 }
@@ -148,7 +143,7 @@ function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, se
   };
 }
 
-/** For each violated rule (its name is the signature), the run that fails after the fewest events. */
+/** For each signature, the run that fails after the fewest events. */
 function earliestFailures(runs: readonly Run[]): readonly Run[] {
   const bySignature = new Map<string, Run>();
   const lengthOf = ({ violations, events }: Run) => violations[0]?.event ?? events;
@@ -183,7 +178,7 @@ function sourcesFor(scenarios: readonly ScenarioWithInput[], workers: number): r
   }
   if (workers === 0) return scenarios.map((prepared) => ({ kind: 'prepared', prepared }));
   return scenarios.map(({ input, protocolSpecifier, fingerprint }) => {
-    // The hash of the code (`fingerprint`) is empty for a protocol that was passed as a value.
+    // The fingerprint is empty for a protocol that was passed as a value.
     if (fingerprint !== '') return { kind: 'scenario', input, protocolSpecifier };
     const message = `${protocolSpecifier} is a value, which cannot be sent to worker threads`;
     throw InputError.of('protocol', message, 'give its file, or workers: 0');

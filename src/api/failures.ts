@@ -33,7 +33,6 @@ export interface FailureOptions {
 export function loadFailure(file: string | URL): Failure {
   const { file: path, text } = readText(file);
   const failure = readFailure(text, path);
-  // Only a valid failure has a `schedule`, the random decisions of its run.
   if ('schedule' in failure) {
     const folder = findProgramsFolder(failure, path);
     return folder === undefined ? failure : { ...failure, folder };
@@ -95,7 +94,6 @@ interface WriteFailureOptions {
 
 function prepareFailure(failure: Failure, { protocol = failure.protocol }: FailureOptions): PreparedScenario {
   const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2) };
-  // A mutant is a variant of the protocol with a deliberate bug.
   const prepared = prepare({ ...input, mutant: failure.mutant, folder: failure.folder }, protocolFor(protocol));
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return prepared;

@@ -103,7 +103,7 @@ export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
 }
 
 interface PrepareOptions extends LoadOptions {
-  /** A variant of the protocol with a known bug. */
+  /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
 }
 
@@ -121,10 +121,7 @@ export function prepareScenario(
   return { ...prepared, input };
 }
 
-/**
- * Throws an InputError if `action` finds that the protocol, or the option `schedule` (a run's faults, operations and
- * random choices), does not fit the scenario.
- */
+/** Throws an InputError if `action` finds that the protocol, or the option `schedule`, does not fit the scenario. */
 export function withInputErrors<Value>(prepared: PreparedScenario, action: () => Value): Value {
   try {
     return action();

@@ -20,7 +20,7 @@ export interface SimulateOptions extends LoadOptions {
   readonly seed?: string | number | undefined;
   /** The random choices of the run as data, instead of a seed. */
   readonly schedule?: Schedule | undefined;
-  /** A variant of the protocol (the system under test) with a known bug. */
+  /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
   /** Continues after a violation and collects all. Default: true for mutants and scenarios that expect a violation. */
   readonly keepGoing?: boolean | undefined;

@@ -33,10 +33,8 @@ export function mostSevere(codes: readonly ExitCode[]): ExitCode {
 }
 
 interface BatchOutcome {
-  /** The runs and the verdict of each scenario. */
   readonly batches: readonly Batch[];
   readonly errors: readonly unknown[];
-  /** A bug in tutti. */
   readonly bug: unknown;
 }
 

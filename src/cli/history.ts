@@ -15,9 +15,8 @@ export function historyLines({ checker, scenario, phases, simulator, budget }: E
   }
   // Marks the messages that a client need not get, such as those from before it joined.
   history.exemptUnrequiredDeliveries();
-  // A finding is a broken guarantee. `at` is the event that broke it, and undefined for the end of the run.
   const { findings } = history.checker.verdict(phases.isFinished);
-  // More corrupted or lost disks than the protocol claims to survive (`budget`) may keep messages in flight forever.
+  // Damage beyond the fault budget may keep messages in flight forever.
   const isBlockedByDamage = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
   return exportHistory({
     events: history.events,

@@ -36,7 +36,6 @@ export interface ScenarioFiles {
   readonly files: readonly string[];
   /** Those of `files` that were found in a folder. */
   readonly inFolders: ReadonlySet<string>;
-  /** Failure files of fixed bugs, which serve as regression tests. */
   readonly regressions: readonly string[];
   readonly errors: readonly ScenarioError[];
 }
@@ -178,10 +177,8 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
       addRegression(text, file);
       continue;
     }
-    // `set` overrides keys of the scenario: `--set network.loss=5%`.
     const given = { file, text, set: request.set, mutant: request.mutant };
-    // A scenario tests either real `programs` or a protocol: code written against the simulator's API. `--protocol` and
-    // `--mutant` (a variant of the protocol with a deliberate bug) apply only to the second kind.
+    // `--protocol` and `--mutant` do not apply to programs.
     const needsProtocol = chosenProtocol !== undefined || request.mutant !== undefined;
     if (needsProtocol && found.inFolders.has(file) && hasPrograms(given)) continue;
     // Without `--protocol`, the scenario may name its own protocol file.
@@ -289,7 +286,6 @@ export function openFailure(
   const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol, onProgress);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
-  // Unlike an error, a failure has a `schedule`: the seed or the explicit choices that replay it.
   const isFailure = 'schedule' in read;
   if (!isFailure) throw new InputError([read]);
   const failure = isAsFound ? asFound(read) : read;

@@ -1,7 +1,6 @@
 /**
  * Runs the tasks of `tutti run` in the main thread, which can write a trace and show the progress within a run. Ctrl-C
- * ends the task in progress, and SIGTERM ends a run after its current batch of events. A task runs one seed or
- * regression (the failure file of a fixed bug), or repeats a failed run to make its failure file.
+ * ends the task in progress, and SIGTERM ends a run after its current batch of events.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isInAtSyncRule } from '../failures/sync-points.ts';
@@ -57,9 +56,7 @@ export class MainThreadWorker implements SeedWorkers {
     const trace = isRun ? this.#context.trace : undefined;
     const run = runs[task.seedIndex] as PlannedRun;
     const prepared = scenarioOf(this.#planned.prepared, run);
-    // A mutant is a variant of the protocol with a known bug.
     const { scenario, protocol, mutant } = prepared;
-    // The schedule gives the random choices of the run: recorded ones, or those of the seed.
     const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
     const tracer = trace?.begin({ scenario, protocol, schedule, mutant, seed: run.seed });
     let status = isRun ? `${task.seedIndex + 1} of ${runs.length}` : 'recording the failure';
@@ -93,7 +90,7 @@ export class MainThreadWorker implements SeedWorkers {
       ),
     );
     let reply: SeedReply = completed ?? { kind: 'given-up' };
-    // An interrupted repetition keeps the first result. `selfCheck` would say whether the repetition was identical.
+    // An interrupted repetition keeps the first result.
     if (reply.kind === 'given-up' && resultSoFar) reply = { kind: 'ran', result: resultSoFar, selfCheck: undefined };
     if (reply.kind === 'ran') trace?.end(reply.result);
     return reply;

@@ -71,7 +71,6 @@ export class OutputFolder {
     this.#attempt(name, (path) => writeAtomically(path, withLineEnds(chunks)));
   }
 
-  /** Appends a line. The first call empties the file. */
   append(name: string, line: string): void {
     if (this.failedFiles.has(name)) return;
     this.#attempt(name, (path) => {
@@ -161,10 +160,7 @@ function readExisting(file: string): Failure | undefined {
   }
 }
 
-/**
- * `fingerprint` is a hash of the code under test, and `signature` names the violated rule. Only a shrunk failure has a
- * `counterexample`.
- */
+/** Only a shrunk failure has a `counterexample`. */
 function isSmaller(existing: Failure, { counterexample, fingerprint, violation }: Failure): boolean {
   if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
@@ -186,7 +182,7 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   );
 }
 
-/** Equal for failures with the same code, deliberate bug (`mutant`), random choices (`schedule`) and violation. */
+/** Equal for failures with the same code, mutant, schedule and violation. */
 function reproductionKey({ scenario, protocol, mutant, fingerprint, schedule, violation }: Failure): string {
   return JSON.stringify([scenario, protocol, mutant, fingerprint, schedule, violation]);
 }

@@ -37,15 +37,11 @@ const formats: Readonly<
   shiviz: [pageLimits, ({ timeline }) => shivizChunks(timeline)],
 };
 
-/** A `counterexample` lists the faults, operations and random values that remain after shrinking. */
 export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
   readonly involvedNodes: readonly string[];
-  /**
-   * The name of the violated rule, such as `persisted/accepted-lost`; undefined if the run passes (`held`). The run is
-   * executed again for the picture, and has to end in the same way.
-   */
+  /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
   readonly signature: string | undefined;
 }
 
@@ -135,7 +131,7 @@ export function reportPage(runs: readonly RunToDraw[], { notes, ...overview }: O
 
 export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
-  // A saved failure expects `held` (no violation) once its bug is fixed.
+  // A saved failure expects `held` once its bug is fixed.
   const signature = expect === 'held' ? undefined : violation.signature;
   return {
     options,

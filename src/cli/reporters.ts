@@ -1,7 +1,6 @@
 /**
  * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. A batch is all runs of one scenario. Also finds out which shard of the seeds this
- * machine runs. `survival` has the tables that show which classes of faults the system survives.
+ * the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
@@ -72,7 +71,6 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
   const { failures, batches } = exploration;
   const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
   output.removeCreatedExcept(names);
-  // `results.bug` is a bug in tutti itself.
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
   const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
   const report = () => explorationReport(exploration, { exitCode: exitCode(), errors: errors(), out: output.path });
@@ -210,13 +208,11 @@ function isOutOfTime({
 
 function explorationExitCode({ results, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
   const { errors, bug, ended, runsWithoutResult, mutationChecks, wantsCoverage } = results;
-  // `never` lists the coverage points that no run reached.
   const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
     runsWithoutResult.length > 0 || mutationChecks.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
-    // Vacuous: too little happened to prove anything.
     (wantsCoverage && hasCoverageGaps) || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }

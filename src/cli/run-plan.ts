@@ -22,7 +22,7 @@ interface RunSelection {
   readonly atSync?: string;
 }
 
-/** A scenario with its runs, or a regression (the failure file of a fixed bug) with its single run. */
+/** A scenario with its runs, or a regression with its single run. */
 export interface ScenarioRuns {
   readonly prepared: PreparedScenario;
   /** The name in results. */
@@ -78,7 +78,7 @@ export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: Plan
   return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
 }
 
-/** Whether the runs of a scenario (a batch) differ by seed or by sync point. */
+/** Whether the runs of a batch differ by seed or by sync point. */
 export function batchUnit([first]: readonly PlannedRun[]): BatchDimension {
   return first?.syncPoint === undefined ? 'seed' : 'sync';
 }

@@ -15,9 +15,7 @@ export function traceFiles({ trace }: { readonly trace?: string | undefined }): 
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;
 
-/** `schedule` holds the random decisions of the run. */
 export interface TracedRun extends Pick<RunOptions, 'scenario' | 'protocol' | 'schedule'> {
-  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | undefined;
   readonly seed: string;
 }
@@ -65,7 +63,6 @@ export function openTrace(path: string): TraceFile {
     begin({ mutant = null, seed, ...run }) {
       const { scenario, protocol } = run;
       const nodes = nodeNamesOf(run);
-      // Node ids count from 1. An event that belongs to no node has 0.
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
       const header = {
         toolVersion: nameAndVersion,

@@ -1,5 +1,4 @@
-// The asynchronous file API of a protocol, and the `DiskReader` with which the checker of guarantees inspects durable
-// data.
+// The asynchronous file API of a protocol, and the `DiskReader` with which the checker inspects durable data.
 
 import type { LogSlot, MessageId, NodeId, RoomId } from './values.ts';
 
@@ -48,7 +47,6 @@ export interface Disk {
 export interface DurableMessage {
   readonly room: RoomId;
   readonly messageId: MessageId;
-  /** Its location in the replicated log: epoch (in Raft, the term) and index. */
   readonly slot: LogSlot;
   readonly digest: number;
 }

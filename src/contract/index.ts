@@ -1,7 +1,7 @@
 /**
- * The interface between tutti and a *protocol*: a messaging system that is written against `Host` (network, disk and
- * clocks) instead of Node's API. `Boot` starts its process, which reports events to the checker through an `Observer`.
- * A `Property` checks one guarantee, and reports each violation as a `Finding`.
+ * The interface between tutti and a protocol. `Boot` starts a process, which uses `Host` instead of Node's API, and
+ * reports to the checker through an `Observer`. A `Property` checks one guarantee, and reports each violation as a
+ * `Finding`.
  */
 export type { Disk, DiskCallback, DiskError, DiskReader, DurableMessage } from './disk.ts';
 export {

@@ -1,5 +1,4 @@
 // A property checks one guarantee during a run. This file has the events that it gets and the findings that it reports.
-// The *protocol* is the system under test. A *position* is the sequence number of a message in its room.
 
 import type { DiskReader } from './disk.ts';
 import type { FindingKind } from './guarantees.ts';
@@ -100,10 +99,7 @@ export interface EnvironmentEvents {
   outageEnded(outage: LinkOutage): void;
   /** The application requests an operation. Reported just before the process gets it. */
   requested(node: NodeId, operation: Operation): void;
-  /**
-   * The chaos phase, in which faults are injected, has ended. From now on every node that is not retired runs and is
-   * connected.
-   */
+  /** The chaos phase has ended. From now on every node that is not retired runs and is connected. */
   healed(): void;
   /**
    * All expected deliveries and responses have arrived, or their deadline has passed. Next, clients read the rooms'
@@ -127,7 +123,7 @@ export interface ContractViolation {
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
    * - `asynchronous`: a handler created a promise
    * - `banned`: a call of a nondeterministic function, such as `Date.now`
-   * - `misused`: an invalid call of the `Host`, a process's API for packets, timers and disk
+   * - `misused`: an invalid call of the `Host`
    * - `impure`: a packet is not plain data, or a packet or message was mutated
    * - `misread`: a codec or the parser of a node's log (`DiskReader`) gave a wrong result, or none
    */

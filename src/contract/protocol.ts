@@ -42,8 +42,8 @@ export interface Protocol<Packet extends AnyPacket = AnyPacket> {
    */
   readonly observes?: readonly ObservationName[];
   /**
-   * The sequence numbers of a room's messages. `consecutive` (default): 1, 2, 3 and so on. `sparse`: they ascend with
-   * gaps, and 0 means no position. Only consecutive positions are checked in constant memory per client.
+   * The positions of a room's messages. `consecutive` (default): 1, 2, 3 and so on. `sparse`: they ascend with gaps,
+   * and 0 means no position. Only consecutive positions are checked in constant memory per client.
    */
   readonly positions?: 'consecutive' | 'sparse';
   readonly faultBudget?: FaultBudget;

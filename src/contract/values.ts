@@ -46,8 +46,7 @@ export type MessageId = string;
 
 /**
  * The location of an entry in a replicated log. `epoch` is the protocol's leadership number (Raft: term; 0 if there is
- * none), and `index` counts from 1. Only the protocol's parser of its own files (`DiskReader`) can tell whether a log
- * contains a slot.
+ * none), and `index` counts from 1. Only the protocol's `DiskReader` can tell whether a log contains a slot.
  */
 export interface LogSlot {
   /** The name of the log, such as that of its shard. */
@@ -91,11 +90,11 @@ export function isLivenessProbe(messageId: MessageId): boolean {
 /**
  * A request of the application, or of an operator, to one node.
  *
- * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for
- * at most `limit` messages from position `from` (a sequence number in the room) on; the client reports `readStarted`
- * and `readReturned` to tutti with the same `read` number. `typing` shows the other members that the user types,
- * `presence` asks who is online. A protocol may ignore these two. `request` is the id of a join or a leave. A `command`
- * comes from an operator, and the protocol defines its meaning.
+ * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for at
+ * most `limit` messages from position `from` on; the client reports `readStarted` and `readReturned` to tutti with the
+ * same `read` number. `typing` shows the other members that the user types, `presence` asks who is online. A protocol
+ * may ignore these two. `request` is the id of a join or a leave. A `command` comes from an operator, and the protocol
+ * defines its meaning.
  */
 export type Operation =
   | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message }

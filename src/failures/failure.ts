@@ -29,9 +29,9 @@ export const failureFormat = 2;
 
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes'> {
-  /** The violated guarantee, such as `persisted`. */
+  /** Such as `persisted`. */
   readonly property: string;
-  /** The property and its failed check, as in `persisted/accepted-lost`. Equal signatures mean the same failure. */
+  /** Such as `persisted/accepted-lost`. Equal signatures mean the same failure. */
   readonly signature: string;
   /** The violating event; for a stuck run, the last one. */
   readonly event: number;
@@ -49,7 +49,6 @@ export interface Failure {
   readonly protocol?: string;
   /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
   readonly folder?: string;
-  /** The deliberate bug in the protocol, if any. */
   readonly mutant?: string;
   /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
   readonly fingerprint: string;
@@ -62,15 +61,14 @@ export interface Failure {
   readonly cluster?: NodeCounts;
   /** The length of the run, if it went on after the violating event to find out what happened to a message. */
   readonly events?: number;
-  /** The hash of the whole run. Undefined if a time limit ended the run. */
+  /** Undefined if a time limit ended the run. */
   readonly digest?: string;
-  /** Set once the bug is fixed: the verdict must be `held` (no violation). The file is then a regression test. */
+  /** Set once the bug is fixed: the verdict must be `held`. The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
   /** Set by shrinking: the failure as it was found. */
   readonly found?: FailureAsFound;
-  /** Hashes taken during the run, to find where another run first differs. */
   readonly checkpoints?: EncodedRunHashes;
 }
 
@@ -131,12 +129,11 @@ function failureOfRun(
   toolVersion: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
-  // Id 0, printed as `environment`, stands for no particular node.
   const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
   const binaries = binaryBuilds(scenario.programs ?? [], folder);
-  // A handler never returned. The time limit may end it at any point, so the run has no repeatable hash.
+  // A handler never returned. The time limit may end it at any point, so the run has no repeatable digest.
   const isTimeout = violation.signature === 'contract/limit-exceeded';
   return {
     format: failureFormat,
@@ -160,7 +157,6 @@ function failureOfRun(
 
 function nodeCountsOf({ nodes }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
-  // A final reader is an extra client that tutti starts at the end of a run, to read what was persisted.
   for (const node of nodes)
     if (node !== undefined && !node.spec.isOnlyForFinalRead) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
   return counts;
@@ -179,7 +175,6 @@ export function failureFileName(
   protocol: string,
   {
     inputHash = inputHashOf(scenario, protocolSpecifier),
-    // `base` supplies the random values that the schedule does not list: a seed, or fault-free defaults.
     seed = base === 'defaults' ? 'schedule' : base.seed,
   }: Partial<FileNameParts> = {},
 ): string {
@@ -297,10 +292,7 @@ export interface Counterexample {
   readonly isMinimal: boolean;
 }
 
-/**
- * The run's 64-bit hash after each `every` events, cut to its first half (`a`): 32-bit words, low byte first, as
- * base64.
- */
+/** The digest after each `every` events, cut to its first half (`a`): 32-bit words, low byte first, as base64. */
 export interface EncodedRunHashes {
   readonly every: number;
   readonly digests: string;

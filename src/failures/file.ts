@@ -1,7 +1,4 @@
-/**
- * Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. A *mutant* is a
- * deliberate bug in the protocol. `held` means that a run has no violation.
- */
+/** Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. */
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -24,16 +21,14 @@ import { type Failure, failureFormat } from './failure.ts';
 const countSchema = z.int().nonnegative();
 const integerSchema = z.int();
 
-/** `after` names an event of the run. */
 const faultTimeSchema = z.union([
   z.strictObject({ atUs: countSchema }),
   z.strictObject({ after: z.string(), delayUs: countSchema }),
 ]);
 
 /**
- * An action of a simulated user or operator. A message is stored as its id (`messageId`) and the rest of its text.
- * `request` and `read` are the ids of their operations. A silent disconnect loses all packets without notifying the
- * process.
+ * A message is stored as its id (`messageId`) and the rest of its text. `request` and `read` are the ids of their
+ * operations.
  */
 const operationSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('broadcast'), room: z.string(), messageId: z.string(), body: z.string() }),
@@ -56,10 +51,6 @@ const operationSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/**
- * The faults, operations and random choices (decisions) of a run. A decision without an override comes from `base`: a
- * seed, or the fault-free `defaults`. Faults end at `healAtUs`.
- */
 const scheduleSchema = z.strictObject({
   base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
   overrides: z.array(z.strictObject({ decision: z.string(), value: z.union([integerSchema, z.string()]) })),
@@ -70,7 +61,6 @@ const scheduleSchema = z.strictObject({
 
 const violationSchema = z.strictObject({
   property: z.string(),
-  // The name of the violated rule, such as `persisted/accepted-lost`.
   signature: z.string(),
   kind: z.enum(findingKinds).optional(),
   description: z.string(),
@@ -86,7 +76,6 @@ const violationSchema = z.strictObject({
   error: z.string().optional().describe('the exception or failed assertion of user code'),
 });
 
-/** The faults, operations and random values left after shrinking. `resultWithout`: the result without that one. */
 const counterexampleSchema = z.strictObject({
   elements: z.array(
     z.strictObject({
@@ -139,7 +128,6 @@ export const failureSchema = z.strictObject({
     })
     .optional()
     .describe('the failure before it was shrunk'),
-  // Hashes taken during the run, to find where a replay first differs.
   checkpoints: z.strictObject({ every: countSchema.min(1), digests: z.base64() }).optional(),
 });
 

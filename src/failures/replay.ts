@@ -1,9 +1,6 @@
 /**
- * Replays a failure: runs its schedule (faults, operations and *decisions*, which are named random choices) up to the
- * first finding (a violation of a guarantee) and compares the run with the recorded one. If they differ, the recorded
- * checkpoints tell where: they are samples of the digest, a running hash of all events. An *override* in the schedule
- * fixes the value of one decision; the others come from its `base`, a seed or the defaults. The *signature* of a
- * violation is the violated property and its failed check, without nodes or times.
+ * Replays a failure: runs its schedule up to the first finding, and compares the run with the recorded one. If they
+ * differ, the recorded checkpoints show where.
  */
 
 import { stepOf } from '../run/event-list.ts';
@@ -26,8 +23,8 @@ import {
 
 /**
  * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
- * `not-reproduced`: no such violation. A regression test, which expects no violation, `holds` (passes) or `fails`.
- * Other binaries give another run, so with them the same violation counts as `reproduced`.
+ * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries give another run, so
+ * with them the same violation counts as `reproduced`.
  */
 export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
 
@@ -85,7 +82,6 @@ export function replay(
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  // Events that belong to no node are attributed to the environment.
   const names = execution.simulator.nodes.map((node) => node?.name ?? 'environment');
   const reordered = withViolationFirst(result, failure.violation.signature);
   const violation = violationOf(reordered, (id) => names[id] ?? 'environment');
@@ -124,7 +120,6 @@ function changedBinariesOf({ binaries = {} }: Failure, { scenario, folder }: Pre
 }
 
 function outcomeOf({ expect, violation }: Failure, found: Replay['violation'], isExpectedRun: boolean): ReplayOutcome {
-  // `held` marks a regression test.
   if (expect === 'held') return found === undefined ? 'holds' : 'fails';
   if (found?.signature !== violation.signature) return 'not-reproduced';
   return isExpectedRun ? 'reproduced' : 'diverged';
@@ -166,7 +161,7 @@ function divergenceRangeOf(
   return after < by ? { after, by, hadEnded: false } : undefined;
 }
 
-/** The digest after this event. A checkpoint has it as two 32-bit halves, `a` and `b`. */
+/** The digest after this event. */
 function digestAt(options: RunOptions, event: number): string {
   const { digest } = execute(options, { checkpoints: { every: event, until: event } }).simulator;
   const [checkpoint] = digest.checkpoints().items;
@@ -196,7 +191,6 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
   const { faults = [], base, overrides } = schedule;
   const made = recordedDecisionIds(simulator.decisions);
   const unmatched = overrides.filter(({ decision }) => !made.has(decision));
-  // The nemesis, as in Jepsen, injects the faults.
   const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => fault));
   const unusedFaults = faults.map(({ fault }) => fault).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')

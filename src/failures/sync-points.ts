@@ -34,7 +34,6 @@ export function syncPointsOf(prepared: PreparedScenario, seed: string): readonly
     tracer: {
       record(entry) {
         const { what, node } = entry;
-        // At `heal`, all faults end.
         if (what === 'heal') isHealed = true;
         if (!isHealed && isCompletedSync(entry)) counts.set(node, (counts.get(node) ?? 0) + 1);
       },
@@ -50,7 +49,6 @@ export function syncPointsOf(prepared: PreparedScenario, seed: string): readonly
 
 /** The scenario with an additional power loss at the sync point. */
 export function withPowerLossAt(prepared: PreparedScenario, { node, nth }: SyncPoint): PreparedScenario {
-  // `it` is the node whose sync triggers the rule.
   const rule = { after: { synced: node }, nth, 'power-loss': 'it', restart: '10ms..100ms' };
   const changed = prepareWith(prepared, { ...prepared.data, faults: [...faultsOf(prepared), rule] });
   if (changed === undefined) throw new Error(`cannot add a power loss at ${node}#${nth} to the scenario`);

@@ -1,7 +1,6 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one test case, with a batch of runs. So is each mutant that the checker must catch. A batch is vacuous if too little
- * happened to prove anything.
+ * one test case, with a batch of runs. So is each mutant that the checker must catch.
  */
 import type { ExplorationSummary } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -55,7 +54,6 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    // The tables of which classes of faults a system survives.
     ...exploration.survival.flatMap((survival) => survivalMarkdown(survival, out)),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
@@ -189,7 +187,7 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario, or the regression (the failure file of a fixed bug); undefined for a mutation check. */
+  /** The scenario or the regression; undefined for a mutation check. */
   readonly file: string | undefined;
   readonly scenario: string;
   /** The name of the protocol, and `+` and its mutant if there is one. */

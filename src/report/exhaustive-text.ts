@@ -1,7 +1,6 @@
 /**
- * The result of `tutti explore --exhaustive`, as text and as JSON. The search tries every run that deviates from the
- * default order of events at most a given number of times. Its verdict is `held` (no violation), `open` (not completed)
- * or `vacuous` (no message was delivered).
+ * The result of `tutti explore --exhaustive`, as text and as JSON. Its verdict is `held`, `open` (not completed) or
+ * `vacuous`.
  */
 
 import type { Replay } from '../failures/replay.ts';
@@ -17,7 +16,6 @@ export interface ExhaustiveReport {
   readonly result: SearchResult;
   readonly scenario: string;
   readonly protocol: string;
-  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   /** The most deviations from the default order in one run. */
   readonly deviations: number;

@@ -1,7 +1,6 @@
 /**
- * The result of an exploration as text: the batch of runs of each scenario or regression, the failures, and the
- * coverage points that were reached (`sometimes`, as in Antithesis). Two lines test tutti itself: the self-check
- * repeats runs to test determinism, and the mutation check shows that a deliberate bug is caught.
+ * The result of an exploration as text: the batch of each test case, the failures, the coverage points that were
+ * reached, the self-check and the mutation check.
  */
 
 import type { RunResult } from '../run/index.ts';
@@ -51,7 +50,7 @@ export function foundText({ seed, failure }: RecordedFailure, testCase: TestCase
   return `${found}\n  to see its timeline now: ${commandLine(rerunOf(testCase, seed))}`;
 }
 
-/** The call that repeats a run. `sets` are the values of `--set`, which override keys of the scenario. */
+/** The call that repeats a run. */
 function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCase, seed: string): CommandCall {
   if (isRegression) return { command: 'replay', file };
   const options = { seed, protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
@@ -65,7 +64,7 @@ function failureLines(
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string[] {
   const { testCase, report, seed, seeds, file } = failure;
-  // Only failures of programs have a `cell` in the table of results. Its row is the class of faults.
+  // Only failures of programs have a `cell` in the table of results.
   const label = failure.cell?.row ?? protocolLabel(testCase);
   const shown = seeds.slice(0, 5).join(', ');
   const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;
@@ -105,7 +104,6 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   const { wallMs, workers, runsPerS, eventsPerS } = explorationTiming(exploration);
   const virtualUs = runs.reduce((total, { result }) => total + result.virtualUs, 0);
   const events = runs.reduce((total, { result }) => total + result.events, 0);
-  // With `--until-covered` (`wantsCoverage`), seeds are added until every coverage point is reached.
   const seedsEach = wantsCoverage || ended !== 'done' || batches.length < 2 ? undefined : seeds;
   const explored = [
     `${pluralize(runs.length, 'run')} of ${pluralize(batches.length, 'scenario')}${describeSeedsPerScenario(seedsEach, shard)}`,

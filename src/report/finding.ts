@@ -7,9 +7,7 @@ type Counts = RunResult['counts'];
 
 export interface ReportedFinding {
   readonly kind?: FindingKind | undefined;
-  /** The violated guarantee, such as `exactly-once`. */
   readonly property: string;
-  /** The violated part of the guarantee. */
   readonly check: string;
   readonly description: string;
   /** For the kind `not-delivered`: the name of the client that lacks the message. */
@@ -47,7 +45,7 @@ export function countsLine({ sent, confirmed, violated, tolerated }: Counts): st
   return `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed: ${anomalies}`;
 }
 
-/** `tolerated: 3 duplicated`. Tolerated anomalies are those that the guarantees allow. Empty if there were none. */
+/** `tolerated: 3 duplicated`. Empty if there were none. */
 export function toleratedText(tolerated: Counts['tolerated']): string {
   const kinds = findingKinds.filter((kind) => tolerated[kind]);
   return kinds.length === 0 ? '' : `tolerated: ${listCounts(kinds, tolerated)}`;

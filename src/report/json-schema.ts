@@ -1,11 +1,6 @@
 /**
  * The schema of the report that `--json` prints. Commands print one such object even if they fail. Fields may be added;
  * renaming one or changing its meaning needs a new major version.
- *
- * A finding is a violation or a stuck run; its kind is `lost`, `duplicated` and so on. The elements of a counterexample
- * are the faults, operations and random values that it needs. A batch is all runs of one scenario, and a self-check
- * repeats a run to test determinism. A run is `vacuous` if too little happened to prove anything. `sometimes` names are
- * coverage points.
  */
 import { z } from 'zod';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
@@ -29,7 +24,6 @@ const failureSchema = z.strictObject({
         z.strictObject({
           kind: z.enum(['fault', 'operation', 'random']),
           description: z.string(),
-          // The verdict or signature of the run without this element.
           resultWithout: z.string().optional(),
         }),
       ),
@@ -54,7 +48,6 @@ const coverageSchema = z.strictObject({
     .describe('scenarios whose `sometimes` was not reached by any seed'),
 });
 
-/** The run of a mutant with a scenario and a seed that are known to expose its bug. */
 const mutationCheckSchema = z.strictObject({
   protocol: z.string(),
   mutant: z.string().nullable().describe('null if the protocol has no mutation check'),
@@ -64,7 +57,6 @@ const mutationCheckSchema = z.strictObject({
   description: z.string(),
 });
 
-/** The table at the end of `explore`: for each class of faults, how many runs had each kind of finding. */
 const survivalSchema = z.strictObject({
   scenario: z.string(),
   rows: z.array(
@@ -108,13 +100,11 @@ const explorationFields = {
     .optional()
     .describe('seeds that were in progress when --for ended'),
   runsNotStarted: countSchema.optional().describe('runs of --seeds for which --for left no time'),
-  // The part of the seeds that this exploration ran, if several share the work.
   shard: z
     .strictObject({ index: countSchema, of: countSchema })
     .nullable()
     .optional()
     .describe('null if all seeds were run'),
-  // A deviation from the default order of events is a lost or late packet, a crash or a power loss.
   search: z
     .strictObject({
       ...scenarioFields,
@@ -146,14 +136,12 @@ const violationSchema = z.strictObject({
   atUs: countSchema.describe('virtual time'),
   nodes: z.array(countSchema).describe('ids of the nodes concerned'),
   room: z.string().nullable(),
-  // The sequence number of the message in its room (a chat room or topic).
   position: countSchema.nullable(),
   messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
   affectedMessageIds: z.array(z.string()).describe('all messages with the same violation'),
 });
 
-/** The last fault that could have lost the message, and where its copies were just before. */
 const copiesBeforeLossSchema = z.strictObject({
   atUs: countSchema,
   event: countSchema,
@@ -181,7 +169,6 @@ const runSchema = z.strictObject({
     .strictObject({
       delivery: z.enum(guaranteeValues.delivery),
       order: z.enum(guaranteeValues.order),
-      // Which members of a room must get a message.
       to: z.enum(guaranteeValues.to),
       persisted: z.boolean(),
     })
@@ -219,7 +206,6 @@ const runSchema = z.strictObject({
   // Messages that the workload sent.
   broadcasts: countSchema,
   deliveries: countSchema,
-  // The results of broadcasts, as their senders know them.
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   faults: countsSchema,
   sometimes: countsSchema,

@@ -1,7 +1,4 @@
-/**
- * Builds the report that `--json` prints. A batch is all runs of one scenario, and a self-check repeats a run to test
- * determinism.
- */
+/** Builds the report that `--json` prints. */
 import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
@@ -53,7 +50,6 @@ function runJson(result: RunResult): Report['runs'][number] {
     timeline: result.timeline.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
-    // How often each coverage point was reached ("sometimes assertions" in Antithesis).
     sometimes: Object.fromEntries([...result.sometimes].sort()),
   };
 }
@@ -193,7 +189,6 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
     })),
     runsCutOff: results.runsCutOff.map(({ testCase, seed, why }) => ({ ...scenarioFieldsOf(testCase), seed, why })),
     runsNotStarted: results.runsNotStarted,
-    // The part of the seeds that this machine ran.
     shard: shard ?? null,
     measured: explorationTiming(exploration),
   };
@@ -214,7 +209,6 @@ export function explorationTiming({ results }: ExplorationSummary): NonNullable<
 
 type CounterexampleJson = NonNullable<Report['failures']>[number]['counterexample'];
 
-/** The elements are the faults, operations and random values that remain after shrinking. */
 export function counterexampleJson(counterexample: Counterexample | undefined): CounterexampleJson {
   if (counterexample === undefined) return null;
   const { elements, sizeBeforeShrinking, isMinimal } = counterexample;

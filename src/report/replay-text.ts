@@ -1,9 +1,4 @@
-/**
- * Replays and shrunk failures as text. The *digest* is a hash of all events of a run, and *checkpoints* are its values
- * along the way. A run *holds* if it has no violation. A *decision* is a random choice that the failure file records.
- * The *signature* of a violation names the broken rule. A `counterexample` lists the faults, operations and decisions
- * that are left after shrinking.
- */
+/** Replays and shrunk failures as text. */
 import type { Replay } from '../failures/replay.ts';
 import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
@@ -101,7 +96,7 @@ function hasDifference(replay: Replay): boolean {
   return replay.outcome !== 'reproduced' && !holds(replay);
 }
 
-/** Whether changed code passes. If the file has no hash of the code (`fingerprint`), the code counts as changed. */
+/** Whether changed code passes. If the file has no fingerprint, the code counts as changed. */
 export function isFixed({ outcome, violation, isChanged, failure }: Replay): boolean {
   return outcome === 'not-reproduced' && violation === undefined && (isChanged || failure.fingerprint === '');
 }

@@ -1,8 +1,6 @@
 /**
- * Results of runs as text. A batch (a scenario with its seeds) is one line. An unexpected result adds the violation and
- * the command that repeats it. A single batch is printed with all details. A run has `held` if it has no violation, and
- * is `vacuous` if too little happened to prove anything. A *self-check* repeats a run and compares the *digests*
- * (hashes) of both.
+ * Results of runs as text. A batch is one line. An unexpected result adds the violation and the command that repeats
+ * it. A single batch is printed with all details.
  */
 
 import type { Replay } from '../failures/replay.ts';
@@ -174,7 +172,7 @@ function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
   return [...bySignature.values()].slice(0, maxRunsShown);
 }
 
-/** Warns about faults that exceed what the protocol claims to survive. */
+/** Warns about faults that exceed the fault budget. */
 function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] {
   const names = new Set(runs.flatMap((run) => run.beyondBudget));
   if (names.size === 0) return [];
@@ -190,7 +188,7 @@ function caughtLines({ asExpected, runs }: Batch, colors: Colors): string[] {
   return [colors.faint(`   ${findingTitle(violation)}: ${violation.description}`)];
 }
 
-/** The protocol, and its mutant (a deliberate bug) if there is one: `rooms`, `rooms+ack-before-sync`. */
+/** The protocol, and its mutant if there is one: `rooms`, `rooms+ack-before-sync`. */
 export function protocolLabel({
   protocol,
   mutant,
@@ -201,10 +199,7 @@ export function protocolLabel({
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }
 
-/**
- * Scenario, protocol and seed, for a headline. A scenario runs either a protocol (code written against tutti's API) or
- * real programs, which show no protocol here. A shrunk failure has no seed.
- */
+/** Scenario, protocol and seed, for a headline. Programs show no protocol, and a shrunk failure has no seed. */
 export function runTitle(
   run: Pick<RunResult, 'scenario' | 'protocol' | 'mutant'> & { readonly seed?: string | undefined },
   colors: Colors = noColors,
@@ -276,7 +271,7 @@ export function counterexampleText(
   { failure, result }: Pick<Replay, 'failure' | 'result'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},
 ): string {
-  // A protocol that was passed as a value has no hash of its code (`fingerprint`), and no file for the command to load.
+  // A protocol that was passed as a value has no fingerprint, and no file for the command to load.
   const options = failure.fingerprint === '' ? { protocol: 'FILE' } : {};
   const commands = file === undefined ? [] : [commandLine({ command: 'replay', file, options })];
   return [

@@ -1,7 +1,4 @@
-/**
- * The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. A run has `held` if
- * it has no violation, and is `vacuous` if too little happened to prove anything.
- */
+/** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
 
 import { isAtomicBroadcast } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -18,9 +15,9 @@ const maxColumns = 88;
 const labelWidth = 11;
 
 /**
- * Lists the activity of the runs, the coverage points (`sometimes`) that they never reached, and skipped checks. Counts
- * of several runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped
- * because the protocol does not report the events that they need.
+ * Lists the activity of the runs, the coverage points that they never reached, and skipped checks. Counts of several
+ * runs are added up; latencies are those of the slowest. `isComplete` adds the checks that were skipped because the
+ * protocol does not report the events that they need.
  */
 export function exercisedSections(runs: readonly RunResult[], colors: Colors, isComplete: boolean): string[] {
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
@@ -152,7 +149,6 @@ function missedFaults(runs: readonly RunResult[]): string[] {
   return names.length === 0 ? [] : [`with this seed these faults never happened: ${names.join(', ')}`];
 }
 
-/** `operations` are the requests of clients and operators that are listed one by one; `workload` generates more. */
 const generatedSections = ['topology', 'settings', 'network', 'disk', 'clocks', 'workload', 'operations', 'faults'];
 
 /** The main sections of a scenario that `chaos` generated, as YAML. */

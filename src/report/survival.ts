@@ -1,8 +1,4 @@
-/**
- * The survival table of a scenario (runs and findings for each class of faults) as a grid, as text and as Markdown.
- * Each seed draws the faults of its run at random. A run is vacuous if it proves nothing, for example because a planned
- * fault never happened.
- */
+/** The survival table of a scenario (runs and findings for each class of faults) as a grid, as text and as Markdown. */
 import type { Guarantees } from '../contract/index.ts';
 import type { Survival } from '../search/survival.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -141,7 +137,7 @@ export function adviceToMakeItPass({ testCase, rows, passingSettings, seedsWitho
   };
 }
 
-/** In the syntax of a scenario file. `to` says who must get a message: all members, the connected ones, or any one. */
+/** In the syntax of a scenario file. */
 function guaranteesLine({ delivery, order, to, persisted }: Guarantees): string {
   return `guarantees: { delivery: ${delivery}, order: ${order}, to: ${to}, persisted: ${persisted} }`;
 }

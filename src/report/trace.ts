@@ -1,7 +1,7 @@
 /**
- * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and digest
- * (hash of the run). Each event has fields for `jq` and a description for people. Byte arrays are shown as text if
- * printable, else as hex; long ones are shortened.
+ * A trace as JSON lines: a header that says what ran, one line for each event, and a last line with verdict and digest.
+ * Each event has fields for `jq` and a description for people. Byte arrays are shown as text if printable, else as hex;
+ * long ones are shortened.
  */
 import type { RunOptions, RunResult } from '../run/index.ts';
 
@@ -11,7 +11,6 @@ export interface TraceHeader {
   readonly toolVersion: string;
   readonly scenario: string;
   readonly protocol: string;
-  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   readonly seed: string;
   /** Node names by id, from 1. */
@@ -32,11 +31,7 @@ export function traceHeaderLine(header: TraceHeader): string {
   return JSON.stringify({ format: 'tutti-trace', version: traceVersion, ...header });
 }
 
-/**
- * One event, without a line end. Nodes have names, and times are in microseconds. `what` is the kind of event,
- * `event` its number, and `cause` the number of the event that sent the packet or set the timer. `other` is the node at
- * the other end of a packet. `name` names, for example, the timer or the disk operation.
- */
+/** One event, without a line end. Nodes have names, and times are in microseconds. */
 export function traceLine(
   entry: TraceEntry,
   nameOf: (node: number) => string,

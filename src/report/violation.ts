@@ -1,8 +1,4 @@
-/**
- * A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. An *element*
- * is one fault, operation or random value that a failure needs. A run is *vacuous* if too little happened to prove
- * anything, and has *held* if it passes.
- */
+/** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';

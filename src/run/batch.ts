@@ -1,7 +1,6 @@
 /**
- * Evaluates a batch (the runs of one scenario with many seeds) against what the scenario expects. An expected event
- * (a delivery, a fault, a code path that the protocol marks, a violation) must by default happen in at least one run.
- * No run may have an unexpected violation. The verdict `held` means that no property was violated.
+ * Evaluates a batch against what the scenario expects. An expected event (a delivery, a fault, a code path that the
+ * protocol marks, a violation) must by default happen in at least one run. No run may have an unexpected violation.
  */
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expectation.ts';
@@ -23,7 +22,6 @@ export interface BatchProblem {
 export interface Batch {
   readonly scenario: string;
   readonly protocol: string;
-  /** The deliberate bug that the protocol ran with, if any. */
   readonly mutant: string | null;
   /** Such as `held` or `violated by persisted`. */
   readonly expected: string;
@@ -152,7 +150,7 @@ function unexpectedVerdicts(
   }));
 }
 
-/** Some run must show each expected finding (violated rule). */
+/** Some run must show each expected finding. */
 function missingViolations(
   names: readonly string[],
   runs: readonly RunResult[],
@@ -191,7 +189,6 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[]
   for (const { seed, unmet } of runs) {
     for (const expectation of unmet) {
       const { kind, name, wanted, ofPpm } = expectation;
-      // `at-least`: a fault must happen `wanted` times, in a fraction of the runs (`ofPpm`, in parts per million).
       const key = kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
       const group = seedsByExpectation.get(key) ?? { expectation, seeds: [] };
       group.seeds.push(seed);

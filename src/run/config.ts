@@ -25,11 +25,9 @@ export function topologyOf(scenario: Scenario, protocol: SystemUnderTest): Topol
 export function networkOf(scenario: Scenario, nodesByRegion: ReadonlyMap<string, readonly NodeId[]>): NetworkModel {
   const { network } = scenario;
   return {
-    // Clients connect to gateways, which forward to the replicas that store the messages.
     'client-gateway': linkOf(network['client-gateway']),
     'gateway-replica': linkOf(network['gateway-replica']),
     'replica-replica': linkOf(network['replica-replica']),
-    // A straggler is a copy of a packet that arrives very late.
     stragglerUs: network.stragglerUs,
     regions: network.regions.length === 0 ? undefined : regionsOf(scenario, nodesByRegion),
   };

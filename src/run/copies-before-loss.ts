@@ -1,8 +1,4 @@
-/**
- * Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the
- * protocol, which parse the synced files of a node. In a trace, `observe` is a report of a node to the checker.
- * A *position* is the sequence number of a message in its room.
- */
+/** Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the protocol. */
 import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { mentions } from '../report/timeline/mentions.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
@@ -133,7 +129,6 @@ function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, pos
   if (what === 'receive' || what === 'operation') return mentions(detail, messageId);
   if (what !== 'observe') return false;
   const [where, at] = detail as readonly unknown[];
-  // `restored`: the replica has loaded the room up to this position from a snapshot.
   if (name === 'restored') return where === room && position !== undefined && Number(at) >= position;
   return name === 'applied' && mentions(detail, messageId);
 }
@@ -158,7 +153,7 @@ function copyOn(
 ): readonly ReplicaCopy[] {
   const { files, inFlight } = disk.unsyncedChanges();
   if (reader === undefined || room === undefined) return [];
-  // A retired node is removed for good, so its disk does not count. A disk wipe retires its node too.
+  // The disk of a retired node does not count. A disk wipe retires its node too.
   const onDisk = !retired && reader.slotOf(room, messageId) !== undefined;
   return [{ node: name, onDisk, inMemory: isHolder && state !== 'down', unsynced: files, pendingOperations: inFlight }];
 }

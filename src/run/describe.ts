@@ -68,18 +68,14 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
     case 'disk-fault':
       return describeDiskFault(entry, node);
-    // A clogged link keeps its packets, and delivers them later.
     case 'clog':
       return `links are clogged: ${describeLinks(entry.detail, nameOf)}`;
     case 'grey':
       return `links are slow and lossy: ${describeLinks(entry.detail, nameOf)}`;
-    // All faults end.
     case 'heal':
       return 'everything is healed, except retired nodes';
-    // Protocol code breaks a rule of the simulator (the contract), for example by calling `Date.now`.
     case 'violation':
       return (entry.detail as ContractViolation).description;
-    // An observation: a node prints, or reports to the checker what it did, such as `delivered`.
     case 'observe':
       if (entry.name === 'printed') return `${node} ${describeOutput(entry.detail)}`;
       return `${node} reports ${entry.name}${describeReport(entry, nameOf)}`;
@@ -113,7 +109,6 @@ function describeSlowdown({ what, name, detail }: TraceEntry, node: string): str
   if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
   const { costUs } = detail as { costUs: number };
-  // A slow node spends `costUs` on each event that it handles.
   const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(costUs)}`;
   return `${node} ${name === 'slow' ? 'is slow' : 'reads slowly'}: ${each}`;
 }
@@ -139,7 +134,6 @@ function describeLoss({ name, detail }: TraceEntry, from: string, to: string): s
   const packet = `${describePacket(detail)} from ${from}`;
   if (name === 'drop') return `the network loses ${packet} to ${to}`;
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
-  // A grey link is slow and lossy.
   if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
   if (name === 'tail-drop') return `${packet} does not fit into the buffer to ${to}`;
   return `${packet} is lost, because ${to} is down`;
@@ -194,7 +188,7 @@ function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
   const kinds = observations[name as ObservationName].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
   const text = (detail as readonly unknown[]).flatMap((value, nth) => {
-    // A position is the sequence number of a message in its room. A system without such numbers reports 0.
+    // A system without positions reports 0.
     if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
   });
@@ -232,9 +226,8 @@ function truncateText(text: string, maxLength: number): string {
 }
 
 /**
- * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `general#41` is the 41st message
- * of the room. `awaited` are messages that the room has not accepted yet. A blocker is a failure of servers, or a
- * missing leader.
+ * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `awaited` are messages that the
+ * room has not accepted yet. A blocker is a failure of servers, or a missing leader.
  */
 export function describeStuckReason(
   room: RoomId,
@@ -246,7 +239,6 @@ export function describeStuckReason(
   const missingStep = status.unfinishedBroadcastIn(room, awaited);
   const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
   if (blockers.length > 0) return [...blockers, ...missing].join('; ');
-  // Voters are the servers that count towards the room's quorum.
   const voters = status.votersOf(room);
   const condition = voters.length === 1 ? 'runs' : 'run, and packets pass between them';
   return [`${joinNames(voters, nameOf)} ${condition}`, ...missing].join('; ');
@@ -254,7 +246,6 @@ export function describeStuckReason(
 
 function describeMissing(room: RoomId, missingStep: UnfinishedBroadcast, nameOf: NameOf): string {
   if ('messageId' in missingStep) {
-    // The outcome is what the sender has learned: accepted, refused, or `unknown` if it has stopped waiting.
     const { messageId, outcome } = missingStep;
     if (outcome === 'refused') return `${messageId} is refused`;
     return `${messageId} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;

@@ -1,8 +1,4 @@
-/**
- * Guards and checks disk readers: code of the protocol that parses the synced files of a node for the checker. A *slot*
- * locates a log entry by the name of its log, its epoch (Raft's term) and its index. The *head* is the last slot on a
- * disk. The *voters* at a slot are the Raft configuration: one set of nodes, or two during joint consensus.
- */
+/** Guards and checks the disk readers of a protocol. */
 import type {
   ContractViolation,
   DiskReader,
@@ -18,8 +14,8 @@ import { callSite, describeThrown, type Simulator } from '../simulator/index.ts'
 import { callUserCode, diskReaderOf, type Layout, UserCodeError } from './layout.ts';
 
 /**
- * Protects a run from a user's disk reader. If the reader throws, that is reported as an error in protocol code (a
- * contract violation), and the disk counts as empty.
+ * Protects a run from a user's disk reader. If the reader throws, that is reported as a contract violation, and the
+ * disk counts as empty.
  */
 export class SafeDiskReader implements DiskReader {
   readonly #reader: DiskReader;
@@ -105,7 +101,7 @@ export interface DiskReaderCheckOptions {
 /**
  * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
  * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
- * mistake that both readers make is left to the check of the guarantee *persisted*.
+ * mistake that both readers make is left to the check of the guarantee `persisted`.
  *
  * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct.
  */

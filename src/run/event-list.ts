@@ -29,8 +29,8 @@ export interface EventFilter {
   /** The last event, or the last virtual time. */
   readonly until?: { readonly event: number } | { readonly atUs: number } | undefined;
   /**
-   * A node, a message id, or a position (a room and a sequence number in it, such as `general#4`). A message is found
-   * by its id in user actions, packets and reports to the checker, but not in compressed or encrypted bytes.
+   * A node, a message id, or a position such as `general#4`. A message is found by its id in operations, packets and
+   * observations, but not in compressed or encrypted bytes.
    */
   readonly follow?: string | undefined;
 }
@@ -84,14 +84,14 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
   return (entry: TraceEntry) => isAtPosition(entry) || [...ids].some((messageId) => mentions(entry.detail, messageId));
 }
 
-/** The ids of the messages in an `observe` entry: a report of a node to the checker. */
+/** The ids of the messages in an `observe` entry. */
 function messageIdsIn({ detail }: TraceEntry): readonly string[] {
   return (detail as readonly unknown[]).flatMap((value) =>
     typeof value === 'object' && value !== null && 'id' in value ? [String(value.id)] : [],
   );
 }
 
-/** Whether an entry happens at the node, or on one of its links. `heal`, the end of all faults, concerns every node. */
+/** Whether an entry happens at the node, or on one of its links. `heal` concerns every node. */
 function concernsNode(entry: TraceEntry, id: NodeId): boolean {
   return entry.other === id || entry.what === 'heal' || sidesOf(entry).some((side) => side.includes(id));
 }

@@ -1,12 +1,6 @@
 /**
  * One execution of a run, from scenario and schedule to its end. This file builds the simulator and everything around
  * it. `run.ts` decides the verdict.
- *
- * The *schedule* is a seed, or a list of *decisions* (values of random choices) to replay. The *nemesis* injects the
- * faults, as in Jepsen. The *chaos* phase has the operations and faults, and *heal* ends all faults. A *disk reader* is
- * code of the protocol that parses the synced files of a node. A *contract violation* is protocol code that throws,
- * hangs or is not deterministic. The *layout* is the list of nodes. The fault *budget* is the disk damage that the
- * protocol claims to survive.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -75,14 +69,11 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onResult?: ((result: RunResult) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss` (where a lost message was stored). */
+  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss`. */
   readonly skipsTimeline?: boolean | undefined;
   /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
   readonly stopwatch?: (() => number) | undefined;
-  /**
-   * Called at the end with checkpoints of the digest (the running hash of all events), to compare this run with a later
-   * one.
-   */
+  /** Called at the end with checkpoints of the digest, to compare this run with a later one. */
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
@@ -175,8 +166,8 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
 }
 
 /**
- * A run ends with a final read of each room's stored messages. `finalReadToRepeat` repeats that of another run in a
- * baseline: a run without faults, which shows how many messages the system normally keeps.
+ * `finalReadToRepeat` repeats the final read of another run in a baseline: a run without faults, which shows how many
+ * messages the system normally keeps.
  */
 function executeOnce(
   options: RunOptions,
@@ -232,7 +223,6 @@ function executeOnce(
   phases.start();
   for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
-  // `isDecided`: a violation is already certain. `event-timeout`: an event ran out of time outside any handler.
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
   if (checker.messages !== undefined && phases.isFinished && finalReadToRepeat === undefined) {
@@ -268,7 +258,7 @@ function progressOf(simulator: Simulator, { deliveries }: Statistics): Progress 
   };
 }
 
-/** A run that should fail, as with a deliberate bug (`mutant`), goes on to find all violations, unless it is large. */
+/** A run that should fail, as with a mutant, goes on to find all violations, unless it is large. */
 function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
   return (mutant !== undefined || scenario.expect.kind === 'violated') && scenario.large !== true;
 }
@@ -309,10 +299,8 @@ function createSimulator(
       layout: isIsolated ? instantiatePerProcess(layout.nodes, options, plan.topology) : layout.nodes,
       initialFiles: layout.initialFiles,
       codec: protocol.codec,
-      // Whether the sequence numbers of a room may have gaps.
       positions: protocol.positions,
       observes: observationsOf(protocol),
-      // The names of the protocol's coverage points.
       sometimes: protocol.hasDynamicCoveragePoints === true ? undefined : (protocol.sometimes ?? []),
       decisions: plan.decisions,
       encodesPackets: scenario.network.wire === 'encoded',
@@ -331,7 +319,6 @@ function createSimulator(
       tracer,
       checkpoints,
       hashesStates,
-      // Of events in the same microsecond.
       order: scenario.order,
       keepGoing,
     });
@@ -365,9 +352,7 @@ function createNemesis(
     leaderOf: observes.has('becameLeader') ? (shard) => status.leaderOf(shard) : undefined,
     gatewayOf: observes.has('connected') ? (client) => status.gatewayOf(client) : undefined,
     votersOf: (shard) => status.voterSetsOf(shard),
-    // Limits how many replicas of an entry the disk faults may corrupt.
     badCopies: budget,
-    // For the fault `burst`, in which clients send extra messages.
     sendMessage(client, decisionId) {
       const number = plan.layout.clients.indexOf(client) + 1;
       const room = plan.topology.rooms.find(({ members }) => members.includes(number));

@@ -1,6 +1,6 @@
 /**
- * Compares the findings of a run (what went wrong) with a scenario's `expect`. That names kinds of findings, such as
- * `lost`, and the properties that they violate, such as `persisted`.
+ * Compares the findings of a run with a scenario's `expect`. That names kinds of findings, such as `lost`, and the
+ * properties that they violate, such as `persisted`.
  */
 import type { Violation } from '../contract/index.ts';
 import type { Expectation } from '../scenario/index.ts';

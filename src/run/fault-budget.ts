@@ -1,16 +1,15 @@
 /**
- * Tracks the fault budget: how much disk damage a protocol claims to survive. Decides which shards exceed it, and which
- * liveness violations are therefore excused. The answer depends on the current voters, so a reconfiguration can change
- * it.
+ * Tracks the fault budget. Decides which shards exceed it, and which liveness violations are therefore excused. The
+ * answer depends on the current voters, so a reconfiguration can change it.
  *
- * A shard may have damaged disks (bad copies) on as many voters as the protocol declares. Two replicas with different
- * bad entries count as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped
- * disks. If that is `minority`, the remaining voters must be a majority, and every majority must include an undamaged
- * voter: then each committed entry has a good copy.
+ * A shard may have bad copies on as many voters as the protocol declares. Two replicas with different bad entries count
+ * as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped disks. If that is
+ * `minority`, the remaining voters must be a majority, and every majority must include an undamaged voter: then each
+ * committed entry has a good copy.
  *
  * Some faults exceed every budget: a sync that falsely reports success, a misdirected write, a file rolled back, and
  * bit rot in the latest sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader
- * (one that no election replaces) also exceeds every budget.
+ * also exceeds every budget.
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
@@ -24,7 +23,6 @@ const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
   'lying-sync',
   'misdirected-write',
   'roll-back',
-  // Bit rot in the data of the latest sync.
   'rot-of-last-batch',
 ]);
 
@@ -71,7 +69,7 @@ export class FaultBudgetTracker implements Property {
 
   /**
    * Whether damage beyond the budget explains that something is late or missing: damage of one of these nodes, of a
-   * gateway (a server between clients and replicas), or of a shard that they or the room depend on.
+   * gateway, or of a shard that they or the room depend on.
    */
   excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
     if (!this.isExceeded) return false;
@@ -100,8 +98,8 @@ export class FaultBudgetTracker implements Property {
   }
 
   /**
-   * A retired replica (one that never restarts) counts as lost, because a later reconfiguration may need it for a
-   * majority. It does not count if retiring it already leaves the voters without a majority: that run is stuck.
+   * A retired replica counts as lost, because a later reconfiguration may need it for a majority. It does not count if
+   * retiring it already leaves the voters without a majority: that run is stuck.
    */
   retired(node: NodeId): void {
     const shard = this.#shardOf(node);

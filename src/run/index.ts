@@ -1,7 +1,4 @@
-/**
- * Runs a scenario to its verdict, and evaluates batches of runs. A *schedule* fixes all that is random in a run, by a
- * seed or by a list of faults, operations and random choices. `materialize` turns a seed into that list.
- */
+/** Runs a scenario to its verdict, and evaluates batches of runs. */
 export {
   type Batch,
   type BatchDimension,

@@ -1,9 +1,5 @@
 /**
  * Before a run, instantiates the protocol, lists its nodes, and checks the node names in the scenario and the schedule.
- * *Protocol* here means any system under test: code written against tutti's API, or a scenario's `programs`. The
- * *layout* is the list of nodes that a protocol creates for a topology. A *mutant* is the protocol with a deliberate
- * bug. A *contract violation* is a breach of the API's rules, such as reading the real clock. A *schedule* is a seed,
- * or the recorded operations, faults and random choices of a run.
  */
 
 import {
@@ -46,10 +42,10 @@ export class SetupError extends Error {
 /** The nodes of a protocol for one topology, checked. */
 export interface Layout {
   readonly nodes: readonly SimNodeSpec[];
-  /** By node: the initial files and the parser of the node's files (its disk reader), if the protocol has them. */
+  /** By node: the initial files and the disk reader, if the protocol has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers. Excludes the extra clients that read the persisted messages at the end. */
+  /** In order of client numbers. Excludes final readers. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
   /** Contract violations while the protocol's module loaded, or while it listed its nodes. */
@@ -288,7 +284,7 @@ export function resolveOperations(
   return resolved.sort((one, other) => one.atUs - other.atUs);
 }
 
-/** @throws ScheduleError for a fault of an unknown rule (an entry of the scenario's `faults:`). */
+/** @throws ScheduleError for a fault of an unknown rule. */
 export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario['faults']): void {
   const labels = ruleLabels(rules);
   const unknown = ScheduledFaults.findUnknown(faults, labels);

@@ -1,8 +1,4 @@
-/**
- * Turns the run of a seed into a *schedule*: a list of its faults, operations and decisions, which can be edited and
- * replayed. A *decision* is one random choice of the run, such as the latency of a packet. Each has a
- * fault-free default value.
- */
+/** Turns the run of a seed into a schedule that lists its faults, operations and decisions, and so can be edited. */
 import type { Schedule, ScheduledOperation } from '../simulator/random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
@@ -39,7 +35,6 @@ export function materializeExecution({ simulator, nemesis, operations, chaosEndU
       .filter(({ atUs }) => atUs <= simulator.nowUs)
       .map(({ atUs, node, operation }): ScheduledOperation => ({ atUs, node: nameOf(node), operation })),
     faults: nemesis.injectedFaults.map(({ fault, when }) => ({ fault, when })),
-    // All faults end at this time.
     healAtUs: Math.max(chaosEndUs, operations.at(-1)?.atUs ?? 0),
   };
 }

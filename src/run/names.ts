@@ -1,4 +1,4 @@
-/** The names that protocols (systems under test) define, for parsing scenarios and for reports. */
+/** The names that protocols define, for parsing scenarios and for reports. */
 import { commonProperties } from '../checker/index.ts';
 import { faultCounterNames } from '../faults/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
@@ -14,13 +14,11 @@ export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
   return {
     protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
     properties: [...new Set(properties.map(({ name }) => name))],
-    // The kinds of faults for which a scenario can demand a minimum count (`atLeast`).
     counters: faultCounterNames,
   };
 }
 
 function protocolNamesOf(protocol: SystemUnderTest): ProtocolNames {
-  // `commands` are for operators, `sometimes` are coverage points, and `mutants` are variants with a deliberate bug.
   const { commands, sometimes = [], settings = {}, mutants = {} } = protocol;
   return {
     commands,

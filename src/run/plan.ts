@@ -1,8 +1,4 @@
-/**
- * Decides what precedes the first event of a run: its nodes (the *layout*), its operations, and the end of its *chaos*
- * phase, which has the operations and faults. The *schedule* is a seed, or a list of *decisions* (values of random
- * choices) to replay. *Heal* ends all faults.
- */
+/** Decides what precedes the first event of a run: its layout, its operations, and the end of its chaos phase. */
 import type { ContractViolation, NodeId, Topology } from '../contract/index.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -33,7 +29,7 @@ export interface RunPlan {
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
   readonly translate: IdTranslation | undefined;
-  /** The rooms and clients for the test messages (probes) that follow heal. */
+  /** The rooms and clients for the probes. */
   readonly probing: RunPhasesOptions['probing'];
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;

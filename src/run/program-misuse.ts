@@ -9,7 +9,6 @@ import type { RunResult } from './result.ts';
 
 /** @throws SetupError if such a misuse comes before all faults and all other violations. */
 export function rejectProgramMisuse({ violations }: RunResult, { simulator, scenario }: Execution): void {
-  // `contract`: the rules that code must follow to run in the simulator.
   const violation = violations.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   const program = node?.spec.program;

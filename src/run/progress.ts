@@ -1,8 +1,6 @@
 /**
- * Tracks the time of the last progress after all faults have ended (*heal*): a new delivery, an answer, or a replica
- * that catches up. A slow system is not stuck while it makes progress. Repetitions do not count, so a livelock is
- * stuck. A *position* is the sequence number of a message in its room, and a *slot* is the epoch and index of a log
- * entry.
+ * Tracks the time of the last progress after the heal: a new delivery, an answer, or a replica that catches up. A slow
+ * system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
  */
 import type { ClusterStatus } from '../checker/index.ts';
 import type { LogSlot, Message, MessageId, NodeId, Property, RoomId } from '../contract/index.ts';
@@ -28,10 +26,7 @@ export class ProgressWatch implements Property {
   #hasNewReport = true;
   #latestUs = 0;
 
-  /**
-   * After heal, the run sends *probes*: messages that test whether a room works again. `identify` may give all
-   * repetitions of a probe one id, so that they count once.
-   */
+  /** `identify` may give all repetitions of a probe one id, so that they count once. */
   constructor(
     simulator: Simulator,
     status: ClusterStatus,
@@ -69,7 +64,6 @@ export class ProgressWatch implements Property {
     this.delivered(node, room, position, message);
   }
 
-  /** A replica has recovered the room up to `position`, from a snapshot or its disk. */
   restored(node: NodeId, room: RoomId, position: number): void {
     this.#countOnce(`restored ${node} ${room} ${position}`);
   }
@@ -86,7 +80,6 @@ export class ProgressWatch implements Property {
     this.#countOnce(`answered ${request}`);
   }
 
-  /** The room has moved to another shard. */
   roomArrived(_node: NodeId, room: RoomId, moveCount: number): void {
     this.#countOnce(`arrived ${room} ${moveCount}`);
   }

@@ -25,8 +25,8 @@ export class Requests {
   }
 
   /**
-   * Sends one message of an injected load spike (the fault `burst`). These messages have the ids `c1-b1`, `c2-b2` and
-   * so on, and the workload's smallest size.
+   * Sends one message of the fault `burst`. These messages have the ids `c1-b1`, `c2-b2` and so on, and the workload's
+   * smallest size.
    */
   sendInBurst(node: NodeId, room: RoomId, { sizeBytes, alphabet }: WorkloadPlan, decisionId: string): void {
     const nth = this.ofBursts.size + 1;

@@ -2,10 +2,7 @@
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
 
-/**
- * `held`: no property is violated. `stuck`: the system makes no progress. `vacuous`: too little happened to prove
- * anything. `violated` wins over `stuck`, and `stuck` over `vacuous`.
- */
+/** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 
 /**
@@ -15,8 +12,8 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
- * - `trigger`: the event that ends a `hold` fault (which delays packets) never happened.
- * - `sometimes`: a coverage point (a marked place in the protocol's code) was never reached.
+ * - `trigger`: the event that ends a `hold` fault never happened.
+ * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
  * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
  *   count, in parts per million.
@@ -95,7 +92,7 @@ export type FailureReport = Pick<
   | 'faults'
 >;
 
-/** Moves the first finding (a violation) of `leadingKind`, such as `not-delivered`, to the front. */
+/** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
 export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
   findings: readonly Finding[],
   leadingKind: Violation['kind'],
@@ -121,10 +118,10 @@ export type StuckCause =
   | 'cannot-send'
   // A message waits until a later one is sent, as after a lost wake-up.
   | 'stranded'
-  // A room accepts no test message after all faults have ended.
+  // A room accepts no probe.
   | 'probe-unaccepted'
   | 'read-unanswered'
-  // The read-back, which reads the stored messages at the end of the run, does not complete.
+  // The final read does not complete.
   | 'read-back-short';
 
 export interface Stuck {
@@ -141,11 +138,9 @@ export interface Stuck {
 export interface RunResult {
   readonly scenario: string;
   readonly protocol: string;
-  /** The deliberate bug that the protocol ran with, if any. */
   readonly mutant: string | null;
   readonly seed: string;
   readonly verdict: Verdict;
-  /** The guarantees that were checked. */
   readonly guarantees: Guarantees;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
@@ -169,12 +164,12 @@ export interface RunResult {
   readonly asExpected: boolean;
   /** In order of events, except that one of `RunOptions.leadingKind` comes first. Empty unless violated. */
   readonly violations: readonly RunViolation[];
-  /** A hash of all events: 16 hex digits. */
+  /** 16 hex digits. */
   readonly digest: string;
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** How many messages the workload sent, without the test messages after the faults. */
+  /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
   readonly deliveries: number;
   /** How many sends were confirmed, were rejected, or ended without the sender learning which. */
@@ -191,7 +186,7 @@ export interface RunResult {
    * been met.
    */
   readonly endedEarly: boolean;
-  /** Faults beyond what the protocol claims to survive. They excuse late and missing messages. */
+  /** Faults beyond the fault budget. They excuse late and missing messages. */
   readonly beyondBudget: readonly string[];
   /** Virtual time from the request for a message to its first delivery at each client; zeros without deliveries. */
   readonly latencyUs: Percentiles;
@@ -205,7 +200,7 @@ export interface RunResult {
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
   readonly timeline: readonly TimelineStep[];
-  /** Only for a violation about a message, in a protocol that can parse its disks for the checker. */
+  /** Only for a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
 }
 

@@ -1,7 +1,6 @@
 /**
- * Runs a scenario with a protocol, and explains its first violation. A *schedule* is a seed, or a list of *decisions*
- * (values of random choices) to replay. The *causes* of a violation are its timeline, and the state of the disks when
- * its message was lost. A *finding* is a violation, or the end of a stuck run.
+ * Runs a scenario with a protocol, and finds the causes of its first violation: its timeline, and the state of the
+ * disks when its message was lost.
  */
 
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
@@ -23,17 +22,14 @@ import { notesOnUnusedSettings } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 
 /**
- * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of
- * code, scenario and schedule, except for `wallMs`. After a violation the run is executed
- * again, to find its causes.
+ * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
+ * schedule, except for `wallMs`. After a violation the run is executed again, to find its causes.
  *
- * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`, the API by
- * which a client reports its messages.
+ * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`.
  */
 export function run(options: RunOptions): RunResult {
   const { onCheckpoints, tracer, onResult, stopwatch = () => 0 } = options;
   const startedMs = stopwatch();
-  // Checkpoints are intermediate values of the digest, the running hash of all events.
   const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
   const { result, execution } = runWithDetails(options, executionOptions);
   rejectProgramMisuse(result, execution);
@@ -96,7 +92,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   return {
     scenario: scenario.name,
     protocol: options.protocol.name,
-    // The name of a deliberate bug in the protocol.
     mutant: mutant ?? null,
     seed: describeSeed(schedule),
     ...decided,
@@ -122,12 +117,10 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveries,
     outcomes,
     faults,
-    // How often the run reached each rare path that the protocol's code marks.
     sometimes: sometimesCounts,
     unreachedCoveragePoints: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: end === 'violation' || end === 'event-timeout',
-    // Faults beyond what the protocol claims to survive.
     beyondBudget: budget.exceededBy,
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
@@ -159,7 +152,6 @@ function statedDeadlineOf({ scenario: { deadlines }, checker, protocol }: Execut
   return { checkedUs: null, notes: [note] };
 }
 
-/** `quantile` takes parts per million. */
 function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
@@ -217,7 +209,6 @@ export function causesOf(
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.spec.role === 'client',
   });
-  // A disk reader is the protocol's code that tells the checker which messages a disk holds.
   const hasDiskReaders = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
   return { timeline, copiesBeforeLoss: hasDiskReaders ? copiesBeforeLossOf(options, violation, entries, nodes) : null };
 }

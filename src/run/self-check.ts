@@ -2,7 +2,6 @@
  * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
  * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
  * event that differs. A run with an event handler that never returns is not checked: real time decides where it stops.
- * The *digest* is a hash of all events, and a *checkpoint* is its value after one event.
  */
 import type { Violation } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -21,8 +20,8 @@ export interface SelfCheck {
 /** How two executions of one run differ. */
 export interface NonDeterminism {
   /**
-   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`, which
-   * defines the nodes. `unrepeatable`: even identical executions differ.
+   * `shared`: processes share state, or keep it over a restart, in a module or in the protocol's `layout()`.
+   * `unrepeatable`: even identical executions differ.
    */
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference did not show again. */

@@ -17,7 +17,6 @@ export function awaitStartup(
   limitUs: number,
   done: (symptom?: Symptom) => void,
 ): void {
-  // The incarnation of a node counts its boots.
   const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
   const startUs = simulator.nowUs;
   // `diagnosis` finds out why a run is stuck. Exits before this call do not count towards a crash loop.

@@ -1,7 +1,4 @@
-/**
- * Observers that measure a run for its report. They get its events through `Property`, the interface of the checks, but
- * check nothing.
- */
+/** Observers that measure a run for its report. They implement `Property` to get its events, but check nothing. */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import { Histogram } from './result.ts';
@@ -28,14 +25,14 @@ function markReceived({ clientIndexes, receivedBits }: Broadcast, client: NodeId
   return after !== before;
 }
 
-/** Counts messages, outcomes and latencies. The test messages at the end of a run (probes) are left out. */
+/** Counts messages, outcomes and latencies. Probes are left out. */
 export class Statistics implements Property {
   broadcasts = 0;
   deliveries = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   /** Only of first deliveries: a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
-  /** How often the protocol reached each coverage point: a rare code path that it marks with `sometimes`. */
+  /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
   readonly #broadcastOf = new Map<MessageId, Broadcast>();
   readonly #clientIndexesOf = new Map<RoomId, Map<NodeId, number>>();
@@ -76,7 +73,6 @@ export class Statistics implements Property {
     if (markReceived(broadcast, client)) this.latenciesUs.add(this.#nowUs() - broadcast.requestedUs);
   }
 
-  /** The protocol has reached the coverage point with this name. */
   sometimes(_node: NodeId, name: string): void {
     this.sometimesCounts.set(name, (this.sometimesCounts.get(name) ?? 0) + 1);
   }
@@ -89,9 +85,9 @@ interface Absence {
 }
 
 /**
- * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway (the server that
- * it connects to) crashes or the client reports `disconnected`. It ends when the client has received, in some room,
- * everything that was there when it reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
+ * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway crashes or the
+ * client reports `disconnected`. It ends when the client has received, in some room, everything that was there when it
+ * reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
  */
 export class ReconnectTimes implements Property {
   readonly durationsUs = new Histogram();
@@ -100,7 +96,7 @@ export class ReconnectTimes implements Property {
   readonly #gateways = new Map<NodeId, NodeId>();
   readonly #crashed = new Set<NodeId>();
   readonly #absences = new Map<NodeId, Absence>();
-  /** By room and position (the sequence number of a message, from 1), when a replica first applied the message. */
+  /** By room and position, when a replica first applied the message. */
   readonly #appliedUs = new Map<RoomId, number[]>();
 
   constructor(nowUs: () => number) {

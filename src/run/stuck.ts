@@ -1,6 +1,6 @@
 /**
- * Names the cause of a stuck run. An unanswered test message (probe) or read is the symptom; the status of programs
- * often shows the reason.
+ * Names the cause of a stuck run. An unanswered probe or read is the symptom; the status of programs often shows the
+ * reason.
  */
 import type { MessageFinding } from '../checker/index.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
@@ -71,13 +71,12 @@ export class StuckDiagnosis {
   }
 
   /**
-   * A message is *stranded* if only a later one gets it moving. This message, or its confirmation, has not arrived for
-   * `waitedUs`, in which no fault happened and no new message was sent. The scenario's `heal.within` sets that time.
+   * This message, or its confirmation, has not arrived for `waitedUs`, in which no fault happened and no new message
+   * was sent. The scenario's `heal.within` sets that time.
    */
   explainStranded({ messageId, check, nodes }: MessageFinding, guarantees: Guarantees, waitedUs: number): StuckReason {
     const { events: event, nowUs: atUs } = this.#simulator;
     const { name } = this.#simulator.node(nodes[0]!);
-    // `unresolved`: the node sent the message, and still waits for its outcome.
     const missing =
       check === 'unresolved'
         ? `${messageId} was not confirmed to ${name}`
@@ -106,7 +105,6 @@ export class StuckDiagnosis {
     );
     return {
       reason: printable(deeper === undefined ? symptom.reason : `${deeper.reason}; ${symptom.reason}`),
-      // `read-back-short`: the read at the end of the run did not complete.
       undecidedCheck: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
       details: { cause, nodes: nodes.map((id) => this.#simulator.node(id).name), output },
     };
@@ -127,7 +125,6 @@ export class StuckDiagnosis {
     if (misconfigured !== undefined) {
       return { cause: 'unknown-host', nodes: [misconfigured.id], reason: unknownHostsOf([misconfigured]).join('; ') };
     }
-    // `not-resubscribed`: a client lost its subscription to a room, and did not subscribe again.
     return (cause === 'not-resubscribed' ? undefined : this.#findDeadConnection(suspects)) ?? findExit(suspects);
   }
 
@@ -202,7 +199,7 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
   return [...new Set(descriptions)];
 }
 
-/** Leaves out final readers: extra clients that start only at the end of a run, to read what was persisted. */
+/** Leaves out final readers. */
 function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
   return nodes.flatMap((node) => {
     if (node?.spec.program === undefined || node.spec.isOnlyForFinalRead) return [];

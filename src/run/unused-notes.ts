@@ -55,7 +55,7 @@ function hasLinks(link: RolePair, nodes: Nodes): boolean {
   return ones > 1 || (ones > 0 && others.some((role) => count(role) > 0));
 }
 
-/** Faults that wait for an event (`observed`) or a marked code path (`sometimes`) that the protocol never reports. */
+/** Faults that wait for an observation or a coverage point that the protocol never reports. */
 function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): readonly string[] {
   const reported: ReadonlySet<string> = observationsOf(protocol);
   const { sometimes = [] } = protocol;

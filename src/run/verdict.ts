@@ -1,7 +1,4 @@
-/**
- * The verdict of a single run, and the expectations that it did not meet. The verdict is `held` if all is well. A run
- * is `vacuous` if it has no violation, but too little happened to prove anything. The *nemesis* injects the faults.
- */
+/** The verdict of a single run, and the expectations that it did not meet. */
 import type { Violation } from '../contract/index.ts';
 import { catalogue, type Nemesis, randomFaultRates } from '../faults/index.ts';
 import type { Expectation, Scenario } from '../scenario/index.ts';
@@ -12,7 +9,6 @@ interface VerdictInput {
   readonly violations: readonly Violation[];
   /** Which limit ended the run, if one did. */
   readonly limit?: string | undefined;
-  /** The reason why the run is stuck (makes no progress), if it is. */
   readonly stuck: string | undefined;
   /** The rule that could not be checked because the run got stuck. Like a violation, it is compared with `expect`. */
   readonly undecidedCheck?: RunResult['undecidedCheck'];
@@ -48,7 +44,7 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
 
 const restartingFaults = ['crash', 'power-loss', 'wipe', 'deploy', 'signal'];
 
-/** `ofPpm` is the fraction of seeds that must meet an expectation, in parts per million. */
+/** Every seed must meet the expectation. */
 const allSeedsPpm = 1_000_000;
 /** One seed is enough. */
 const anySeedPpm = 0;
@@ -61,7 +57,6 @@ export interface RunCounts {
   readonly refused: number;
   readonly isPersistenceUntestable?: boolean;
   readonly faults: ReadonlyMap<string, number>;
-  /** How often each coverage point of the protocol was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
 }
@@ -101,7 +96,6 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   for (const { kind, name, found, isRandom } of configured) {
     require(kind, name, found, 1, isRandom && hasFaults ? anySeedPpm : allSeedsPpm);
   }
-  // `rule` is the index of an entry of `faults:`, and `label` is its name.
   for (const [rule, label] of labels.entries()) {
     const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
     if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);
@@ -130,8 +124,7 @@ function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): r
     if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
   };
   if (scenario.heal.mode === 'quorum') {
-    // In `quorum` mode the faults end only for a quorum, and the other replicas stay broken (`retire`). The mode tests
-    // nothing unless a replica is retired or loses its disk (`wipe`).
+    // The mode `quorum` tests nothing unless a replica is retired or loses its disk.
     addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
   }
   for (const [name, ppm] of randomFaultRates(scenario)) {

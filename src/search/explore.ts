@@ -1,11 +1,11 @@
 /**
- * Runs scenarios with many seeds on all workers. Regressions (failure files of fixed bugs) run first, then one mutant
- * of each protocol, which the checker must catch. Then all scenarios run with the first seed, all with the second, and
- * so on. At the end, failures are run again to record their random choices, and shrunk. With a fixed number of seeds,
- * the results do not depend on the number of workers.
+ * Runs scenarios with many seeds on all workers. Regressions run first, then one mutant of each protocol, which the
+ * checker must catch. Then all scenarios run with the first seed, all with the second, and so on. At the end, failures
+ * are run again to record their random choices, and shrunk. With a fixed number of seeds, the results do not depend on
+ * the number of workers.
  *
- * Failures are grouped by test case (scenario or regression) and by signature (the name of the failed check). For
- * programs under `chaos`, each class of faults has its own groups.
+ * Failures are grouped by test case and by signature. For programs under `chaos`, each class of faults has its own
+ * groups.
  */
 
 import { type Regression, regressionExpectation } from '../failures/file.ts';
@@ -47,7 +47,7 @@ export interface ExplorationOptions extends PoolOptions {
   readonly forMs: number | undefined;
   /** The longest real time for one run. Default: `programTimeoutMs` for programs, and no limit for protocols. */
   readonly timeoutMs?: number | undefined;
-  /** Repeats rounds of `seeds` until every coverage point (`sometimes`) was reached. */
+  /** Repeats rounds of `seeds` until every coverage point was reached. */
   readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
@@ -129,7 +129,6 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     clearTimeout(grace);
     await pool.close();
   }
-  // `bug`: an error in tutti itself.
   const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
   const missing = missingRuns(plan, options, loop);
   const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
@@ -177,10 +176,7 @@ function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, run
   return Math.ceil((seeds - shard.index + 1) / shard.of) * plan.scenarios.length - made;
 }
 
-/**
- * A hash of scenarios (with their `--set` overrides), code (with the `mutant`, a deliberate bug) and options. Shards
- * with the same hash belong together.
- */
+/** A hash of scenarios, code and options. Shards with the same hash belong together. */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
   const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered } = options;
   const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered });

@@ -5,13 +5,12 @@ import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { BatchTestCase, RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
 
-/** A scenario, or a regression (the failure file of a fixed bug), that is explored. */
+/** A scenario or a regression that is explored. */
 export interface TestCase extends BatchTestCase {
   readonly file: string;
   /** The name of the scenario, or of the regression's file. */
   readonly name: string;
   readonly protocol: string;
-  /** The variant of the protocol with a known bug, if one runs. */
   readonly mutant: string | null;
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | null;
@@ -19,13 +18,13 @@ export interface TestCase extends BatchTestCase {
   readonly sets: readonly string[];
   /** A hash of the scenario's data and the protocol's file. Distinguishes test cases of the same name. */
   readonly inputHash: string;
-  /** The coverage points (named rare events) that the scenario expects some seed to reach. */
+  /** The coverage points that the scenario expects some seed to reach. */
   readonly sometimes: readonly string[];
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   /**
    * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
-   * without `chaos`, and unless the expected verdict is `held` (no violation).
+   * without `chaos`, and unless the expected verdict is `held`.
    */
   readonly faultClasses: readonly FaultClass[] | null;
 }
@@ -89,13 +88,12 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The recorded failures, by test case, table cell, violated rule, events up to the violation, and seed index. */
+  /** The recorded failures, by test case, table cell, signature, events up to the violation, and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly mutationChecks: readonly MutationCheck[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */
   readonly testCasesEndedByError: readonly number[];
-  /** A bug in tutti that ended the exploration. */
   readonly bug: { readonly message: string; readonly stack: string } | undefined;
   /** Why runs may be missing: an interrupt, `--stop-on-first`, or missing shards. */
   readonly ended: 'done' | 'interrupted' | 'first-failure' | 'partial';

@@ -47,7 +47,7 @@ export class SeedOrder {
     const allowed = this.#testCase.faultClasses;
     for (;;) {
       const seed = String(this.#firstSeed + ++this.#index);
-      // Seeds cycle through the classes in rounds. A shard (one machine) takes whole rounds, to get all classes.
+      // A shard takes whole rounds, to get all classes.
       if (!isInShard(allowed === null ? this.#index : Math.floor(this.#index / seedsPerRound), this.#shard)) continue;
       if (allowed === null) return seed;
       if (isEligibleSeed(seed, allowed) && this.#isWanted(classesOfSeed(seed).classes)) return seed;

@@ -77,7 +77,6 @@ function joinResults(
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
-    // A bug in tutti itself.
     bug: all.find(({ bug }) => bug !== undefined)?.bug,
     ended: isPartial && ended === 'done' ? 'partial' : ended,
     timing: {
@@ -88,9 +87,9 @@ function joinResults(
 }
 
 /**
- * Of the failures with the same test case and violated rule (`groupKey`), keeps those with the fewest events: as many
- * as one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the
- * classes of faults, and shrinking may have removed some.
+ * Of the failures with the same test case and signature (`groupKey`), keeps those with the fewest events: as many as
+ * one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the classes
+ * of faults, and shrinking may have removed some.
  */
 function shortestFailures(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
   const sorted = [...recorded].sort(
@@ -114,7 +113,6 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
-/** `toolVersion` is the version of tutti, and `plan` a hash of scenarios, code and options. */
 function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): string {
   return `${toolVersion} ${plan} ${shard?.of ?? 1}`;
 }

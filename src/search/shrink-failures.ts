@@ -41,7 +41,6 @@ export async function shrinkFailures(
   const programFailureCount = failures.filter(({ failure }) => failure.folder !== undefined).length;
   const programRuns = Math.min(shrinkRuns, max, Math.max(min, Math.floor(total / programFailureCount)));
   const shrink = async (recorded: RecordedFailure, worker: number) => {
-    // `testCase` is the index of the failure's scenario.
     const { testCase, failure } = recorded;
     const runs = failure.folder === undefined ? shrinkRuns : programRuns;
     const found = loop.runs.find((ran) => ran.testCase === testCase && ran.seedIndex === recorded.seedIndex);
@@ -54,7 +53,6 @@ export async function shrinkFailures(
     const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, untilMs, abortAtMs }, worker);
     done++;
     reportProgress();
-    // A `bug` is an error in tutti itself.
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'recorded' && reply.failure !== undefined)
       loop.store({ ...recorded, failure: reply.failure, report: reply.report });

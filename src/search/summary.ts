@@ -1,10 +1,7 @@
 /**
- * Summarizes the raw results of an exploration: the batch of runs of each test case (a scenario or a regression),
- * distinct failures, and the coverage points that were reached (`sometimes`, as in Antithesis).
- *
- * Failures are told apart by signature: the name of the failed check. A failure is recorded once a second run of its
- * seed has reproduced it and saved its random choices. For programs under `chaos`, the survival table has a row for
- * each class of faults and a column for each kind of finding, such as lost or duplicated.
+ * Summarizes the raw results of an exploration: the batch of each test case, distinct failures, the coverage points
+ * that were reached, and the survival tables. A failure is recorded once a second run of its seed has reproduced it and
+ * saved its decisions.
  */
 
 import { getOrCreate } from '../contract/maps.ts';
@@ -32,7 +29,7 @@ import {
 export interface FoundFailure {
   readonly testCase: TestCase;
   readonly signature: string;
-  /** Its cell in the survival table (class of faults, kind of finding). Undefined if the test case has no table. */
+  /** Its cell in the survival table. Undefined if the test case has no table. */
   readonly cell: Cell | undefined;
   /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
   readonly isSameAsEarlier: boolean;
@@ -252,7 +249,7 @@ export function distinctCounterexamples(recorded: readonly RecordedFailure[]): r
   return [...byNeededKinds.values()];
 }
 
-/** The kinds of elements (faults, operations, random values) that a failure needs, without numbers, nodes and times. */
+/** The kinds of elements that a failure needs, without numbers, nodes and times. */
 function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
   return [...new Set(elements.map((element) => elementKindOf(element.category)))].sort().join(', ');
@@ -270,7 +267,6 @@ function elementKindOf(label: string): string {
 /** The coverage points that a protocol reached in all its scenarios. */
 export interface ProtocolCoverage {
   readonly protocol: string;
-  /** The deliberate bug in the protocol, if any. */
   readonly mutant: string | null;
   /** Number of seeds by name, in the protocol's order. */
   readonly reached: ReadonlyMap<string, number>;

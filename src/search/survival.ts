@@ -1,7 +1,7 @@
 /**
  * Answers "what does my system survive?" for programs under `chaos`: a table with a row for each class of faults and a
  * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
- * finding, and green otherwise. A *vacuous* run, in which too little happened, counts in no row.
+ * finding, and green otherwise. A vacuous run counts in no row.
  */
 
 import { findingKinds, type Guarantees } from '../contract/index.ts';
@@ -11,7 +11,6 @@ import type { RecordedFailure } from './batch/records.ts';
 import { allowedClassesOfSeed, classesOfSeed, classOfFault } from './chaos/index.ts';
 import type { TestCase } from './results.ts';
 
-/** A test case is an explored scenario. `faultClasses` are those that its seeds may pick; null if it has no table. */
 type TableTestCase = Pick<TestCase, 'faultClasses'>;
 
 const noFaults = 'no faults';
@@ -77,8 +76,8 @@ export function alsoFailsWithoutFaults(cell: Cell | undefined, cells: readonly (
 }
 
 /**
- * Seeds cycle through the classes in rounds, and each round has one seed without faults. With fewer classes than this,
- * that seed would take too much of the time, so only every fourth round runs it.
+ * Each round has one seed without faults. With fewer classes than this, that seed would take too much of the time, so
+ * only every fourth round runs it.
  */
 const fewClasses = 4;
 

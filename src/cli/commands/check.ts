@@ -33,7 +33,6 @@ export const checkCommand = defineCommand({
   action: checkAndPrint,
 });
 
-/** By verdict. `held`: no guarantee was broken. `vacuous`: nothing was delivered, so nothing was checked. */
 const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
 /** @throws InputError or FileError if a file is no history. */

@@ -1,7 +1,4 @@
-/**
- * `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order (lost or
- * late packets, crashes, power losses).
- */
+/** `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order. */
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { failureFileName } from '../../failures/failure.ts';
@@ -74,7 +71,6 @@ export async function exploreExhaustively(
     request.deviations === undefined ? defaultDeviations : parseCount('--deviations', request.deviations, 0, 9);
   const workers =
     request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers);
-  // `regressions` are the failure files of fixed bugs that a given folder contains.
   const { regressions, scenarios } = planScenarios(files, request);
   const [scenario] = scenarios;
   if (scenario === undefined || scenarios.length + regressions.length > 1) {
@@ -100,7 +96,6 @@ export async function exploreExhaustively(
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),
     });
     const wallMs = performance.now() - startedMs;
-    // A mutant is a variant of the protocol with a known bug.
     const { scenario, protocol, mutant = null } = prepared;
     const ignored = ignoredSections(prepared);
     const notes =
@@ -130,7 +125,7 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
-    // These runs have no seed, so the file is named after the violated check: the signature is `property/check`.
+    // These runs have no seed, so the file is named after the violated check.
     const [, check = ''] = failure.violation.signature.split('/');
     const name = availableFileName(output.path, failureFileName(failure, protocol, { seed: check }), failure);
     output.write(name, failureText(failure));

@@ -1,7 +1,6 @@
 /**
- * `tutti explore`: runs scenarios with many seeds on all cores, and shrinks the failures. It also replays regressions
- * (failure files of fixed bugs). In CI, each machine may run one shard of the seeds. `--until-covered` adds seeds until
- * some run has reached each coverage point that a scenario lists under `sometimes`.
+ * `tutti explore`: replays regressions, runs scenarios with many seeds on all cores, and shrinks the failures. In CI,
+ * each machine may run one shard of the seeds.
  */
 
 import { availableParallelism } from 'node:os';
@@ -91,7 +90,6 @@ export async function exploreScenarios(
 ): Promise<ExitCode> {
   const given = orDefaultScenarios(files);
   if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
-  // `--deviations` bounds the faults and reorderings in one run of an exhaustive search.
   requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);

@@ -1,7 +1,5 @@
 /**
- * `tutti list` prints scenario files, built-in protocols, properties (the guarantees that tutti checks), kinds of
- * faults, or the keys of a scenario file. A *protocol* is a system written against tutti's own API, and a *mutant* is a
- * variant of it with a deliberate bug. `sometimes` names coverage points: code that a run should reach.
+ * `tutti list` prints scenario files, built-in protocols, properties, kinds of faults, or the keys of a scenario file.
  */
 import { InputError } from '../../api/inputs.ts';
 import { commonProperties } from '../../checker/index.ts';
@@ -78,8 +76,6 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
   },
   faults: () =>
     catalogue.map(({ name, category, summary, setting, default: defaultValue, decisionId, budget, scenario }) => {
-      // `decisionId` names the random choice that triggers the fault. `setting` turns it on in a scenario file, and
-      // `scenario` is an example in which it happens.
       const decisionDetails = decisionId === undefined ? [] : [['decided by', decisionId] as const];
       const budgetDetails = budget === undefined ? [] : [['budget', faultBudgetTexts[budget]] as const];
       const columns: readonly LabeledText[] = [
@@ -101,9 +97,8 @@ function keyItem({ path, summary, defaultValue = '' }: KeyDescription): Item {
   return { name: path, columns: [['default', defaultValue]], summary, details: [] };
 }
 
-/** How a fault counts against a protocol's fault budget: the damage that it claims to survive. */
+/** How a fault counts against a protocol's fault budget. */
 const faultBudgetTexts = {
-  // A corrupted copy of data on a replica's disk.
   'bad-copy': 'counts as a bad copy; drawn at random only for protocols that survive one',
   'lost-node': 'counts as a lost node if it hits a replica',
   beyond: 'more than any protocol survives; never drawn at random',
@@ -144,9 +139,8 @@ function protocolItem(protocol: Protocol): Item {
     columns: [],
     summary,
     details: [
-      // The events that the protocol reports to the checker. Every protocol reports the first three.
+      // Every protocol reports the first three.
       ...about('observes', ['broadcast', 'outcome', 'delivered', ...observes]),
-      // What an operator can tell a node to do, such as moving a room.
       ...Object.entries(commands).flatMap(([role, words]) => about(`${role} commands`, words.map(commandName))),
       ...about('sometimes', sometimes),
       ...Object.entries(settings).map(([key, { summary: text, default: defaultValue, min, max }]) => {

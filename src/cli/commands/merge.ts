@@ -1,7 +1,4 @@
-/**
- * `tutti merge`: combines the results of an exploration that several machines ran, each with one shard (part) of the
- * seeds. A *blob* is the file with the results of one shard.
- */
+/** `tutti merge`: combines the blobs of an exploration that several machines ran, each with one shard of the seeds. */
 import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../scenario/files/read.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
@@ -56,7 +53,6 @@ function readShards(folder: string): ShardFiles {
   for (const file of findBlobs(folder)) {
     try {
       const resultsOrError = readBlob(readLines(file), file);
-      // Only results have `testCases`, the list of explored scenarios.
       if ('testCases' in resultsOrError) shards.push({ file, results: resultsOrError });
       else errors.push(resultsOrError);
     } catch (error) {

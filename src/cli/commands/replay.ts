@@ -62,7 +62,6 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     terminal.log(error.message);
     return ExitCode.asExpected;
   }
-  // `prepared` is the failure's scenario with its protocol, ready to run.
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, prepared.protocolSpecifier]);
@@ -86,7 +85,6 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 /** @throws InputError if the trace is incomplete. */
 function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
   if (path === undefined) return replay(failure, prepared);
-  // The `schedule` gives the random choices of the run: a seed, or recorded values.
   const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
   const seed = describeSeed(schedule);
   const trace = openTrace(path);
@@ -127,11 +125,7 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-/**
- * Like a test: 0 only if the run holds (has no violation). `isChanged`: the code differs from the recorded one.
- * `diverged`: the same violation in a different run. `holds` and `fails` are the outcomes of a regression: a file
- * that expects no violation.
- */
+/** Like a test: 0 only if the run holds. */
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
   if (outcome === 'holds' || isFixed(result)) return ExitCode.asExpected;
@@ -139,12 +133,6 @@ function replayExitCode(result: Replay): ExitCode {
   return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
 }
 
-/**
- * A *digest* is the hash of a run, and a *decision* is a recorded random choice. A `mutant` is a deliberate bug in the
- * protocol. A `mark` highlights a step as a fault or as the violation. `copiesBeforeLoss` says where a message was
- * stored just before the fault that may have lost it. The `counterexample` lists the faults and operations that remain
- * after shrinking.
- */
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
   { file, exitCode, listing }: { file: string; exitCode: ExitCode; listing: EventList | undefined },

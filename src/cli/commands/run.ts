@@ -1,7 +1,4 @@
-/**
- * `tutti run`. A *batch* is all runs of one scenario or regression (the failure file of a fixed bug). A *signature*
- * names the rule that a run violated. The *unit* of a batch is what its runs differ by: the seed, or the disk sync.
- */
+/** `tutti run`: runs a batch of each scenario or regression, and prints the results. */
 import { InputError } from '../../api/inputs.ts';
 import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
 import { regressionExpectation } from '../../failures/file.ts';
@@ -92,13 +89,11 @@ type SavedFailure = NonNullable<Report['failures']>[number];
 
 /** The results so far. */
 interface RunOutcome {
-  /** The runs and the verdict of each scenario. */
   readonly batches: Batch[];
   /** The first unexpected failure of each scenario. */
   readonly failures: SavedFailure[];
   readonly toDraw: RunToDraw[];
   readonly errors: ScenarioError[];
-  /** A bug in tutti itself. */
   bug: SeedLoop['bug'];
   /** The virtual time at which an interrupt ended a run. */
   reachedUs: number | undefined;
@@ -195,7 +190,7 @@ function outcomeJson({ batches, failures, errors, bug }: RunOutcome, exitCode: E
 async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interrupts: Interrupts, output: OutputFolder) {
   const { prepared, regression, runs } = planned;
   const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
-  // The loop can run several scenarios (test cases). Here it has one, with index 0.
+  // The loop has only this test case, with index 0.
   const testCase = { expect, seed, isRegression: regression !== undefined };
   let saved: { readonly recorded: RecordedFailure; readonly name: string } | undefined;
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
@@ -240,7 +235,6 @@ function savedFailureOf(
   const { signature, description } = failure.violation;
   const file = output.failedFiles.has(name) ? null : output.pathOf(name);
   const seeds = runs.filter((run) => signatureOf(run) === signature).map((run) => run.seed);
-  // A `mutant` is a variant of the protocol with a known bug. A `counterexample` is the result of shrinking.
   return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };
 }
 

@@ -59,7 +59,6 @@ async function replayAndShrink(
   const opened = unlessInterrupted(interrupts, (poll) => openFailure(given, options.protocol, false, poll));
   if (opened === undefined) return reportUnchanged(given, options, terminal);
   const { file } = opened;
-  // The name of the violated rule, such as `persisted/accepted-lost`.
   const { signature } = opened.failure.violation;
   const replayed = withErrorsInFile(opened, () =>
     unlessInterrupted(interrupts, (poll) => replay(opened.failure, opened.prepared, undefined, poll)),
@@ -139,7 +138,6 @@ async function shrinkUntilInterrupted(
   const startedMs = performance.now();
   let progressText = 'shrinking';
   const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, choices, events, runs: done }) => {
-    // Elements are the faults, operations and random values that are left.
     progressText = `${elements} elements with ${choices} random choices, ${events} events, after ${done} runs`;
   });
   signal.addEventListener('abort', () => shrinking.stop());

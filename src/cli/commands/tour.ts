@@ -12,7 +12,7 @@ import { defaultFolder, defineCommand } from '../options.ts';
 import { runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** People talk. A server loses power right after it has applied the 20th message; `it` names that server. */
+/** People talk. A server loses power right after it has applied the 20th message. */
 const powerLoss = {
   name: 'tour',
   summary: 'A server loses power while people talk.',
@@ -21,7 +21,6 @@ const powerLoss = {
   faults: [{ after: { observed: 'applied' }, nth: 20, 'power-loss': 'it', restart: '10ms..30ms' }],
 };
 
-/** `rooms` is the Raft chat that comes with tutti. */
 const largeRoom = {
   name: 'large-room',
   summary: 'A leader crashes while 10,000 people are in one room.',
@@ -52,7 +51,6 @@ async function showLostMessage(terminal: Terminal): Promise<void> {
     colors.strong('1. A chat server confirms messages before they are on its disk. Then the power fails.'),
   );
   await nextTurn();
-  // A mutant is a variant of the protocol with a deliberate bug.
   const scenario = { ...powerLoss, protocol: 'chat-server', mutant: 'ack-before-sync' };
   let run: Run;
   let seed = 0;
@@ -77,7 +75,7 @@ function writeReport(run: Run): string {
   const options = runOptionsOf(run.prepared, run.schedule);
   try {
     createFolder(defaultFolder);
-    // The page replays the run, and must get the same `signature` (kind of failure).
+    // The page replays the run, and must get the same signature.
     writeAtomically(file, [runPage({ options, signature: signatureOf(run), involvedNodes: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {

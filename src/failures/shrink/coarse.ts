@@ -1,8 +1,6 @@
 /**
- * The first passes of the shrinker remove categories of decisions, entries of `faults:` (rules), and spans of time.
- * The passes that gain most per run come first. An *element* is one fault,
- * client operation or *decision* (the value of a random choice) of the failing run, and the *schedule* lists them all.
- * *Heal* is the time at which faults end. A *category* is all elements of one type, such as `loss` or `latency`.
+ * The first passes of the shrinker remove categories of elements, fault rules, and spans of time. The passes that gain
+ * most per run come first.
  */
 import { type ScheduleElement, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
@@ -51,8 +49,8 @@ function keepLateDecisions(shrinker: Shrinker): void {
 }
 
 /**
- * Bisects the time of heal, at which faults end. The run stays the same until then, so this works even if exact timing
- * matters. If the failure needs random decisions, later passes remove little, so this one finds the exact time.
+ * Bisects the time of heal. The run stays the same until then, so this works even if exact timing matters. If the
+ * failure needs random decisions, later passes remove little, so this one finds the exact time.
  */
 function healEarlier(shrinker: Shrinker): void {
   const timesUs = plannedTimesUs(shrinker);
@@ -90,8 +88,8 @@ function dropRules(shrinker: Shrinker): void {
 }
 
 /**
- * A stuck run often needs no operation at all, because test messages are sent after heal. Other runs need the first or
- * the last few.
+ * A stuck run often needs no operation at all, because probes are sent after heal. Other runs need the first or the
+ * last few.
  */
 function dropOperations(shrinker: Shrinker): void {
   const operations = shrinker.elements.filter(({ kind }) => kind === 'operation');

@@ -1,4 +1,4 @@
-/** Puts the *elements* of a run into words: its faults, operations and *decisions* (the values of random choices). */
+/** Puts the elements of a run into words. */
 import type { Operation } from '../../contract/index.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
@@ -14,18 +14,15 @@ export type DescribeElement = (element: ScheduleElement) => string;
 export function describeElements(candidate: Candidate & Pick<FailingCandidate, 'trace'>): DescribeElement {
   const { schedule } = candidate;
   const { execution, entries } = candidate.trace ?? traceUntilHeal(candidate);
-  // Events of no particular node have the id 0, printed as `the environment`.
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { workloadStartUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
-  // The nemesis injects the faults. `observe` entries are reports of nodes to the checker, and no effect of a fault.
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
-    // `after` and `until` bound the events that the fault caused. Only events of packets have an `other` node.
     const faultEntries = entries.filter(
       ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
-    // The fault `burst` makes clients send many messages. It has no event of its own.
+    // A burst has no event of its own.
     const description = effects.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
     descriptions.set(fault, `${description} (${formatDuration(atUs)})`);
   }
@@ -38,7 +35,7 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
   for (const [name, { node, operation, atUs }] of execution.requests.ofBursts)
     describeOperation(name, nodeName(node), operation, atUs);
   const segments = candidate.prepared.scenario.programs && segmentsById(entries, nodeName);
-  // `overrides` are the decisions with fixed values. Several may belong to one element, such as a duplicated packet.
+  // Several overrides may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
     if (element !== undefined && !descriptions.has(element.name))
@@ -137,7 +134,6 @@ function describeDecision(decision: string, value: number | string): string {
 function describePacketDecision(packet: string, decisionKind: string, value: number | string): string {
   switch (decisionKind) {
     case 'loss':
-    // A grey link is slow and lossy.
     case 'grey loss':
       return `the network loses ${packet}`;
     case 'latency':

@@ -1,9 +1,6 @@
 /**
- * The elements of a schedule (all that happens to one run) that shrinking can remove: faults with their decisions,
- * operations of clients, and random decisions about packets, disks, clocks and random numbers. A *decision* is the
- * value of one random choice, with an id such as `send s1>s3 append #1 loss`: whether the first `append` packet from s1
- * to s3 is lost. The schedule's `overrides` list the decisions that differ from their fault-free defaults. There, a `*`
- * in an id is a wildcard.
+ * Divides a schedule into elements: faults with their decisions, operations of clients, and decisions about packets,
+ * disks, clocks and random numbers.
  */
 import { isBurstMessage, type Schedule } from '../../simulator/random/index.ts';
 
@@ -20,8 +17,7 @@ export interface ScheduleElement {
 
 /**
  * Groups the decisions about one packet: a duplicate (`copy 2`) and its latency are one element. `decisionKind` is the
- * end of a decision's id, such as `loss` in `send s1>s3 append #1 loss`. `grey delay` is the delay on a degraded link.
- * `reorder` lets packets overtake each other. `order` places an event among those of the same microsecond.
+ * end of a decision's id, such as `loss` in `send s1>s3 append #1 loss`.
  */
 function packetElement(decisionKind: string): {
   readonly category: string;
@@ -42,7 +38,6 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
     case 'fault': {
       if (isBurstMessage(decisionId))
         return { kind: 'operation', category: 'broadcast', link: undefined, name: decisionId };
-      // `crash-leader #3` is the third fault of the scenario's rule `crash-leader`.
       const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
       return name === undefined ? undefined : { kind: 'fault', category: rule ?? '', link: undefined, name };
     }
@@ -53,14 +48,12 @@ export function elementOf(decisionId: string): ScheduleElement | undefined {
     }
     case 'clock':
       return { kind: 'fault', category: 'clock', link: undefined, name: decisionId };
-    // `random` and `kernel` are random numbers for protocols and for the simulated kernel. `probe` picks the client
-    // that sends a test message after the faults. `read-back` picks the client that reads all messages at the end.
+    // `random` and `kernel` are random numbers for protocols and for the kernel. `probe` and `read-back` pick a client.
     case 'random':
     case 'kernel':
     case 'probe':
     case 'read-back':
       return { kind: 'random', category: first, link: undefined, name: decisionId };
-    // Which replicas stay broken when the faults end (`heal`), and the timing of timers.
     case 'heal':
     case 'timer':
       return { kind: 'random', category: first, link: undefined, name: decisionId };

@@ -7,7 +7,7 @@ import { isLivenessProbe } from '../../contract/index.ts';
 import type { Execution, RunResult } from '../../run/index.ts';
 import type { FailureViolation } from '../failure.ts';
 
-/** Equal for failures of one kind. `signature` names the violated guarantee and check. */
+/** Equal for failures of one kind. */
 export function kindOfFailure(violation: FailureViolation): string {
   const { signature, kind: symptom, nodes, related, where, error = '' } = violation;
   const role = nodes[0]?.replace(/\d+/g, '');
@@ -19,9 +19,9 @@ export function kindOfFailure(violation: FailureViolation): string {
 
 /**
  * Equal for runs that are stuck for the same reason: the same program has exited with the same error. The result also
- * covers two reasons that shrinking itself can introduce, so that such runs are rejected: more damage than the protocol
- * claims to survive (its `budget`), and an admin command that lacks its follow-up. Undefined if the run ended before
- * the recovery deadline without getting stuck.
+ * covers two reasons that shrinking itself can introduce, so that such runs are rejected: damage beyond the fault
+ * budget, and an admin command that lacks its follow-up. Undefined if the run ended before the recovery deadline
+ * without getting stuck.
  */
 export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
   const { simulator, budget, phases, chaosEndUs, scenario } = execution;
@@ -51,10 +51,7 @@ function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): b
   return awaited.size > 0;
 }
 
-/**
- * Whether the violation is about probes only (messages sent after the faults, to test liveness), and not about a
- * message of the workload.
- */
+/** Whether the violation is about probes only, and not about a message of the workload. */
 export function isAboutProbe({ messageId, related }: FailureViolation): boolean {
   return messageId !== undefined && isLivenessProbe(messageId) && isLivenessProbe(related ?? messageId);
 }

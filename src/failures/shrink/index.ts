@@ -1,11 +1,8 @@
 /**
- * Shrinks a failure to the few elements (faults, client operations, and *decisions*: the values of random choices) that
- * it needs. First every decision becomes explicit in the schedule, the list of all that happens to a run. Coarse passes
- * remove categories of elements (such as all lost packets) and spans of time. Then halves and single elements are
- * removed until each remaining one is needed, and the rest is simplified. If the result stays long, other seeds and
- * smaller scenarios are tried. Failures of programs begin with `programs/` instead. Shrinking is deterministic, with a
- * bounded number of runs. A *candidate* is a scenario with a schedule, and a *trial* is a run of a candidate. *Heal* is
- * the time at which faults end.
+ * Shrinks a failure to the few elements that it needs, deterministically and in a bounded number of runs. Every
+ * decision becomes explicit in the schedule, and coarse passes remove categories of elements and spans of time. Then
+ * halves and single elements are removed until each remaining one is needed, and the rest is simplified; if the result
+ * stays long, other seeds and smaller scenarios are tried. Failures of programs begin with `programs/` instead.
  */
 
 import {
@@ -102,7 +99,7 @@ export function shrinkAndExplain(
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
     const trials = new Trials(failure, { ...trialOptions, runsBefore, healWithinUs });
     const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
-    // `shrunk` comes from a run with the scenario's own limits. It must violate the same rule (`signature`).
+    // `shrunk` comes from a run with the scenario's own limits. It must have the same signature.
     if (shrunk?.failure.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
@@ -252,10 +249,7 @@ function lengthOf({ shrinker }: Reduction): number {
   return shrinker.elements.length;
 }
 
-/**
- * Repeats all passes until nothing changes. A *pattern* gives one value to many decisions, such as "every packet on
- * this link is lost". `renumber` lowers the numbers in decisions, such as "the 17th sync".
- */
+/** Repeats all passes until nothing changes. */
 function reduceAll(shrinker: Shrinker, trials: Trials): void {
   dropScriptedOperations(shrinker);
   for (let size = Number.POSITIVE_INFINITY; !trials.isOver; ) {
@@ -361,7 +355,7 @@ function toFailure(
     trials.hooks.onRunProgress,
   );
   if (shrunk === undefined) return undefined;
-  // `checkpoints`, the hashes taken during the run, stay the last key of the failure file.
+  // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
   const sizeBeforeShrinking = listedElements(original).length;
   const counterexample = { elements, sizeBeforeShrinking, runs: trials.runs, isMinimal };
@@ -369,7 +363,7 @@ function toFailure(
   return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };
 }
 
-/** The failure before shrinking. `cluster` is its number of nodes of each role. */
+/** The failure before shrinking. */
 function failureAsFound({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
   if (found !== undefined) return found;
   return {

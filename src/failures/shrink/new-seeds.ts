@@ -1,8 +1,6 @@
 /**
- * Looks for the same failure with other seeds, and in the same scenario with fewer client operations (such as sends,
- * reads and joins). A run that fails early has fewer elements (faults, operations and the values of random choices),
- * and they depend less on each other, so it shrinks better. A *candidate* is a scenario with a *schedule*, the list of
- * its elements. A *trial* is a run of a candidate.
+ * Looks for the same failure with other seeds, and in the same scenario with fewer operations. A run that fails early
+ * has fewer elements, and they depend less on each other, so it shrinks better.
  */
 
 import type { PreparedScenario } from '../../scenario/loader/prepare.ts';
@@ -12,7 +10,7 @@ import { Shrinker } from './shrinker.ts';
 import { fewerMessages, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
 import type { Candidate, FailingCandidate, TrialRunner, Trials } from './trials.ts';
 
-/** Values to try for `workload.broadcasts`, the number of messages that clients send. */
+/** Values to try for `workload.broadcasts`. */
 const sizes = [2, 3, 5, 8, 13, 21, 34] as const;
 
 /** Most seeds do not fail. */
@@ -130,7 +128,6 @@ function shrinkWindows(shrinker: Shrinker): void {
 
 /** Keeps the operations and faults, and draws all other random choices from the seed. */
 export function withNewSeed(schedule: Schedule, seed: number): Schedule {
-  // An override fixes the value of one random choice (a decision).
   const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
   // With a seed, a burst sends all its messages, even those that shrinking has removed.
   if (schedule.faults?.some(({ fault }) => isBurst(fault))) overrides.push({ decision: burstMessagePattern, value: 0 });

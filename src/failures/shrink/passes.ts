@@ -1,10 +1,4 @@
-/**
- * Passes of the shrinker that make a schedule simpler, rather than shorter. A schedule lists a run's faults, operations
- * of clients (a `broadcast` sends a message) and overrides. An override sets the value of one random choice (a
- * *decision*), by an id such as `sync s2 log #17 latency`; an id with `*` is a pattern. An *element* is a unit that
- * shrinking removes as a whole, such as a duplicated packet with all its decisions.
- * `shrinker.failing` is the simplest failing run so far, and `tryCandidate` replaces it if the candidate fails too.
- */
+/** Passes of the shrinker that make a schedule simpler, rather than shorter. */
 
 import { makeMessage } from '../../contract/index.ts';
 import { EventNames } from '../../faults/index.ts';
@@ -56,7 +50,7 @@ function roundTimes(shrinker: Shrinker): void {
   }
 }
 
-/** An event with a name by which a fault can refer to it. `node` is 0, the `world`, for an event of no single node. */
+/** An event with a name by which a fault can refer to it. */
 interface NamedEvent {
   readonly event: number;
   readonly atUs: number;
@@ -79,14 +73,13 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
   const planned = schedule.faults?.find((one) => one.fault === fault);
   if (planned === undefined || 'after' in planned.when) return;
   const namedEvents: NamedEvent[] = [];
-  // The heal is the time at which all faults end.
   const { execution, entries } = traceUntilHeal(shrinker.failing);
   const names = new EventNames((node) => execution.simulator.nodes[node]?.name ?? 'world');
   for (const entry of entries) {
     names.onEvent(entry);
     namedEvents.push({ event: entry.event, atUs: entry.atUs, node: entry.node, name: names.latest });
   }
-  // The nemesis injects the faults. The events of this fault have numbers above `after`, up to `until`.
+  // The events of this fault have numbers above `after`, up to `until`.
   const injectedFault = execution.nemesis.injectedFaults.find((one) => one.fault === fault);
   if (injectedFault === undefined) return;
   const { atUs, after, until } = injectedFault;

@@ -1,14 +1,11 @@
-/**
- * Removes the lines of a scenario that a failure does not need, so that its file shows what matters. `shrinker.failing`
- * is the smallest failing run so far. Its `prepared` is the loaded scenario, whose `data` is the parsed YAML.
- */
+/** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
 import { ruleLabels } from '../../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
 import type { Shrinker } from './shrinker.ts';
 
 /**
- * The failure's schedule (its faults, operations and random choices) lists all operations. Those of the scenario would
- * only keep their nodes and rooms in the cluster.
+ * The failure's schedule lists all operations. Those of the scenario would only keep their nodes and rooms in the
+ * cluster.
  */
 export function dropScriptedOperations(shrinker: Shrinker): void {
   const { operations, ...data } = shrinker.failing.prepared.data;
@@ -18,12 +15,10 @@ export function dropScriptedOperations(shrinker: Shrinker): void {
 /** Removes fault rules that inject nothing, and returns settings, links, disks and clocks to their defaults. */
 export function dropUnusedLines(shrinker: Shrinker): void {
   dropUnusedRules(shrinker);
-  // `atLeast` demands minimum numbers of faults.
   for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
-    // Backwards, because a key may need the one before it: `straggler` (the delay of late duplicate packets) needs
-    // `straggle` (their rate).
+    // Backwards, because a key may need the one before it: `straggler` needs `straggle`.
     for (const key of Object.keys(section ?? {}).reverse()) {
       const { data } = shrinker.failing.prepared;
       const { [key]: _, ...others } = data[name] as PreparedScenario['data'];
@@ -33,9 +28,8 @@ export function dropUnusedLines(shrinker: Shrinker): void {
 }
 
 /**
- * A rule is one entry under `faults` in the scenario. The schedule refers to it by a label: `crash-leader #3` is the
- * third fault of the rule `crash-leader`. Removing a rule can change the labels of the others: `crash-leader/2` becomes
- * `crash-leader`.
+ * The schedule refers to a rule by its label, and removing a rule can change the labels of the others: `crash-leader/2`
+ * becomes `crash-leader`.
  */
 function dropUnusedRules(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
@@ -52,7 +46,6 @@ function dropUnusedRules(shrinker: Shrinker): void {
     {
       ...schedule,
       faults: faults.map(({ fault, when }) => ({ fault: fault.replace(/^\S+/, relabel), when })),
-      // An override fixes the value of a random choice. `decision` is the id of that choice, and may contain a label.
       overrides: overrides.map(({ decision, value }) => ({
         decision: decision.replace(/(?<=^fault )\S+/, relabel),
         value,

@@ -1,8 +1,4 @@
-/**
- * The smallest failing candidate so far, and ways to reduce it further. A candidate is a scenario with a schedule: the
- * *elements* of one run, which are its faults, operations and *decisions* (the values of random choices). A *trial* is
- * a run of a candidate.
- */
+/** The smallest failing candidate so far, and ways to reduce it further. */
 
 import { execute } from '../../run/execution.ts';
 import type { Execution } from '../../run/index.ts';
@@ -110,7 +106,7 @@ export class Shrinker {
   }
 }
 
-/** Traces a run until faults end (heal). A stuck run would wait for a long time after that. */
+/** Traces a run until the heal. A stuck run would wait for a long time after that. */
 export function traceUntilHeal({ prepared, schedule }: Candidate): {
   readonly execution: Execution;
   readonly entries: readonly TraceEntry[];

@@ -1,8 +1,6 @@
 /**
  * Smaller versions of a scenario: fewer broadcasts, smaller size limits of the protocol (send windows, logs), constant
  * latencies, fewer clients, rooms and servers. Functions return undefined if the smaller scenario is invalid.
- * A *prepared* scenario is ready to run: it has the file's raw `data`, the parsed `scenario`, and the loaded protocol.
- * A *schedule* holds the random decisions of a run: its seed, and any fixed values, operations and faults.
  */
 
 import { nameOfRoom, type RoomSpec } from '../../contract/index.ts';
@@ -13,12 +11,11 @@ import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import type { Shrinker } from './shrinker.ts';
 import type { FailingCandidate, Trials } from './trials.ts';
 
-/** A part of a scenario file, such as `workload:`. */
 type Section = Readonly<Record<string, unknown>>;
 
 /**
- * Reduces the other operations in proportion: reads, joins and leaves (`membership`), typing indicators, and queries
- * for who is online (`presence`). The gap between broadcasts (`every`) grows, so the workload lasts as long as before.
+ * Reduces the other operations in proportion. The gap between broadcasts grows, so the workload lasts as long as
+ * before.
  */
 export function fewerMessages(prepared: PreparedScenario, broadcasts: number): PreparedScenario | undefined {
   const { workload } = prepared.scenario;
@@ -53,19 +50,17 @@ function isTime(setting: string): boolean {
   return /(Us|Ms|Seconds)$/.test(setting);
 }
 
-/** Constant latencies, and no lost, duplicated, corrupted or reordered packets, or very late copies (`straggle`). */
+/** Constant latencies, and no lost, duplicated, corrupted or reordered packets, and no stragglers. */
 export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | undefined {
   const { data, scenario } = prepared;
   const constant = (latency: LatencyPlan) => {
     const latencyText = `${latencyDistribution(latency).medianUs}us`;
     return { min: latencyText, p50: latencyText, p90: latencyText, p99: latencyText, max: latencyText };
   };
-  // A link is named by the roles of its ends: `client-gateway`. A gateway is a server that accepts clients.
   const links = rolePairs.map((link) => [link, constant(scenario.network[link].latency)] as const);
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
     ...data,
-    // Events in the same microsecond run first in, first out.
     order: 'fifo',
     network: { ...(data.network ?? {}), ...packets, latency: Object.fromEntries(links) },
     disk: { ...(data.disk ?? {}), latency: constant(scenario.disk.latency) },
@@ -100,8 +95,7 @@ const broadcastsPerClient = 4;
 /**
  * Looks for a failure of a large cluster in a small one. A run with 100,000 clients takes most of a minute, its
  * recorded random choices do not fit into memory, and most failures need few clients. Undefined if the cluster is
- * small, or no smaller one fails. `events` counts the events of the failing run. `trials` runs candidates, and counts
- * the events of all of them.
+ * small, or no smaller one fails. `events` counts the events of the failing run.
  */
 export function inSmallerCluster(
   prepared: PreparedScenario,

@@ -1,8 +1,7 @@
 /**
- * Runs candidates (smaller versions of a failing run) up to their first violation. Each such run is a *trial*. This
- * file accepts the candidates that fail like the original. A candidate with a changed scenario (fewer nodes, other
- * settings) is also run without faults and client operations. If it fails then, and the original scenario does not
- * fail that way, it shows another bug and is rejected. Caches the results.
+ * Runs candidates up to their first violation, accepts those that fail like the original, and caches the results. A
+ * candidate with a changed scenario is also run without faults and operations. If it fails then, and the original
+ * scenario does not fail that way, it shows another bug and is rejected.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -21,12 +20,8 @@ import { elementOf, operationName } from './elements.ts';
 import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
 import { Alignment, type Occurrences } from './programs/alignment.ts';
 
-/**
- * A run to try: a scenario, and a schedule of its faults, operations and *decisions* (the values of random choices).
- * Each of these is an *element*, but the decisions about one fault count as part of that fault.
- */
+/** A run to try: a scenario and a schedule. */
 export interface Candidate {
-  /** The loaded scenario. Its `data` is the content of the scenario file. */
   readonly prepared: PreparedScenario;
   readonly schedule: Schedule;
   /** The run whose ids the schedule uses. `Alignment` matches them by time. Default: ids match only if equal. */
@@ -43,7 +38,7 @@ export interface Trace {
 /** A candidate that fails like the original. Its schedule contains only decisions that the run used. */
 export interface FailingCandidate extends Candidate {
   readonly result: RunResult;
-  /** For each pattern (a decision id with `*`) in the schedule, the ids of the decisions that it matched, in order. */
+  /** For each pattern in the schedule, the ids of the decisions that it matched, in order. */
   readonly patternMatches: ReadonlyMap<string, readonly string[]>;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
@@ -67,10 +62,7 @@ const maxTotalEvents = 4_000_000;
 /** The budget is raised, if needed, to allow this many runs as long as the original. */
 const minFullRuns = 20;
 
-/**
- * No faults and no operations, and every decision has its fault-free default. Only the probes remain: messages sent at
- * the end to test liveness.
- */
+/** No faults and no operations, and every decision has its fault-free default. Only the probes remain. */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
 export interface TrialHooks {
@@ -99,7 +91,6 @@ export class Trials implements TrialRunner {
   /** Events of all runs together. */
   events = 0;
   readonly hooks: TrialHooks;
-  /** The violated rule, such as `persisted/accepted-lost`. */
   readonly #signature: string;
   /** What a candidate's failure must match: the rule, the symptom, the node's role, and any exception. */
   readonly #kind: string;
@@ -170,9 +161,9 @@ export class Trials implements TrialRunner {
     if (name === this.#latest?.name) return this.#latest.failing;
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
     const { prepared } = candidate;
-    // Recording decisions doubles the run time of a protocol (code written against the simulator's API), and most
-    // candidates do not fail. So only failing ones run again. Slow runs record at once: those of real programs, and
-    // those of a protocol with an endless loop, which wait for a limit of real time (`handlerMs`).
+    // Recording decisions doubles the run time of a protocol, and most candidates do not fail. So only failing ones run
+    // again. Slow runs record at once: those of real programs, and those of a protocol with an endless loop, which wait
+    // for a limit of real time (`handlerMs`).
     const recordDecisions = prepared.handlerMs !== undefined || prepared.scenario.programs !== undefined;
     const options = { maxEvents: Math.min(maxEvents, this.#eventLimit), healWithinUs: this.#healWithinUs };
     const tried = this.#run(candidate, { ...options, recordDecisions });
@@ -188,7 +179,6 @@ export class Trials implements TrialRunner {
     // Lists the faults, operations and decisions of this run, so that it needs no seed.
     const schedule = materializeExecution(execution);
     const violation = violationOfTrial(tried);
-    // Why the run is stuck, if it is.
     const cause = stuckCauseOf(tried.result, tried.execution);
     this.#original ??= { prepared, schedule, cause, isAboutProbe: violation !== undefined && isAboutProbe(violation) };
     const failing = {
@@ -250,8 +240,8 @@ export class Trials implements TrialRunner {
   }
 
   /**
-   * `held`, `cannot be run`, `runs too long`, or the violated rule, such as `persisted/accepted-lost`. The original's
-   * rule has the prefix `another`. Undefined if the candidate was not rejected, or was tried only with a lower limit.
+   * `held`, `cannot be run`, `runs too long`, or a signature. The original's signature has the prefix `another`.
+   * Undefined if the candidate was not rejected, or was tried only with a lower limit.
    */
   verdict(candidate: Candidate): string | undefined {
     return this.#verdicts.get(hashOf(candidate));

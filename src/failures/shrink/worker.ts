@@ -8,7 +8,6 @@ const { file, text, protocol, runs: maxRuns, stopFlag } = workerData as ShrinkTa
 const stop = new Int32Array(stopFlag);
 const send = (message: ShrinkMessage) => parentPort?.postMessage(message);
 const failure = readFailure(text, file);
-// Only a valid failure has a `schedule`: the seed or the decisions that replay its run.
 if (!('schedule' in failure)) throw new Error(failure.message);
 const prepared = prepareFailure({ file, text, failure }, protocol);
 if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);

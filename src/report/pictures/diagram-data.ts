@@ -17,8 +17,8 @@ export interface Row {
   /** The receiver, for a packet. -1: no single node. */
   readonly node: number;
   /**
-   * `copy`: a packet that has arrived before. `observation`: a process reports to the checker, for example a delivery.
-   * `request`: a user or an operator asks a node to act. `step`: a timer, a disk operation, a boot, or a fault's end.
+   * `copy`: a packet that has arrived before. `request`: a user or an operator asks a node to act. `step`: a timer, a
+   * disk operation, a boot, or a fault's end.
    */
   readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'observation' | 'fault' | 'step' | 'violation';
   /** A few words. */

@@ -5,10 +5,7 @@
  */
 import type { DiagramData, Row } from './diagram-data.ts';
 
-/**
- * Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line, `observation` an event that a
- * node reports to the checker, such as a delivery.
- */
+/** Colours by purpose. `paper` is the background, `ink` the text, `rule` a node's line. */
 export type Color = 'paper' | 'ink' | 'faint' | 'rule' | 'packet' | 'observation' | 'fault' | 'violation';
 
 /** Coordinates are CSS pixels. */
@@ -29,13 +26,10 @@ const maxLabelLength = 80;
 
 const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
   packet: 'packet',
-  // A user or an operator asks a node to act.
   request: 'ink',
   observation: 'observation',
-  // A timer, a disk operation, a boot, or the end of a fault.
   step: 'faint',
   violation: 'violation',
-  // A duplicate of a packet.
   copy: 'fault',
   corrupt: 'fault',
   lost: 'fault',

@@ -1,7 +1,4 @@
-/**
- * Exports a timeline (the events of a run, one per row) in the formats of other tools. Both functions yield the chunks
- * of a file. In the row of a packet, `sentIn` is the index of the row that sent it.
- */
+/** Exports the rows of a diagram in the formats of other tools. Both functions yield the chunks of a file. */
 import { getOrCreate } from '../../contract/maps.ts';
 import { formatTime } from './diagram.ts';
 import type { DiagramData, Row } from './diagram-data.ts';

@@ -27,7 +27,7 @@ export interface PicturedRun {
 
 /** The summary of many runs, shown above the diagrams. */
 export interface Overview {
-  /** One batch per scenario: its runs, and their verdict. */
+  /** One batch per scenario. */
   readonly batches: readonly Batch[];
   /** Problems that belong to no scenario, and failures without a picture. */
   readonly notes: readonly string[];
@@ -122,7 +122,6 @@ function sectionOf({ result, timeline, counterexample, command }: PicturedRun, n
   const { scenario, seed, events, verdict } = result;
   const noColors = colorsAt(0);
   const facts = [
-    // The kind of the failure, such as `persisted/accepted-lost`.
     signatureOf(result),
     scenario,
     protocolOf(result),
@@ -164,7 +163,7 @@ ${counterexample && elementsOf(counterexample)}
 
 const maxElements = 30;
 
-/** Lists the elements of a shrunk failure: the faults, operations and random outcomes (a lost packet) that it needs. */
+/** Lists the elements of a shrunk failure. */
 function elementsOf({ elements, isMinimal }: Counterexample): Markup {
   const items = elements
     .slice(0, maxElements)
@@ -180,7 +179,6 @@ function headlineOf({ violations, reason }: RunResult): string {
   return violations[0]?.description ?? reason ?? 'every guarantee was kept';
 }
 
-/** A mutant is a variant of the protocol with a known bug. */
 function protocolOf({ protocol, mutant }: Pick<Batch, 'protocol' | 'mutant'>): string {
   return mutant === null ? protocol : `${protocol}+${mutant}`;
 }

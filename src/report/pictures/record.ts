@@ -1,6 +1,6 @@
 /**
- * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`: the rows of a
- * sequence diagram, and its spans (faults with a duration). A result's `timeline` has only the causes of the failure.
+ * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`. A result's
+ * `timeline` has only the causes of the failure.
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
@@ -66,7 +66,6 @@ function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): 
   const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
   const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
   const messageIds = violation?.messageId === undefined ? [] : [violation.messageId];
-  // `rank` is the importance of a row. The highest is `cause`, for the chain of events that led to the violation.
   return [{ event, atUs, node, kind: 'violation', label: text, text, messageIds, rank: 'cause' }];
 }
 
@@ -98,10 +97,7 @@ class Recorder {
     return this.#count > this.#limits.entries;
   }
 
-  /**
-   * Shows the involved nodes, and the first ones of each role. A final reader (a client that starts at the end, to read
-   * what was persisted) is shown only if it is involved.
-   */
+  /** Shows the involved nodes, and the first ones of each role. A final reader is shown only if it is involved. */
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
@@ -118,9 +114,7 @@ class Recorder {
     const { what, node, other } = entry;
     const operation = what === 'operation' ? (entry.detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
-    // The id 0 stands for no single node.
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
-    // Links drop all packets (`cut`), hold them back (`clog`), or become slow and lossy (`grey`).
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
     // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.
     if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;

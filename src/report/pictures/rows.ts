@@ -23,7 +23,7 @@ const maxContentLength = 1_500;
 
 /**
  * Words that may be ids of messages: generated (`c1-7`), listed in the scenario (`c1-s7`), sent in a burst (`c1-b7`),
- * or sent as a test once all faults have ended (`probe-…`). Only the ids that the run has sent count.
+ * or a probe (`probe-…`). Only the ids that the run has sent count.
  */
 const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
 
@@ -39,7 +39,6 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const { what, event, cause, atUs, node, other } = entry;
     const description = describeEvent(entry, nameOf);
     const eventRow = rows[rowOfEvent.get(event) ?? -1];
-    // A straggler is a copy of a packet that arrives much later.
     if (what === 'send' || what === 'duplicate' || what === 'straggler') {
       if (eventRow !== undefined) eventRow.text += `\n${description}`;
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
@@ -81,7 +80,6 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
       rank: step !== undefined || isSendInTimeline ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
-    // `observe`: a process reports to the checker, for example a delivery.
     if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
   return rows;

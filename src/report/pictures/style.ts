@@ -1,7 +1,6 @@
 /** The style sheets. Canvas and SVG take their colours from the same variables. */
 import { type Color, font } from './diagram.ts';
 
-/** `paper` is the background, `ink` the text, `rule` a thin line, `observation` an event such as a delivery. */
 export const palette: Readonly<Record<Color, readonly [light: string, dark: string]>> = {
   paper: ['#ffffff', '#14171c'],
   ink: ['#1f2328', '#e6edf3'],

@@ -52,7 +52,6 @@ ${shapes}</svg>\n`;
  */
 export function mainRows(timeline: DiagramData): number[] {
   const { rows } = timeline;
-  // The rank `cause` marks the events that led to the violation.
   const causes = rows.filter(({ rank }) => rank === 'cause');
   // Packets and reads also carry messages that have no part in the failure.
   const messageIds = new Set(
@@ -68,7 +67,6 @@ export function mainRows(timeline: DiagramData): number[] {
   const endsOfFaults = new Set(timeline.spans.flatMap(({ kind, toEvent }) => (kind === 'link' ? [] : toEvent)));
   const groups: readonly ((row: Row) => boolean)[] = [
     ({ rank }) => rank === 'cause',
-    // Packets that the network lost.
     (row) => row.kind === 'lost' && isAboutMessage(row) && nodes.has(row.node),
     ({ kind, event }) => kind === 'fault' || (kind !== 'observation' && endsOfFaults.has(event)),
     ({ kind, event }) => kind === 'packet' && observationEvents.has(event),

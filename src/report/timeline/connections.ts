@@ -1,5 +1,5 @@
 /**
- * The TCP connections of clients, as a trace shows them. An *exchange* is one HTTP request with its response. For any
+ * The TCP connections of clients, as a trace shows them. An exchange is one HTTP request with its response. For any
  * other protocol, and after an upgrade to WebSocket, it lasts as long as the connection.
  */
 import type { Message, NodeId } from '../../contract/index.ts';
@@ -9,10 +9,7 @@ import { isDelivery, messageOf } from './deliveries.ts';
 import { entriesAbout, isSegment, messageFinder, type Segment } from './mentions.ts';
 import type { TracedFailure } from './types.ts';
 
-/**
- * The contiguous bytes that one side sends on a connection in one event (a numbered step of the simulator, which may
- * have several trace entries). Retransmissions are no part of a write.
- */
+/** The contiguous bytes that one side sends on a connection in one event. Retransmissions are no part of a write. */
 export interface Write {
   /** The sending of the first segment. */
   readonly entry: TraceEntry;

@@ -1,4 +1,4 @@
-/** The entries of a run's event trace in which a client reports (`observe`) that its application got a message. */
+/** The entries of a trace in which a client reports a delivery. */
 import type { Message } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
@@ -9,7 +9,7 @@ export function isDelivery({ what, name, detail }: TraceEntry): boolean {
   return what === 'observe' && name === 'delivered' && (detail as Partial<Delivery>)[2]?.id !== undefined;
 }
 
-/** The message's sequence number in its room. Undefined if the system does not number its messages. */
+/** Undefined if the system does not number its messages. */
 export function positionOf({ detail }: TraceEntry): number | undefined {
   return (detail as Delivery)[1] || undefined;
 }

@@ -1,5 +1,5 @@
 /**
- * Shortens the crash loops in a timeline. A *failed start* is a process that exits by itself before it has accepted a
+ * Shortens the crash loops in a timeline. A failed start is a process that exits by itself before it has accepted a
  * connection or received a message, for example because its database is not ready.
  */
 import type { NodeId } from '../../contract/index.ts';

@@ -84,7 +84,7 @@ const recoveries: readonly TraceEntry['what'][] = [
   'clock',
 ];
 
-/** Whether a partition or a lossy (grey) link dropped the packet. That outage's line stands for all its packets. */
+/** Whether a partition or a grey link dropped the packet. That outage's line stands for all its packets. */
 function isLostToOutage({ what, name }: TraceEntry): boolean {
   return what === 'lost' && (name === 'cut' || name === 'grey-drop');
 }

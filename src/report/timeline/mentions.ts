@@ -1,6 +1,6 @@
 /**
- * Finds a message by its id in packets, files, and reports of nodes to the checker. Masked WebSocket frames are
- * unmasked first. A message in compressed or encrypted bytes is not found.
+ * Finds a message by its id in packets, files, and observations. Masked WebSocket frames are unmasked first. A message
+ * in compressed or encrypted bytes is not found.
  */
 import type { Message, MessageId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -54,7 +54,6 @@ export function isSegment(value: unknown): value is Segment {
 export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {
-    // A `broadcast` sends a message to a room.
     const operation = what === 'operation' ? (detail as Operation) : undefined;
     if (operation?.kind === 'broadcast') messages.set(operation.message.id, operation.message);
   }

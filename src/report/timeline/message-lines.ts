@@ -1,8 +1,5 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
- * In a trace, `observe` is a report of a node to the checker.
- * An `event` is the number of a simulation step, which may have several entries. The `finding` is the violation.
- * *Probes* are test messages after all faults have ended (`heal`).
  */
 import {
   isLivenessProbe,
@@ -30,7 +27,6 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const servers = [...new Set(about.map(({ node }) => node).filter((node) => !isClient(node)))].slice(0, maxServers);
   const sender = about.find(({ what }) => what === 'operation')?.node;
   const affectedClients = affectedClientsOf(about, failure);
-  // `other` is the other end of a packet. Node 0 stands for none.
   const shown = new Set([0, sender, ...affectedClients, ...finding.nodes, ...servers]);
   const amongShown = about.filter(({ node, other }) => shown.has(node) && shown.has(other));
   const reports = reportLines(messageId, about, failure);
@@ -227,10 +223,7 @@ export function withoutRepetitions(lines: readonly Line[]): readonly Line[] {
   });
 }
 
-/**
- * The read that shows the violation: one in the violating event, or the *final read*, which fetches each room's history
- * page by page at the end of the run.
- */
+/** The read that shows the violation: one in the violating event, or the final read. */
 export function readLines(messageId: MessageId, failure: TracedFailure): readonly Line[] {
   const { finding, nameOf } = failure;
   const pages = violatingPages(failure);

@@ -1,7 +1,4 @@
-/**
- * The output of processes in a timeline, without the lines that a server prints at each start. A timeline lists the
- * events that led to a violation (the `finding`). A *note* is a line of output that tutti adds about a process.
- */
+/** The output of processes in a timeline, without the lines that a server prints at each start. */
 import type { NodeId } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { isRoutine, patternOf } from '../../run/routine-output.ts';

@@ -1,7 +1,7 @@
 /**
  * The lines of a failure's timeline that show where a later message overtook a missing one. A server that ignores
  * messages older than the newest it has seen loses the missing message there. Only servers on the later message's path
- * to the affected client are shown. The `finding` is the violation that the timeline explains.
+ * to the affected client are shown.
  */
 import type { MessageId, Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -83,10 +83,8 @@ function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Pre
   const since = missing.entries[0]?.event ?? 0;
   const delivery = firstOfBoth(isDelivery);
   if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
-  // The workload asks a client to send (`broadcast`) the message.
   const sending = firstOfBoth(({ what, detail }) => what === 'operation' && (detail as Operation).kind === 'broadcast');
   if (sending !== undefined) return { since, reason: ', which was sent first' };
-  // `related` is the message that, according to the checker, overtook or replaced the missing one.
   return later.id === finding.related ? { since, reason: '' } : undefined;
 }
 

@@ -1,10 +1,6 @@
 /**
  * What a client asked for, and what the server answered: the poll or the reconnect that skipped or repeated a message.
  * A wrong cursor shows only there. Requests are found by their place on a TCP connection, not by their content.
- *
- * The `finding` is the violation; `nodes[0]` is the affected client. A `Write` is the bytes that one side sends in one
- * event. An `Exchange` is one HTTP request with its response, or a whole connection of another protocol. An *upload* is
- * an HTTP request that sends a message.
  */
 
 import type { NodeId } from '../../contract/index.ts';

@@ -1,6 +1,6 @@
 /**
  * Finds the delivery with which a client went past a missing message. The checker may notice this much later, because
- * the positions (sequence numbers in a room) of a service may have gaps.
+ * the positions of a service may have gaps.
  */
 import type { Operation } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';

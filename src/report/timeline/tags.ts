@@ -1,7 +1,4 @@
-/**
- * The tags at the end of each event line in a failure report, for clients on TCP: `[position 7, connection 2]`. A
- * position is the sequence number of a delivered message in its room.
- */
+/** The tags at the end of each event line in a failure report, for clients on TCP: `[position 7, connection 2]`. */
 import type { NodeId } from '../../contract/index.ts';
 import { type Connections, connectionOf } from './connections.ts';
 import { isDelivery, positionOf } from './deliveries.ts';

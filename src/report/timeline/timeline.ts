@@ -1,7 +1,7 @@
 /**
- * The timeline of a failure. It follows the message of the finding (the reported violation) from its sender to its last
- * node, and shows the faults in between, and the requests of the affected client. A finding without a message gets the
- * causes of its event instead. In a trace, `observe` is a report of a node to the checker.
+ * The timeline of a failure. It follows the message of the finding from its sender to its last node, and shows the
+ * faults in between, and the requests of the affected client. A finding without a message gets the causes of its event
+ * instead.
  */
 import type { Operation } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
@@ -100,7 +100,7 @@ function firstConnectionLines(failure: TracedFailure, ofFinding: readonly Line[]
   const { entries, finding, nameOf } = failure;
   const entry = entries.find((each) => each.node === finding.nodes[0] && isTcpAccept(each));
   if (entry === undefined || !isMessageMissing(failure)) return [];
-  // Ignore a client that booted after the send: tutti starts one last, to read what was persisted.
+  // Ignore a client that booted after the send, such as a final reader.
   const bootEvent = entries.find(({ node, what }) => node === entry.node && what === 'boot')?.event ?? 0;
   const sentEvent = Math.min(...ofFinding.map((line) => line.entry.event));
   if (sentEvent < bootEvent || sentEvent > entry.event) return [];
@@ -134,7 +134,6 @@ function findingLines(failure: TracedFailure): readonly Line[] {
   const { messageId, related, kind } = failure.finding;
   const causes = isOverdue(failure) ? [] : causeChain(failure).map((entry) => plainLine(entry, failure));
   if (messageId === undefined) return causes;
-  // The `related` message overtook or replaced that of the finding.
   const followRelated = kind === 'out-of-order' ? messageLines : relatedMessageLines;
   return [
     // A finding has no `kind` if it is not about delivery, such as an exception in protocol code.
@@ -190,7 +189,6 @@ function causeChain({ entries, finding }: TracedFailure): readonly TraceEntry[] 
     what === 'timer' ||
     (what === 'disk' && ['list', 'size'].includes(name ?? '')) ||
     (what === 'receive' && (detail as { kind: string }).kind === 'ack' && 'connection' in (detail as object));
-  // Protocol code has broken a rule of the simulator, for example by calling `Date.now`.
   const contractViolations = entries.filter(({ what, event }) => what === 'violation' && event === finding.event);
   return [...chain.filter((entry, nth) => nth === 0 || !isNoise(entry)), ...contractViolations.slice(0, 1)];
 }

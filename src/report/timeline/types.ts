@@ -1,4 +1,4 @@
-/** Types that the files of the timeline share. A timeline lists the events that led to a failure, one per line. */
+/** Types that the files of the timeline share. */
 import type { NodeId, Violation } from '../../contract/index.ts';
 import type { NameOf } from '../../run/describe.ts';
 import type { TraceEntry } from '../../simulator/index.ts';

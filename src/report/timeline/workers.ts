@@ -1,7 +1,4 @@
-/**
- * Chooses which workers of a job queue a timeline shows, since any worker may take a job. A timeline lists the events
- * that led to a finding (a violation, or a stuck run).
- */
+/** Chooses which workers of a job queue a timeline shows, since any worker may take a job. */
 import { isLivenessProbe, type NodeId, type Operation } from '../../contract/index.ts';
 import { isDelivery } from './deliveries.ts';
 import { entriesAbout } from './mentions.ts';
@@ -18,7 +15,7 @@ export function withQueueConsumers(failure: TracedFailure): TracedFailure {
   const isProducer = (client: NodeId) =>
     entries.some(({ what, node, detail }) => {
       const operation = what === 'operation' && node === client ? (detail as Operation) : undefined;
-      // A worker too may send probes: tutti's test messages after the faults end.
+      // A worker too may send probes.
       return operation?.kind === 'broadcast' && !isLivenessProbe(operation.message.id);
     });
   const named = finding.nodes.filter((node) => isClient(node) && (consumers.has(node) || !isProducer(node)));

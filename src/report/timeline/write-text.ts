@@ -17,10 +17,7 @@ const routineHeader =
 const headCharacters = 64;
 const tailCharacters = 28;
 
-/**
- * A write is the bytes that one end of a connection sends at once. The `writes` are consecutive. The text of each of
- * the `messages` is replaced by its id.
- */
+/** The `writes` are consecutive. The text of each of the `messages` is replaced by its id. */
 export function describeWrites(writes: readonly Write[], messages: readonly Message[]): string {
   const text = messages.reduce((rest, { id, bytes }) => rest.replaceAll(utf8(bytes), id), utf8(bytesOf(writes)));
   const [, status, request, headers = '', body = ''] = httpMessage.exec(text) ?? [];

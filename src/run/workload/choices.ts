@@ -1,7 +1,6 @@
 /**
- * The random choices of a workload, each with its own key (`decisionId`, such as `broadcast #17 sender`), by which a
- * replay can override it. A shrunk failure has no seed: it uses overrides and defaults. No choice depends on another: a
- * sender, for example, is drawn without regard to the room, and membership is checked later. `word` is 32 random bits.
+ * The decisions of a workload, with ids such as `broadcast #17 sender`. No decision depends on another: a sender, for
+ * example, is drawn without regard to the room, and membership is checked later.
  */
 
 import type { NodeId, Operation, RoomId, RoomSpec } from '../../contract/index.ts';
@@ -9,7 +8,6 @@ import { getOrCreate } from '../../contract/maps.ts';
 import type { Range, WorkloadPlan } from '../../scenario/types.ts';
 import { type Decisions, uniformBelow } from '../../simulator/random/index.ts';
 
-/** Fractions are in parts per million. */
 export const wholePpm = 1_000_000;
 
 export class WorkloadChoices {

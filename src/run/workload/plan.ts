@@ -1,9 +1,8 @@
 /**
- * Plans what users do, and when: broadcasts (messages to a room), reads of a room's history, joins and leaves, typing
- * notices, presence queries (who is in a room), and the *scripted* operations that the scenario lists. The plan is
- * complete before the run starts and does not depend on it, so the shrinker can remove single operations. Generated
- * operations make sense if all earlier ones took effect: members broadcast and read, non-members join, and the last
- * member of a room stays.
+ * Plans what users do, and when: broadcasts, reads of a room's history, joins and leaves, typing notices, presence
+ * queries, and the scripted operations that the scenario lists. The plan is complete before the run starts and does not
+ * depend on it, so the shrinker can remove single operations. Generated operations make sense if all earlier ones took
+ * effect: members broadcast and read, non-members join, and the last member of a room stays.
  */
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../../contract/index.ts';
@@ -20,7 +19,6 @@ export interface WorkloadOptions {
   /** `clients[0]` is client 1, named `c1`. */
   readonly clients: readonly NodeId[];
   readonly nodeId: (name: string) => NodeId | undefined;
-  /** The run's seeded randomness. Each value is looked up by an id, such as `broadcast #3 gap`. */
   readonly decisions: Decisions;
   /** Messages kept per room. */
   readonly retention: number;

@@ -1,7 +1,6 @@
 /**
- * Operations that run after all faults have ended (*heal*), to check liveness and durability: test messages (*probes*),
- * and *final reads* of each room's whole history. They come from the clients that are members at that time, so new
- * rooms are probed and deleted ones are not. This file only creates the operations.
+ * Creates the operations that follow the heal: probes and final reads. They come from the clients that are members at
+ * that time, so new rooms are probed and deleted ones are not.
  */
 
 import {
@@ -41,7 +40,6 @@ export interface PostHealOptions {
    * is gone.
    */
   readonly mustGetNextMessage: (room: RoomId, client: NodeId) => boolean;
-  /** The run's source of randomness. Each choice has an id, so that a replay can override it. */
   readonly decisions: Decisions;
 }
 
@@ -85,8 +83,8 @@ export function finalReads(
 }
 
 /**
- * The read after `page`, which returned `count` messages from the sequence number `from` on, and `head` as the room's
- * newest number. Undefined at the end of the room, or if nothing was returned.
+ * The read after `page`, which returned `count` messages from position `from` on, and `head` as the room's newest
+ * position. Undefined at the end of the room, or if nothing was returned.
  */
 export function nextPage(
   page: ReadOperation,

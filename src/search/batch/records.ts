@@ -14,7 +14,7 @@ import {
 } from '../../run/index.ts';
 import type { Expectation } from '../../scenario/index.ts';
 
-/** A scenario that runs with many seeds, or a regression (the failure file of a fixed bug) with its single run. */
+/** A scenario that runs with many seeds, or a regression with its single run. */
 export interface BatchTestCase {
   readonly isRegression: boolean;
   readonly expect: Expectation;
@@ -42,12 +42,10 @@ export interface RunWithoutResult {
   readonly output?: Stuck['output'];
 }
 
-/** A failure with the random choices that replay it. */
 export interface RecordedFailure {
   readonly testCase: number;
   readonly seedIndex: number;
   readonly seed: string;
-  /** The property and the check that failed, as in `persisted/accepted-lost`. */
   readonly signature: string;
   /** Equal for failures with the same test case, signature and cell in the table that `explore` prints. */
   readonly groupKey: string;
@@ -59,9 +57,8 @@ export interface RecordedFailure {
 }
 
 /**
- * Evaluates all runs of one test case (a batch) against its expectation. `records` has at least one. `unit`
- * says whether the runs differ by seed, or by the disk sync at which the power fails. `isPartial`: some runs are
- * missing.
+ * Evaluates a batch against its expectation. `records` has at least one. `unit` says whether the runs differ by seed,
+ * or by the disk sync at which the power fails. `isPartial`: some runs are missing.
  */
 export function batchOf(
   testCase: Pick<BatchTestCase, 'expect' | 'seed'>,
@@ -75,7 +72,7 @@ export function batchOf(
   });
 }
 
-/** The property and the check that failed. Undefined if the run did not fail, or its scenario expects the failure. */
+/** Undefined if the run did not fail, or its scenario expects the failure. */
 export function unexpectedSignature({ result }: RunRecord, testCase: BatchTestCase | undefined): string | undefined {
   if (testCase === undefined || testCase.isRegression || !isFailure(testCase.expect, result)) return undefined;
   return signatureOf(result);

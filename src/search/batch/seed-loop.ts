@@ -1,7 +1,7 @@
 /**
  * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some to check that they are
  * deterministic, records the first of similar failures for replay, and stops at an interrupt or a bug. Its results do
- * not depend on the workers' speed. Its test cases are scenarios, and regressions (failure files of fixed bugs).
+ * not depend on the workers' speed.
  */
 
 import type { EncodedRunHashes } from '../../failures/failure.ts';
@@ -27,7 +27,6 @@ export interface SeedWorkers {
 /** An unexpected failure. The caller gives similar failures the same `groupKey`, and they count as one. */
 export interface FailedRun {
   readonly ran: RunRecord;
-  /** The name of the violated rule: `property/check`. */
   readonly signature: string;
   readonly groupKey: string;
 }
@@ -48,7 +47,7 @@ export interface SeedLoopOptions {
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
-  /** Whether every failure gets its timeline (the events that caused it). Regressions and recorded ones always do. */
+  /** Whether every failure gets its timeline. Regressions and recorded ones always do. */
   readonly buildsTimelines: boolean;
   /** The failures of a run that are worth a failure file. */
   readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
@@ -71,7 +70,6 @@ const hangingFactor = 3;
 export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
-  /** A bug in tutti. It ends the loop. */
   bug: { readonly message: string; readonly stack: string } | undefined;
   readonly #testCases: readonly BatchTestCase[];
   readonly #workers: SeedWorkers;
@@ -91,7 +89,7 @@ export class SeedLoop {
   /** Groups with a recorded failure, or one in `#toRecord`. */
   readonly #knownGroups = new Set<string>();
   readonly #inProgress = new Map<RunRequest, Promise<void>>();
-  /** Failures that wait for recording, each with the hashes taken during its run. */
+  /** Failures that wait for recording, each with its checkpoints. */
   readonly #toRecord: (readonly [FailedRun, EncodedRunHashes | undefined])[] = [];
 
   constructor(testCases: readonly BatchTestCase[], workers: SeedWorkers, options: SeedLoopOptions) {

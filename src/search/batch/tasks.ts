@@ -1,7 +1,6 @@
 /**
  * The two tasks of the loop over many seeds: run a seed, and record its failure in a file for replay. Tasks and replies
- * are data, so they can cross threads. A *prepared* scenario is loaded and ready to run. *Checkpoints* are hashes taken
- * along a run.
+ * are data, so they can cross threads.
  */
 
 import {
@@ -34,11 +33,11 @@ import {
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 
 export interface RunRequest {
-  /** An index into the test cases of the loop: its scenarios and regressions (failure files of fixed bugs). */
+  /** An index into the test cases of the loop. */
   readonly testCase: number;
   /** The number of this seed among those of the test case. */
   readonly seedIndex: number;
-  /** Ignored for a regression, which has its own recorded random choices (schedule). */
+  /** Ignored for a regression, which has its own schedule. */
   readonly seed: string;
   /** The run is given up at this time of `Date.now()`. */
   readonly untilMs?: number | undefined;
@@ -46,9 +45,8 @@ export interface RunRequest {
 
 interface RunTask extends RunRequest {
   readonly kind: 'run';
-  /** Whether the run is repeated as a self-check: both runs must be identical. */
   readonly hasSelfCheck: boolean;
-  /** Whether a failure gets its timeline (the events that caused it), which takes another execution. */
+  /** Whether a failure gets its timeline, which takes another execution. */
   readonly buildsTimeline?: boolean;
   /** The run is given up after this much real time. */
   readonly timeoutMs?: number | undefined;
@@ -59,7 +57,6 @@ export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex' | 
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
-  /** The violated guarantee and the part of it that failed, such as `contract/limit-exceeded`. */
   readonly signature: string;
   /** The name and version of tutti. */
   readonly toolVersion: string;
@@ -72,7 +69,6 @@ export type SeedTask = RunTask | RecordTask;
 type ErrorReply =
   /** A mistake in the scenario or the protocol. */
   | { readonly kind: 'setup-error'; readonly error: ScenarioError }
-  /** A bug in tutti. */
   | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 export type SeedReply =

@@ -1,20 +1,13 @@
 /**
- * Assigns classes of faults, such as `network` or `crashes`, to each seed. Seeds come in *rounds*: blocks of
- * consecutive seeds that repeat one plan. Each round has a run without faults, then each class alone from mild to
- * harsh, then mixes and more runs of the classes that find most bugs.
+ * Assigns classes of faults, such as `network` or `crashes`, to each seed. Each round has a run without faults, then
+ * each class alone from mild to harsh, then mixes and more runs of the classes that find most bugs.
  */
 
 import { type FaultClass, faultClasses } from '../../scenario/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
 import { RandomStream } from './random-stream.ts';
 
-/**
- * The faults of each class, by their names in scenario files and reports. A `straggler` is a late copy of a packet.
- * A `clog` holds back the packets of a link for a time, and a `hold` until a chosen event. A `swizzle` clogs nodes one
- * by one, and releases them in another order. A `grey` link is slow and lossy. In a `storm` many clients reconnect at
- * once. A `queued` packet waits for bandwidth. `rot` flips bits on a disk, and `wipe` erases it. A `slow` node takes
- * time for each event that it handles.
- */
+/** The faults of each class, by their names in scenario files and reports. */
 const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
   network: [
     'drop',

@@ -1,7 +1,4 @@
-/**
- * Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. A
- * *drawn* value is a generated one.
- */
+/** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
 import { randomFaultRates } from '../../faults/index.ts';
 import { allowedClasses, type FaultClass } from '../../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
@@ -44,9 +41,7 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
 
 /** The keys that turn faults on, outside of `faults`. */
 const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
-  // A straggler is a copy of a packet that arrives much later.
   ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
-  // With `heal.mode: quorum`, only a quorum of replicas recovers when the faults end.
   ['crashes', 'heal', ['mode']],
   ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
   ['clocks', 'clocks', ['skew', 'drift']],

@@ -1,7 +1,6 @@
 /**
- * Extends one run of the search by every possible further deviation (a lost or late packet, a crash, a power loss). A
- * run is abandoned when it reaches a state that another run reached with as many deviations or fewer, because
- * everything later is covered there.
+ * Extends one run of the search by every possible further deviation. A run is abandoned when it reaches a state that
+ * another run reached with as many deviations or fewer, because everything later is covered there.
  */
 
 import type { NodeId } from '../../contract/index.ts';
@@ -29,7 +28,6 @@ export interface Branch {
 }
 
 export interface BranchOptions {
-  /** The time at which all faults end (heal). */
   readonly healAtUs: number;
   /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
   readonly knownStates: KnownStates | undefined;
@@ -39,7 +37,6 @@ export interface BranchOptions {
 
 export interface FailingRun {
   readonly deviations: readonly Deviation[];
-  /** The violated guarantee and its broken rule, joined by a slash. */
   readonly signature: string;
 }
 

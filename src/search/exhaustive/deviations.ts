@@ -1,8 +1,8 @@
 /**
  * The exhaustive search tries deviations from the default order of events (no faults, and every random choice has its
  * default value): a packet is lost or arrives after the receiver's next event; a node crashes, or loses power during a
- * sync. Each deviation overrides a few decisions (named random choices of the simulator) and adds at most one fault, so
- * a run with deviations replays like any other.
+ * sync. Each deviation overrides a few decisions and adds at most one fault, so a run with deviations replays like any
+ * other.
  */
 
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
@@ -59,8 +59,8 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
 }
 
 /**
- * The search has its own faults, so it ignores those of the scenario, its random `order` of simultaneous events, and
- * the expectations that depend on them: counts of faults (`atLeast`) and coverage points (`sometimes`).
+ * The search has its own faults, so it ignores those of the scenario, its random `order`, and the expectations that
+ * depend on them.
  */
 const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
 
@@ -92,7 +92,7 @@ interface SentPacket {
 }
 
 interface NodeActivity {
-  /** Number of packets sent and of reports, such as deliveries, to the checker of the guarantees. */
+  /** Number of packets sent and of observations. */
   outputs: number;
   /** Outputs and disk state at its last possible crash, as a string. */
   lastCrashState: string;
@@ -135,14 +135,13 @@ export class PossibleDeviations {
   /** The nth entry of the trace. */
   onEntry(entry: TraceEntry, nth: number): void {
     const { what, atUs, node, other, name } = entry;
-    // Node 0: an event of no single node. `other` is the peer of a packet. `observe` is a report to the checker.
     if (node === 0) return;
     const activity = this.#activityOf(node);
     if (what === 'send' || what === 'lost' || what === 'observe') {
       activity.outputs++;
       if (what === 'send' && node !== other) this.#sent(entry, nth);
     } else if (what !== 'violation' && what !== 'duplicate' && what !== 'straggler') {
-      // The excluded entries happen within another event. A straggler is a late copy of a packet.
+      // The excluded entries happen within another event.
       activity.eventsUs.push(atUs);
       if (what === 'receive') this.#received(entry, activity);
       if (what === 'disk' && syncOperations.has(name)) this.#addPowerLosses(node, activity.atRisk, atUs);

@@ -68,9 +68,9 @@ export interface SearchResult {
   readonly isInterrupted: boolean;
   /** Whether the default order delivers no message. */
   readonly deliversNothing: boolean;
-  /** For each signature (the name of the violated rule), a failure with the fewest deviations, and its scenario. */
+  /** For each signature, a failure with the fewest deviations, and its scenario. */
   readonly found: readonly { readonly failure: Failure; readonly prepared: PreparedScenario }[];
-  /** For each branch (a run to extend by one more deviation) whose worker died, the reason. */
+  /** For each branch whose worker died, the reason. */
   readonly workerDeaths: readonly string[];
 }
 
@@ -78,7 +78,6 @@ export interface SearchResult {
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
   const { keepsGoing, prunes = true, signal, toolVersion } = options;
   rejectStartOrder(prepared);
-  // All faults end (heal) at `healAtUs`.
   const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withOutageFaults(prepared, allOutages);
@@ -86,7 +85,6 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const isStopped = () => signal?.aborted === true;
   const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
   const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
-  // `mutant` names a deliberate bug in the protocol.
   const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
   const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: searched.protocolSpecifier }], options);
   try {
@@ -165,7 +163,7 @@ function totalOf(runs: readonly number[]): number {
 
 /**
  * Turns a failing run into a failure. Its counterexample has one element for each deviation: a description, and the
- * result of a run without that deviation (`held` if no rule is violated). `runs`: how many the search took.
+ * result of a run without that deviation. `runs`: how many the search took.
  */
 function failureOfDeviations(
   prepared: PreparedScenario,
@@ -174,7 +172,6 @@ function failureOfDeviations(
 ): { readonly failure: Failure; readonly prepared: PreparedScenario } {
   const outages = deviations.flatMap(({ outage }) => outage ?? []);
   const searched = withOutageFaults(prepared, outages);
-  // A schedule holds all random decisions of a run. Each of its overrides sets one decision.
   const schedule = scheduleOf(deviations, healAtUs);
   const failure = failureOf(searched, schedule, toolVersion);
   if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
@@ -264,7 +261,6 @@ const effects: ReadonlySet<string | undefined> = new Set([
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
-  // With `defaults` in place of a seed, every random decision takes its fault-free default value.
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
   const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;

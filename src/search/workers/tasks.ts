@@ -27,8 +27,8 @@ import {
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 
 /**
- * A test case is a scenario, or a regression (the failure file of a fixed bug). Worker threads load scenarios and
- * protocols from text; only the main thread takes `prepared` ones, which are already loaded.
+ * Worker threads load scenarios and protocols from text; only the main thread takes `prepared` ones, which are already
+ * loaded.
  */
 export type TestCaseSource =
   | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }

@@ -1,6 +1,6 @@
 /**
- * `tutti cluster soak`: injects real faults into a local cluster of processes, then checks what its clients saw (the
- * history). The cluster runs the built-in Raft chat, or a *mutant* of it: a variant with a deliberate bug.
+ * `tutti cluster soak`: injects real faults into a local cluster of processes, then checks what its clients saw. The
+ * cluster runs `rooms`, or a mutant of it.
  */
 
 import { mkdtempSync } from 'node:fs';
@@ -21,10 +21,7 @@ import { defaultFolder, defineCommand, mutantOption, parseMs } from '../../optio
 import { stopSignals, watchInterrupts } from '../../terminal.ts';
 import { checkFiles } from '../check.ts';
 
-/**
- * By verdict. `held`: no guarantee was broken. `failed`: there were `problems` that a history cannot show, such as a
- * server that ended by itself. `vacuous`: too little happened to prove anything.
- */
+/** `failed`: there were `problems` that a history cannot show, such as a server that ended by itself. */
 const exitCodes = {
   held: ExitCode.asExpected,
   violated: ExitCode.notAsExpected,

@@ -1,7 +1,7 @@
 /**
- * Keeps a smaller run close to the failing one. The ids of *decisions* (random choices) and events contain counts, as
- * in `send server>db data #7 latency`. Without an earlier message, the 7th packet is another one, so all later packets
- * get other latencies, and a race disappears. An aligned run matches ids by type and virtual time instead. DEMi also
+ * Keeps a smaller run close to the failing one. The ids of decisions and events contain counts, as in
+ * `send server>db data #7 latency`. Without an earlier message, the 7th packet is another one, so all later packets get
+ * other latencies, and a race disappears. An aligned run matches ids by type and virtual time instead. DEMi also
  * replays by similarity (Scott et al., "Minimizing faulty executions of distributed systems", NSDI 2016).
  */
 import { getOrCreate } from '../../../contract/maps.ts';

@@ -42,7 +42,7 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
  * their times of departure. A message that waited for a connection keeps its time, because it will wait again.
  */
 export function withSameDepartures(smaller: Schedule, original: Schedule, departures: Departures): Schedule {
-  // A run skips the operations after `healAtUs`, the end of its faults. That time may move only if there are none.
+  // A run skips the operations after `healAtUs`. That time may move only if there are none.
   const { healAtUs = 0, faults = [] } = smaller;
   const kept = new Set(smaller.operations);
   const clientsWithRemovals = new Set<string>();

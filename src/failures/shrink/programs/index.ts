@@ -1,7 +1,7 @@
 /**
  * Shrinks a failure of programs. Their runs take seconds, so there is time for tens of runs, and not for thousands.
- * Each run therefore removes all *elements* (faults, operations and random choices) that are probably not needed. Most
- * bugs of programs are races, so the remaining elements keep their timing.
+ * Each run therefore removes all elements that are probably not needed. Most bugs of programs are races, so the
+ * remaining elements keep their timing.
  */
 import { isBurstMessage, type Schedule, wildcardPatternOf } from '../../../simulator/random/index.ts';
 import { isBurst, withoutElements } from '../elements.ts';

@@ -1,7 +1,6 @@
 /**
- * Guesses which *elements* (faults, operations and random choices) a failure needs. A violation names one or two
- * messages. The nearer in time an element is to those, the more likely it matters. A bad guess costs runs, but never
- * gives a wrong result.
+ * Guesses which elements a failure needs. A violation names one or two messages. The nearer in time an element is to
+ * those, the more likely it matters. A bad guess costs runs, but never gives a wrong result.
  */
 import type { MessageId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';

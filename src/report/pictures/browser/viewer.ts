@@ -1,7 +1,6 @@
 /**
  * The browser script of an HTML report. The browser scrolls an empty box as large as the diagram, and a canvas of the
- * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels. In the row
- * of a packet, `sentIn` is the index of the row that sent it. A row's `node` is -1 if it concerns no single node.
+ * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels.
  */
 import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
 import type { DiagramData, Row } from '../diagram-data.ts';
@@ -143,7 +142,6 @@ class Viewer {
       if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
         return false;
       if (message !== '') return row.kind === 'fault' || row.messageIds.includes(message);
-      // `routine` rows are timers and heartbeats without any further effect.
       return level === 'main' && node === '' ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
     };
     this.#diagram = new Diagram(this.#timeline, selectRows(this.#timeline, isShown), this.#scroller.clientWidth);

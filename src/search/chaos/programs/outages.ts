@@ -1,7 +1,6 @@
 /**
  * The outages of each fault class: faults with a start and, mostly, a duration. Each is an entry of `faults:` in a
- * scenario file, without its start time. A `clog` keeps packets and delivers them later. In a `storm` many clients
- * reconnect at once.
+ * scenario file, without its start time.
  */
 import { type FaultClass, formatDuration } from '../../../scenario/index.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
@@ -36,7 +35,7 @@ export interface OutageKind {
 
 const isolate = ({ target, length }: Outage) => ({ partition: { isolate: target }, for: length });
 
-/** A `grey` link is slow and lossy. A round trip on it takes about as long as the timer. */
+/** A round trip on the grey link takes about as long as the timer. */
 const delay = ({ random, target, length, timerUs }: Outage) => ({
   grey: target,
   loss: random.oneOf(['0%', '0%', '20%']),
@@ -70,13 +69,11 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'client',
       needsBacklog: true,
-      // `cost` is the time that the client takes for each packet.
       rule: ({ target, length }) => ({ 'slow-reader': target, cost: '20ms..200ms', for: length }),
     },
   ],
   disconnects: [
     { weight: 8, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, for: length }) },
-    // `silent`: the client's machine loses every packet, and the process is not notified.
     { weight: 2, hits: 'client', rule: ({ target, length }) => ({ disconnect: target, silent: true, for: length }) },
     { weight: 1, hits: 'client', rule: ({ clients, length }) => ({ storm: clients, for: length }) },
   ],
@@ -119,10 +116,7 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
   ],
 };
 
-/**
- * The possible targets. The user may mark nodes as reliable, to keep faults away from them. A worker is a client that
- * consumes the jobs of a queue, so it counts as a server too.
- */
+/** The possible targets, without reliable nodes. A queue worker counts as a server too. */
 export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: ProgramProfile): ProgramProfile['nodes'] {
   return nodes.filter(
     ({ isClient, isQueueWorker, isReliable, usesDisk }) =>

@@ -1,7 +1,6 @@
 /**
  * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
- * random scenarios scales its times by the result, so it needs no knowledge of the programs. In the run's trace,
- * `observe` is a report of a node to the checker, and `heal` is the end of all faults.
+ * random scenarios scales its times by the result, so it needs no knowledge of the programs.
  */
 import type { Message, Operation } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -29,7 +28,7 @@ export interface ProfiledNode {
 }
 
 export interface ProgramProfile {
-  /** Without final readers (extra clients that read what was persisted), and programs that finished and exited. */
+  /** Without final readers, and programs that finished and exited. */
   readonly nodes: readonly ProfiledNode[];
   /** The rooms in which a message was delivered. */
   readonly rooms: ReadonlySet<string>;
@@ -148,7 +147,6 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
     target: { kind: 'one', role: 'client' },
     durationUs: { min: offlineUs, max: offlineUs },
     timing: { kind: 'at', atUs: idle.untilUs },
-    // No minimum number of disconnects is required.
     atLeast: undefined,
   };
   return {

@@ -1,7 +1,7 @@
 /**
  * Generates a random scenario for programs: a series of episodes, each one outage with the messages around it. The
- * seed's number decides the fault classes, the size, and the features that are frequent (swarm testing), such as bursts
- * or slow links. Times are scaled to a profile that a short run has measured.
+ * seed's number decides the fault classes, the size, and the swarm configuration. Times are scaled to a profile that a
+ * short run has measured.
  */
 import { type FaultClass, formatDuration, type Scenario } from '../../../scenario/index.ts';
 import { latencyDistribution } from '../../../simulator/index.ts';
@@ -25,8 +25,8 @@ const secondUs = 1_000_000;
 const defaultSizeBytes = { min: 0, max: 100_000 };
 
 /**
- * Seeds come in rounds: blocks of consecutive seeds that cover all fault classes. The first two rounds of each cycle
- * have few episodes, so a search that starts at a later cycle also begins with small runs.
+ * The first two rounds of each cycle have few episodes, so a search that starts at a later cycle also begins with small
+ * runs.
  */
 const roundsPerCycle = 100;
 
@@ -82,7 +82,6 @@ export function drawProgramRun(
     topology: { rooms: rooms.length },
     network,
     disk: drawDisk(random.fork('disk'), profile, classes, swarm),
-    // Events of the same microsecond run in random order.
     order: 'random',
     workload: workloadOf(data, swarm, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
@@ -123,7 +122,7 @@ function roomsOf({ scenario, profile, data }: ProgramInput, swarm: SwarmConfig):
   return usesAll || namesRooms || isStated(data, 'topology', 'rooms') ? rooms : rooms.slice(0, 1);
 }
 
-/** If no client handles tutti's request to send (`broadcast`), all are senders, and the run reports the mistake. */
+/** If no client handles `broadcast`, all are senders, and the run reports the mistake. */
 function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
   const broadcasters = profile.nodes.filter((node) => node.handledRequests.has('broadcast')).map(({ name }) => name);
@@ -198,7 +197,6 @@ function drawDisk(
   classes: readonly FaultClass[],
   swarm: SwarmConfig,
 ): ScenarioFragment {
-  // A reliable node is exempt from generated faults.
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
   // Only a power loss shows whether a program has ignored a failed sync.
   const hasPowerLoss = classes.includes('power-loss');

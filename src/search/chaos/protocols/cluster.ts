@@ -1,23 +1,16 @@
 /**
  * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
- * many small runs find more than a few large ones. As in swarm testing, a *feature* is a kind of fault, workload or
- * configuration that a seed can make frequent.
+ * many small runs find more than a few large ones.
  */
 import type { CommandArgument, Setting } from '../../../contract/index.ts';
 import type { SystemUnderTest } from '../../../simulator/index.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 
-/**
- * These features need elections, or a second copy of the data. `short-terms` cuts off each new leader, and `rot` flips
- * bits on disks.
- */
+/** These features need elections, or a second copy of the data. */
 const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
 
-/**
- * A cluster that exercises the seed's swarm configuration: the features and operator commands that it makes frequent,
- * and the role of the nodes that it aims at. The cluster has only the parts that the protocol uses.
- */
+/** A cluster that exercises the seed's swarm configuration. The cluster has only the parts that the protocol uses. */
 export function drawTopology(
   random: RandomStream,
   { topologyOptions, observes = [] }: SystemUnderTest,
@@ -30,14 +23,12 @@ export function drawTopology(
   const needsReplicas = isArgument('replicas') || replicatedFeatures.some((feature) => features.has(feature));
   // A single replica makes runs cheap, and no other copy hides an error of its disk.
   const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
-  // `truncated`: the protocol reports when a client misses messages because of retention.
   const canTruncate = uses('retention') && observes.includes('truncated');
   return {
     ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
     ...(uses('replicas') && {
       replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
     }),
-    // Gateways are the servers that clients connect to.
     ...(uses('gateways') && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
     clients: random.logUniform(2, role === 'replica' ? 4 : 6),
     rooms: random.oneOf([1, 1, 1, 1, 2, 3]),

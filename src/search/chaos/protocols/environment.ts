@@ -1,7 +1,6 @@
 /**
  * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults
- * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other. The
- * *profile* is the timing of the protocol, measured in a short run.
+ * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other.
  */
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
@@ -24,7 +23,7 @@ const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };
 /** The latency of a write. A sync takes ten times as long: most are fast, and some take a second. */
 const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 
-/** `stated` is the `network` section that the user wrote. `failoverUs` is the time to recover from a server's crash. */
+/** `stated` is the `network` section that the user wrote. */
 export function drawNetwork(
   random: RandomStream,
   profile: Profile,
@@ -32,7 +31,7 @@ export function drawNetwork(
   stated: ScenarioFragment,
 ): ScenarioFragment {
   const { protocol, failoverUs } = profile;
-  // With `wire: encoded`, packets travel as bytes instead of objects, so that bits can flip.
+  // Bits can flip only in encoded packets.
   const isEncoded = random.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
   const fractionOf = (feature: Feature, percent: number, maxPpm: number) => {
     if (features.has(feature)) return random.chance(percent) && random.percentFromPpm(maxPpm / 4, maxPpm);
@@ -41,7 +40,7 @@ export function drawNetwork(
   const loss = fractionOf('loss', 100, 150_000);
   const duplicate = fractionOf('late-packets', 40, 200_000);
   const reorder = fractionOf('late-packets', 60, 400_000);
-  // A straggler is a late copy of a packet. It arrives when its term, session or operation is over.
+  // A straggler should arrive when its term, session or operation is over.
   const straggle = fractionOf('late-packets', 90, 400_000);
   const straggler = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
@@ -63,7 +62,6 @@ export function drawDisk(random: RandomStream, { usesDisks }: Profile, { feature
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {
     ...Object.fromEntries(drawn.map((error) => [error, random.percentFromPpm(10_000, 150_000)])),
-    // `tear` is the fraction of unsynced sectors that a power loss leaves half written.
     ...(random.chance(40) && { sector: '64B', tear: '50%' }),
   };
 }

@@ -1,17 +1,12 @@
 /**
- * Draws a fault plan that the protocol claims to survive: rules (entries of `faults:`) for each feature that swarm
- * testing has enabled for the seed, and a few of any kind. Most bugs need a second fault before the protocol has
- * recovered from the first.
+ * Draws a fault plan that the protocol claims to survive: rules for each feature that swarm testing has enabled for the
+ * seed, and a few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import { type RuleContext, RuleGenerator } from './rules.ts';
 import type { Feature } from './swarm.ts';
 
-/**
- * By feature, the rules that it adds. The other features change only the workload or the environment. `cuts` are
- * partitions and disconnects, `short-terms` cuts off each new leader, `commands` interrupts commands of operators,
- * `stalls` pause a process, its disk or its socket reads, and `rot` flips bits on disks.
- */
+/** By feature, the rules that it adds. The other features change only the workload or the environment. */
 const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly ScenarioFragment[]>> = {
   restarts: (rules) => rules.restarts(),
   cuts: (rules) => rules.cuts(),

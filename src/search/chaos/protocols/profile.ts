@@ -1,7 +1,6 @@
 /**
  * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
- * generator of faults and workloads scales all times by the result, so it needs no knowledge of the protocol. In the
- * run's trace, `observe` is a report of a node to the checker.
+ * generator of faults and workloads scales all times by the result, so it needs no knowledge of the protocol.
  */
 import type { Message, Role } from '../../../contract/index.ts';
 import { execute, type RunOptions } from '../../../run/execution.ts';
@@ -15,7 +14,7 @@ export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
-  /** Without clients that boot only to read the stored messages at the end. A fixed leader is never replaced. */
+  /** Without final readers. A fixed leader is never replaced. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;
@@ -33,7 +32,6 @@ export interface Profile {
   readonly packets: ReadonlyMap<string, number>;
   /** The sending and the receipt of each kind of packet that only startup and recovery use. */
   readonly recoveryEvents: readonly RecoveryEvent[];
-  /** The names of the protocol's coverage points: rare code that some runs should reach. */
   readonly sometimes: readonly string[];
 }
 
@@ -103,7 +101,6 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
     target: { kind: 'leader', shard },
     durationUs: { min: downUs, max: downUs },
     timing: { kind: 'at', atUs: crashAtUs },
-    // No minimum number of crashes is required.
     atLeast: undefined,
   });
   const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);

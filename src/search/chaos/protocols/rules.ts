@@ -1,12 +1,6 @@
 /**
- * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples
- * of the protocol's failover time, which a short run has measured (the *profile*), or of its `broadcastUs`: the time
- * from sending a message to its first delivery.
- *
- * A rule is an entry of `faults:` in a scenario file. The target `it` is the node at which the triggering event
- * (`after`) happened. A *cut* is the set of links that a fault blocks. `sometimes` names a rare code path of the
- * protocol. `clog`, `hold` and `swizzle` keep packets and deliver them later. A `grey` link is slow and lossy. In a
- * `storm` many clients reconnect at once. `rot` flips bits on a disk, and `wipe` destroys the disk.
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples of the
+ * profile's `failoverUs` or `broadcastUs`.
  */
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
@@ -16,7 +10,7 @@ import type { FrequentCommand } from './workload.ts';
 /** The shortest time that a link keeps its state, with room for rounding. */
 const minLinkUs = 1_100;
 
-/** By role, what a node reports to the checker (`observed`) during a recovery. A gateway links clients to replicas. */
+/** By role, the observations of a recovery. */
 const recoveryObservations = {
   replica: ['becameLeader', 'restored'],
   gateway: ['connected'],
@@ -141,7 +135,6 @@ export class RuleGenerator {
       [Math.min(1, amongPeers.length) * 6, random.oneOf(amongPeers)?.event],
       [Math.min(1, observed.length) * 2, { observed: random.oneOf(observed) }],
       [Math.min(1, sometimes.length) * 2, { sometimes: random.oneOf(sometimes) }],
-      // `outcome`: a client learns the result of sending a message.
       [1, usesDisks ? { synced: of } : { observed: 'outcome' }],
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.
@@ -315,7 +308,6 @@ export class RuleGenerator {
     const short = random.durations(scaleUs / 300, scaleUs);
     const long = random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
     const brief = random.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
-    // The time that a slowed node takes for each event or packet.
     const cost = random.durations(failoverUs / 1_000, failoverUs / 100);
     const disks = usesDisks ? 1 : 0;
     return random.weighted<ScenarioFragment>([
@@ -361,8 +353,6 @@ export class RuleGenerator {
     const replicated = this.#isReplicated ? 1 : 0;
     // These partitions keep a replica connected to its clients.
     const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
-    // `bridge`: only one node reaches both sides. `ring`: each node reaches only its neighbors.
-    // `zone`: one region is cut off.
     return this.#random.weighted<ScenarioFragment>([
       [4, { split: 'nodes' }],
       [3, { isolate: target }],

@@ -1,7 +1,6 @@
 /**
- * Generates a random scenario for a protocol. First it draws the swarm configuration (a few features, such as restarts
- * or slow links, to make frequent) and a cluster. A profiling run with one crash measures that cluster, and workload
- * and faults are scaled to fit.
+ * Generates a random scenario for a protocol. First it draws the swarm configuration and a cluster. A profiling run
+ * with one crash measures that cluster, and workload and faults are scaled to fit.
  */
 import { randomFaultRates } from '../../../faults/index.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../../../run/index.ts';
@@ -18,7 +17,7 @@ import { drawOperations, drawWorkload } from './workload.ts';
 /**
  * The data of a scenario file without `chaos`. It depends only on the input and the seed.
  *
- * @throws SetupError if the stated scenario (the keys that the user wrote) does not fit the protocol.
+ * @throws SetupError if the stated scenario does not fit the protocol.
  */
 export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragment {
   const random = RandomStream.ofSeed(seed);
@@ -32,7 +31,6 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     (data.workload ?? {}) as ScenarioFragment,
   );
   const network = drawNetwork(random.fork('network'), profile, swarm, (data.network ?? {}) as ScenarioFragment);
-  // Operations are requests of users. Commands come from an operator, such as moving a room.
   const { operations, commands } = drawOperations(random.fork('operations'), profile, swarm, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
@@ -45,20 +43,18 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     network,
     disk: drawDisk(random.fork('disk'), profile, swarm),
     clocks: drawClocks(random.fork('clocks'), swarm),
-    // Events of the same microsecond run in random order.
     order: 'random',
     workload,
     operations,
     faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs, commands }),
     deadlines: { response: within, delivery: within },
-    // When the faults end, `quorum` mode repairs only a quorum. Each other replica counts as a `retire` fault.
+    // Each replica that `quorum` mode does not heal counts as a `retire` fault.
     heal: { within, ...(healsOnlyQuorum && { mode: 'quorum' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
     atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
   });
 }
 
-/** The fault budget is the damage that the protocol claims to survive. */
 function survivesLostReplicas({ protocol, scenario }: Profile): boolean {
   return protocol.faultBudget?.lostNodes === 'minority' && scenario.topology.replicas >= 3;
 }

@@ -9,7 +9,7 @@ import type { RandomStream } from '../random-stream.ts';
 
 export type TargetRole = (typeof roles)[number];
 
-/** The weight of each feature if the role is replica, gateway (a server that clients connect to) or client. */
+/** The weight of each feature if the role is replica, gateway or client. */
 const weights = {
   restarts: [3, 12, 12],
   /** Partitions and disconnects. */

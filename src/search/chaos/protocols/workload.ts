@@ -7,16 +7,12 @@ import { duration, type RandomStream, type ScenarioFragment } from '../random-st
 import type { Profile } from './profile.ts';
 import { commandsOf, type SwarmConfig } from './swarm.ts';
 
-/**
- * Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run.
- * A short trial run of the protocol (its *profile*) measures the event rate.
- */
+/** Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run. */
 const maxProfiledEvents = 4_000;
 
 /**
- * The workload takes 6 to 30 times `failoverUs` (the measured time to deliver again after a server crashes), unless the
- * scenario states its rate. Limits on events and virtual time may shorten it. `stated` is the `workload:` section that
- * the user wrote. `eventGapUs` is the mean time between two events.
+ * The workload takes 6 to 30 times `failoverUs`, unless the scenario states its rate. Limits on events and virtual time
+ * may shorten it. `stated` is the `workload:` section that the user wrote.
  */
 export function drawWorkload(
   random: RandomStream,
@@ -24,7 +20,6 @@ export function drawWorkload(
   { features }: SwarmConfig,
   stated: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
-  // Whether the protocol reports this kind of event to the checker.
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
     random.logUniform(6, 30) * failoverUs,
@@ -40,7 +35,6 @@ export function drawWorkload(
   const countOf = (feature: 'reads' | 'membership') =>
     features.has(feature) ? random.logUniform(30, 100) : random.chance(20) ? random.logUniform(2, 30) : 0;
   const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), hasNoMembers ? 10 : 0)];
-  // Numbers of other requests: reads of the history, joins and leaves, "is typing" signals, and "who is online".
   const others = {
     ...(reads > 0 && canRead && { reads }),
     ...(membership > 0 && reports('memberJoined') && { membership }),
@@ -162,8 +156,8 @@ function drawReplicas(context: CommandContext): readonly boolean[] {
   const { random } = context;
   const replicas = replicasOf(context);
   const chosen = random.oneOf(replicas);
-  // With bit rot (`rot`), all replicas but one are named. Of an odd number, that leaves an even number of
-  // voters: half of them are no quorum, and a damaged copy matters most.
+  // With bit rot, all replicas but one are named. Of an odd number, that leaves an even number of voters: half of them
+  // are no quorum, and a damaged copy matters most.
   if (context.swarm.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
   const percent = random.oneOf([0, 0, 40, 100, 100]);
   return replicas.map((replica) => random.chance(percent) || replica === chosen);
