@@ -10,4 +10,4 @@ workload: { broadcasts: 100, every: 10ms..20ms, reads: 10 }
 disk: { latency: hdd }
 
 faults:
-  - { every: 100ms..300ms, power-loss: server, restart: 20ms..100ms, atLeast: 3 }
+  - { every: 100ms..300ms, power-loss: server, restart: 20ms..100ms, at-least: 3 }

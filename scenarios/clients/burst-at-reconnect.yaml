@@ -7,4 +7,4 @@ workload: { broadcasts: 30, every: 100ms, alphabet: unicode }
 faults:
   - { every: 500ms..800ms, disconnect: c1, for: 200ms }
   - { from: 600ms, after: { observed: connected, of: c1 }, times: 3, burst: c2, messages: 20, for: 10ms }
-atLeast: { burst: 2 }
+at-least: { burst: 2 }

@@ -10,9 +10,9 @@ disk: { latency: { p50: 200us, p90: 1ms, p99: 5ms, max: 10ms }, sector: 32B, tea
 workload: { broadcasts: 300, every: 5ms..15ms, membership: 20 }
 
 faults:
-  - { every: 50ms..200ms, power-loss: client, restart: 1ms..50ms, atLeast: 5 }
+  - { every: 50ms..200ms, power-loss: client, restart: 1ms..50ms, at-least: 5 }
   - { every: 200ms..500ms, crash: client, restart: 1ms..50ms }
   - { every: 1s..2s, crash: gateway, restart: 50ms..300ms }
 
-atLeast:
+at-least:
   lost-sector: { count: 1, of: 50% }

@@ -8,6 +8,6 @@ network: { latency: zone, loss: 1%, reorder: 2% }
 workload: { broadcasts: 200, every: 5ms..15ms, membership: 60 }
 
 faults:
-  - { after: { observed: connected, of: c1 }, times: 40, wait: 0us..1ms, disconnect: c1, for: 20ms..80ms, atLeast: 5 }
-  - { after: { observed: connected, of: c2 }, times: 20, wait: 0us..5ms, crash: { gatewayOf: it }, restart: 5ms..50ms }
+  - { after: { observed: connected, of: c1 }, times: 40, wait: 0us..1ms, disconnect: c1, for: 20ms..80ms, at-least: 5 }
+  - { after: { observed: connected, of: c2 }, times: 20, wait: 0us..5ms, crash: { gateway-of: it }, restart: 5ms..50ms }
   - { every: 200ms..500ms, disconnect: client, for: 1ms..50ms }

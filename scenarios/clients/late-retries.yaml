@@ -9,9 +9,9 @@ workload: { broadcasts: 400, every: 4ms..10ms, reads: 10 }
 
 # Requests arrive, but answers do not, until other clients have sent more than the room remembers.
 faults:
-  - { every: 300ms..600ms, partition: { from: gateways, to: client }, for: 300ms..1500ms, atLeast: 3 }
+  - { every: 300ms..600ms, partition: { from: gateways, to: client }, for: 300ms..1500ms, at-least: 3 }
   - { every: 500ms..1s, half-open: client, for: 300ms..1s }
   - { every: 1s..2s, crash: leader, restart: 50ms..300ms }
 
-atLeast: { partition: 3 }
+at-least: { partition: 3 }
 sometimes: [session-expired, found-applied]

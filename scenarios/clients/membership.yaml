@@ -13,6 +13,6 @@ network: { latency: zone, loss: 1%, duplicate: 1%, reorder: 2% }
 workload: { broadcasts: 300, every: 5ms..15ms, membership: 150, reads: 20 }
 
 faults:
-  - { every: 200ms..500ms, disconnect: client, for: 10ms..400ms, atLeast: 3 }
+  - { every: 200ms..500ms, disconnect: client, for: 10ms..400ms, at-least: 3 }
   - { every: 700ms..1500ms, crash: leader, restart: 50ms..300ms }
   - { every: 1s..2s, crash: gateway, restart: 50ms..300ms }

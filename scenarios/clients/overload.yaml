@@ -10,8 +10,8 @@ workload: { broadcasts: 800, every: 1ms..4ms, reads: 20, refused: 60% }
 
 # When the disks work again, retries from the time of the stall must not keep the shard overloaded.
 faults:
-  - { at: 500ms, disk-stall: replicas, for: 600ms, atLeast: 1 }
-  - { at: 900ms, storm: clients, for: 10ms..100ms, jitter: 0ms..10ms, atLeast: 1 }
+  - { at: 500ms, disk-stall: replicas, for: 600ms, at-least: 1 }
+  - { at: 900ms, storm: clients, for: 10ms..100ms, jitter: 0ms..10ms, at-least: 1 }
   - { at: 2s, disk-stall: leader, for: 300ms }
 
 sometimes: [leader-overloaded, connection-deferred]

@@ -10,9 +10,9 @@ workload: { broadcasts: 200, every: 10ms..20ms }
 settings: { page: 2, window: 3, cache: 4 }
 
 faults:
-  - { every: 100ms..300ms, disconnect: client, for: 200ms..1s, atLeast: 5 }
+  - { every: 100ms..300ms, disconnect: client, for: 200ms..1s, at-least: 5 }
   # A crash takes all that a client knew. It comes back as another session.
-  - { every: 500ms..1s, crash: client, restart: 50ms..300ms, atLeast: 1 }
+  - { every: 500ms..1s, crash: client, restart: 50ms..300ms, at-least: 1 }
 
 # c2 leaves before it has seen a message, and speaks while it is away.
 operations:

@@ -14,8 +14,8 @@ faults:
     times: 12
     power-loss: it
     restart: 50ms..200ms
-    atLeast: 2
-atLeast:
+    at-least: 2
+at-least:
   lost-sector: { count: 1, of: 50% }
 
 # The server gives the positions of lost messages to other messages. So the order breaks too, and

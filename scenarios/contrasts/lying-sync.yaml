@@ -8,8 +8,8 @@ disk: { latency: ssd, sector: 64B, lie: 2% }
 workload: { broadcasts: 200, every: 8ms..16ms }
 
 faults:
-  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, atLeast: 2 }
+  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, at-least: 2 }
 
-atLeast: { lying-sync: { count: 1, of: 80% } }
+at-least: { lying-sync: { count: 1, of: 80% } }
 # No protocol survives this. Lost positions are given to other messages, so order and reads break too.
 expect: { violated: [persisted, all-or-nothing, ordered, no-stale-reads] }

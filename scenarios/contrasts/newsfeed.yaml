@@ -8,6 +8,6 @@ topology: { clients: 8, rooms: 2 }
 network: { latency: zone, loss: 3%, reorder: 3% }
 
 workload: { broadcasts: 200, every: 5ms..15ms }
-atLeast: { drop: 10 }
+at-least: { drop: 10 }
 
 expect: { violated: [ordered, all-or-nothing, persisted] }

@@ -10,8 +10,8 @@ workload: { broadcasts: 20, every: 20ms..40ms, senders: [c1], size: 1KiB..2KiB }
 
 faults:
   # Right after the first message, while the last write is most of the disk.
-  - { after: { observed: delivered }, rot: replica, exempt: nothing, atLeast: 1 }
-  - { after: { observed: delivered }, wait: 5ms, power-loss: replica, restart: 20ms, atLeast: 1 }
+  - { after: { observed: delivered }, rot: replica, exempt: nothing, at-least: 1 }
+  - { after: { observed: delivered }, wait: 5ms, power-loss: replica, restart: 20ms, at-least: 1 }
 
-atLeast: { rot-of-last-batch: { count: 1, of: 50% } }
+at-least: { rot-of-last-batch: { count: 1, of: 50% } }
 expect: { violated: [persisted, ordered, no-stale-reads] }

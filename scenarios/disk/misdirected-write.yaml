@@ -8,7 +8,7 @@ disk: { sector: 64B, misdirect: 5% }
 workload: { broadcasts: 200, every: 10ms..20ms }
 
 faults:
-  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, atLeast: 2 }
+  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, at-least: 2 }
 
 # No protocol has to survive this. Nothing is due any more, but nothing wrong may be said.
-atLeast: { misdirected-write: { count: 1, of: 80% } }
+at-least: { misdirected-write: { count: 1, of: 80% } }

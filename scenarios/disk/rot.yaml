@@ -11,8 +11,8 @@ workload: { broadcasts: 400, every: 5ms..10ms, size: 20B..80B, reads: 30 }
 settings: { segmentBytes: 2048, snapshotBytes: 4096, chunkBytes: 1024, cache: 4, page: 4, append: 8 }
 
 faults:
-  - { every: 100ms..300ms, rot: replica, atLeast: 2 }
-  - { every: 200ms..500ms, crash: replica, restart: 20ms..200ms, atLeast: 2 }
-  - { every: 500ms..1s, power-loss: leader, restart: 20ms..200ms, atLeast: 1 }
+  - { every: 100ms..300ms, rot: replica, at-least: 2 }
+  - { every: 200ms..500ms, crash: replica, restart: 20ms..200ms, at-least: 2 }
+  - { every: 500ms..1s, power-loss: leader, restart: 20ms..200ms, at-least: 1 }
 
 sometimes: [damage-found]

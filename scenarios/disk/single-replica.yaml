@@ -9,10 +9,10 @@ disk: { latency: hdd, sector: 64B }
 workload: { broadcasts: 200, every: 10ms..20ms, size: 40B..200B, reads: 20 }
 
 faults:
-  - { every: 300ms..700ms, crash: replica, restart: 50ms..200ms, atLeast: 2 }
-  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, atLeast: 2 }
+  - { every: 300ms..700ms, crash: replica, restart: 50ms..200ms, at-least: 2 }
+  - { every: 300ms..700ms, power-loss: replica, restart: 50ms..200ms, at-least: 2 }
 
-atLeast:
+at-least:
   lost-sector: { count: 1, of: 50% }
   torn-write: { count: 1, of: 10% }
 sometimes: [duplicate-dropped]

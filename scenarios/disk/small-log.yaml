@@ -14,11 +14,11 @@ disk: { latency: { p50: 200us, p90: 1ms, p99: 5ms, max: 10ms }, sector: 16B }
 workload: { broadcasts: 120, every: 5ms..15ms, size: 10B..60B, reads: 10, membership: 10 }
 
 faults:
-  - { every: 20ms..100ms, power-loss: replica, restart: 1ms..20ms, atLeast: 5 }
-  - { every: 50ms..200ms, crash: replica, restart: 1ms..20ms, atLeast: 3 }
-  - { every: 200ms..500ms, power-loss: replicas, restart: 1ms..50ms, atLeast: 1 }
+  - { every: 20ms..100ms, power-loss: replica, restart: 1ms..20ms, at-least: 5 }
+  - { every: 50ms..200ms, crash: replica, restart: 1ms..20ms, at-least: 3 }
+  - { every: 200ms..500ms, power-loss: replicas, restart: 1ms..50ms, at-least: 1 }
 
-atLeast:
+at-least:
   lost-sector: { count: 1, of: 50% }
   torn-write: { count: 1, of: 50% }
   lost-directory-entry: { count: 1, of: 50% }

@@ -9,7 +9,7 @@ workload: { broadcasts: 300, every: 5ms..10ms, size: 20B..80B, reads: 20, member
 settings: { segmentBytes: 1024, snapshotBytes: 2048, chunkBytes: 512, cache: 4, page: 4, window: 8, append: 4 }
 
 faults:
-  - { every: 300ms..800ms, crash: replica, restart: 300ms..1s, atLeast: 2 }
-  - { every: 500ms..1s, power-loss: replica, restart: 20ms..500ms, atLeast: 1 }
+  - { every: 300ms..800ms, crash: replica, restart: 300ms..1s, at-least: 2 }
+  - { every: 500ms..1s, power-loss: replica, restart: 20ms..500ms, at-least: 1 }
 
 sometimes: [snapshot-taken, snapshot-received]

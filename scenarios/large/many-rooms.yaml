@@ -6,7 +6,7 @@ large: true
 topology: { shards: 8, replicas: 3, gateways: 20, clients: 20000, rooms: 2000, members: skewed }
 settings: { helloUs: 5000000, retryUs: 600000 }
 network:
-  latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
-  loss: { client-gateway: 0.1% }
+  latency: { client-server: mobile, gateway-replica: zone, server-server: zone }
+  loss: { client-server: 0.1% }
 deadlines: { delivery: 10s }
 workload: { broadcasts: 500, every: 1ms..3ms }

@@ -6,9 +6,9 @@ large: true
 topology: { shards: 1, replicas: 3, gateways: 50, clients: 100000, rooms: 1 }
 settings: { batchUs: 200000, helloUs: 5000000, retryUs: 600000, window: 64 }
 network:
-  latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
-  loss: { client-gateway: 0.1% }
-  duplicate: { client-gateway: 0.1% }
+  latency: { client-server: mobile, gateway-replica: zone, server-server: zone }
+  loss: { client-server: 0.1% }
+  duplicate: { client-server: 0.1% }
 deadlines: { delivery: 15s }
 workload: { broadcasts: 100, every: 10ms..30ms }
 

@@ -6,9 +6,9 @@ large: true
 topology: { shards: 1, replicas: 3, gateways: 500, clients: 1000000, rooms: 1 }
 settings: { batchUs: 200000, helloUs: 5000000, retryUs: 600000 }
 network:
-  latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone }
-  loss: { client-gateway: 0.1% }
-  duplicate: { client-gateway: 0.1% }
+  latency: { client-server: mobile, gateway-replica: zone, server-server: zone }
+  loss: { client-server: 0.1% }
+  duplicate: { client-server: 0.1% }
 deadlines: { delivery: 10s }
 workload: { broadcasts: 10, every: 10ms..30ms }
 

@@ -5,7 +5,7 @@ protocol: rooms
 large: true
 topology: { shards: 1, replicas: 3, gateways: 10, clients: 100000, rooms: 1 }
 settings: { batchUs: 200000, helloUs: 5000000, retryUs: 600000 }
-network: { latency: { client-gateway: mobile, gateway-replica: zone, replica-replica: zone } }
+network: { latency: { client-server: mobile, gateway-replica: zone, server-server: zone } }
 workload: { broadcasts: 40, every: 50ms..150ms }
 deadlines: { delivery: 15s }
 
@@ -13,4 +13,4 @@ faults:
   - { at: 1s, crash: gw1, restart: 3s }
   - { at: 1s, crash: gw2, restart: 3s }
 
-atLeast: { crash: 2 }
+at-least: { crash: 2 }

@@ -6,4 +6,4 @@ topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, bandwidth: { rate: 64KiB/s, buffer: 8KiB } }
 workload: { broadcasts: 100, every: 20ms..40ms, size: 200B..2KiB, reads: 20 }
 
-atLeast: { queued: 100, tail-drop: 10 }
+at-least: { queued: 100, tail-drop: 10 }

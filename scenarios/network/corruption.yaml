@@ -8,4 +8,4 @@ topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 network: { latency: zone, wire: encoded, corrupt: 2%, duplicate: 1% }
 workload: { broadcasts: 200, every: 5ms..15ms, size: 16B..500B, reads: 20, membership: 10 }
 
-atLeast: { corrupt: 15 }
+at-least: { corrupt: 15 }

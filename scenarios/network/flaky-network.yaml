@@ -6,9 +6,9 @@ topology: { shards: 1, replicas: 3, gateways: 2, clients: 8, rooms: 2 }
 
 # A retry is a packet too, and may be lost or duplicated again.
 network: { latency: zone, loss: 3%, duplicate: 2%, reorder: 3% }
-order: random
+event-order: random
 workload: { broadcasts: 200, every: 5ms..15ms, senders: skewed, reads: 20 }
 
 # A run without these faults would prove nothing: it counts as vacuous, not as held.
-atLeast: { drop: 30, duplicate: 20, reorder: 30 }
+at-least: { drop: 30, duplicate: 20, reorder: 30 }
 sometimes: [duplicate-dropped]

@@ -7,7 +7,7 @@ network: { latency: zone, loss: 0.5% }
 workload: { broadcasts: 300, every: 10ms..20ms, reads: 20 }
 
 faults:
-  - { every: 600ms..1200ms, grey: leader, loss: 40%, delay: 20ms..200ms, for: 500ms..1500ms, atLeast: 2 }
+  - { every: 600ms..1200ms, grey: leader, loss: 40%, delay: 20ms..200ms, for: 500ms..1500ms, at-least: 2 }
   - { every: 900ms..1800ms, grey: server, loss: 20%, delay: 10ms..100ms, for: 500ms..1s }
 
-atLeast: { grey-drop: 20 }
+at-least: { grey-drop: 20 }

@@ -7,5 +7,5 @@ network: { latency: zone, loss: 1% }
 workload: { broadcasts: 300, every: 10ms..20ms }
 
 faults:
-  - { every: 200ms..500ms, half-open: client, for: 300ms..3s, atLeast: 4 }
+  - { every: 200ms..500ms, half-open: client, for: 300ms..3s, at-least: 4 }
   - { every: 500ms..1s, partition: { from: gateway, to: client }, for: 300ms..2s }

@@ -20,5 +20,5 @@ faults:
   # What it wrote as leader reaches the disk only after another replica leads.
   - { every: 600ms..1200ms, disk-stall: leader, for: 300ms..1s }
 
-atLeast: { partition: 2 }
+at-least: { partition: 2 }
 sometimes: [stepped-down, divergent-tail-cut]

@@ -8,10 +8,10 @@ workload: { broadcasts: 200, every: 10ms..20ms, reads: 20 }
 
 faults:
   # Two halves, and one replica that reaches both.
-  - { every: 1s..2s, partition: { bridge: replica }, for: 200ms..800ms, atLeast: 1 }
+  - { every: 1s..2s, partition: { bridge: replica }, for: 200ms..800ms, at-least: 1 }
   # Each replica hears only one other, so each sees another majority.
-  - { every: 1s..2s, partition: { ring: replicas }, for: 200ms..800ms, atLeast: 1 }
+  - { every: 1s..2s, partition: { ring: replicas }, for: 200ms..800ms, at-least: 1 }
   # Cut and mended again faster than an election takes.
-  - { every: 1s..2s, flap: { isolate: replica }, down: 20ms..100ms, up: 20ms..100ms, for: 300ms..1s, atLeast: 1 }
+  - { every: 1s..2s, flap: { isolate: replica }, down: 20ms..100ms, up: 20ms..100ms, for: 300ms..1s, at-least: 1 }
 
-atLeast: { partition: 2, flap: 1, cut: 20 }
+at-least: { partition: 2, flap: 1, cut: 20 }

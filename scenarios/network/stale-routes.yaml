@@ -16,8 +16,8 @@ operations:
 
 # Both gateways still get requests from clients, and forward them when they are back.
 faults:
-  - { at: 700ms, partition: { between: [gw2, replicas] }, for: 800ms..1500ms, atLeast: 1 }
-  - { at: 750ms, pause: gw3, for: 800ms..1500ms, atLeast: 1 }
+  - { at: 700ms, partition: { between: [gw2, replicas] }, for: 800ms..1500ms, at-least: 1 }
+  - { at: 750ms, pause: gw3, for: 800ms..1500ms, at-least: 1 }
   - { every: 1s..2s, crash: leader, restart: 50ms..300ms }
 
 sometimes: [room-rerouted]

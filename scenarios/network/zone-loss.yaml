@@ -15,8 +15,8 @@ network:
     west: { nodes: [s1r3, gw3, c7..c9], to: { north: { p50: 2ms, p90: 3ms, p99: 8ms, max: 50ms } } }
 
 faults:
-  - { every: 1500ms..2500ms, partition: { zone: any }, for: 500ms..1s, atLeast: 1 }
-  - { at: 2s, power-loss: [s1r2, gw2], restart: 800ms..1500ms, atLeast: 1 }
+  - { every: 1500ms..2500ms, partition: { zone: any }, for: 500ms..1s, at-least: 1 }
+  - { at: 2s, power-loss: [s1r2, gw2], restart: 800ms..1500ms, at-least: 1 }
 
-atLeast: { cut: 20 }
+at-least: { cut: 20 }
 sometimes: [committed-for-predecessor]

@@ -8,5 +8,5 @@ topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 50ms..150ms, reads: 3 }
 faults:
   # Often while the server saves a message.
-  - { after: { received: data, to: server }, nth: 6, times: 8, wait: 0us..3ms, power-loss: it, restart: 100ms..300ms, atLeast: 3 }
-atLeast: { lost-directory-entry: { count: 1, of: 30% } }
+  - { after: { received: data, to: server }, nth: 6, times: 8, wait: 0us..3ms, power-loss: it, restart: 100ms..300ms, at-least: 3 }
+at-least: { lost-directory-entry: { count: 1, of: 30% } }

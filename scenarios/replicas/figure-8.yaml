@@ -12,7 +12,7 @@ settings: { append: 1, pipeline: 1, electionUs: 60000, heartbeatUs: 10000 }
 
 faults:
   # The leader writes entries that no other replica gets,
-  - { every: 150ms..400ms, partition: { from: leader, to: replicas }, for: 20ms..200ms, atLeast: 1 }
+  - { every: 150ms..400ms, partition: { from: leader, to: replicas }, for: 20ms..200ms, at-least: 1 }
   # and loses power when its term has just begun.
   - { after: { observed: becameLeader }, times: 60, wait: 0us..30ms, power-loss: it, restart: 1ms..300ms }
   - { every: 200ms..500ms, power-loss: replicas, restart: 1ms..100ms }

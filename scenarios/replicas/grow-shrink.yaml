@@ -15,8 +15,8 @@ operations:
   - { at: 3600ms, node: s1r1, command: voters, arguments: { replicas: 4 } }
 
 faults:
-  - { every: 400ms..900ms, crash: leader, restart: 10ms..200ms, atLeast: 2 }
-  - { every: 400ms..900ms, power-loss: replica, restart: 10ms..200ms, atLeast: 1 }
-  - { every: 500ms..1s, partition: { isolate: replica }, for: 100ms..400ms, atLeast: 1 }
+  - { every: 400ms..900ms, crash: leader, restart: 10ms..200ms, at-least: 2 }
+  - { every: 400ms..900ms, power-loss: replica, restart: 10ms..200ms, at-least: 1 }
+  - { every: 500ms..1s, partition: { isolate: replica }, for: 100ms..400ms, at-least: 1 }
 
 sometimes: [voters-changed, removed-leader-left, transferee-elected]

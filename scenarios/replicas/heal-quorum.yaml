@@ -19,4 +19,4 @@ faults:
   - { every: 500ms..1500ms, pause: replica, for: 100ms..2s }
 
 heal: { mode: quorum }
-atLeast: { retire: 1 }
+at-least: { retire: 1 }

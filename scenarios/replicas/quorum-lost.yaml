@@ -9,8 +9,8 @@ disk: { latency: hdd, sector: 64B }
 workload: { broadcasts: 100, every: 5ms..15ms, reads: 10 }
 
 faults:
-  - { at: 700ms, power-loss: [s1r2, s1r3], restart: never, atLeast: 1 }
+  - { at: 700ms, power-loss: [s1r2, s1r3], restart: never, at-least: 1 }
 
 heal: { within: 5s }
-atLeast: { retire: 2 }
+at-least: { retire: 2 }
 expect: stuck

@@ -20,5 +20,5 @@ operations:
   - { at: 2200ms, client: c2, read: general~2 }
 
 faults:
-  - { at: 600ms, crash: s1r2, restart: 1500ms..2500ms, atLeast: 1 }
+  - { at: 600ms, crash: s1r2, restart: 1500ms..2500ms, at-least: 1 }
   - { every: 700ms..1500ms, crash: leader, restart: 50ms..200ms }

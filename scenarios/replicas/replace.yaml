@@ -16,9 +16,9 @@ operations:
   - { at: 3500ms, node: s1r4, command: voters, arguments: { replicas: 1 4 5 } }
 
 faults:
-  - { at: 800ms, wipe: s1r3, atLeast: 1 }
-  - { at: 3s, wipe: s1r2, atLeast: 1 }
-  - { every: 900ms..1500ms, power-loss: leader, restart: 10ms..100ms, atLeast: 1 }
+  - { at: 800ms, wipe: s1r3, at-least: 1 }
+  - { at: 3s, wipe: s1r2, at-least: 1 }
+  - { every: 900ms..1500ms, power-loss: leader, restart: 10ms..100ms, at-least: 1 }
 
-atLeast: { wipe: 2 }
+at-least: { wipe: 2 }
 sometimes: [voters-changed]

@@ -13,8 +13,8 @@ operations:
   - { at: 2600ms, node: s1r1, command: lead }
 
 faults:
-  - { at: 700ms, crash: s1r1, restart: 50ms..200ms, atLeast: 1 }
-  - { at: 1400ms, crash: s1r2, restart: 50ms..200ms, atLeast: 1 }
-  - { at: 2100ms, crash: s1r3, restart: 50ms..200ms, atLeast: 1 }
+  - { at: 700ms, crash: s1r1, restart: 50ms..200ms, at-least: 1 }
+  - { at: 1400ms, crash: s1r2, restart: 50ms..200ms, at-least: 1 }
+  - { at: 2100ms, crash: s1r3, restart: 50ms..200ms, at-least: 1 }
 
 sometimes: [transferee-elected]

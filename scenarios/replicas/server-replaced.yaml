@@ -11,7 +11,7 @@ operations:
   - { at: 3s, node: s1r4, command: voters, arguments: { replicas: 2 3 4 } }
 
 faults:
-  - { at: 1s, wipe: s1r1, atLeast: 1 }
+  - { at: 1s, wipe: s1r1, at-least: 1 }
   - { at: 8s, crash: leader, restart: 100ms..500ms }
 
 deadlines: { delivery: 20s }

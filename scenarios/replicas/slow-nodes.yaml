@@ -9,10 +9,10 @@ workload: { broadcasts: 200, every: 5ms..15ms, reads: 20 }
 
 faults:
   # Slower than packets arrive: queues grow, and answers come after the sender has given up.
-  - { every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s, atLeast: 2 }
-  - { every: 500ms..1s, slow: gateway, cost: 1ms..10ms, for: 200ms..800ms, atLeast: 1 }
+  - { every: 400ms..800ms, slow: replica, cost: 1ms..20ms, for: 200ms..1s, at-least: 2 }
+  - { every: 500ms..1s, slow: gateway, cost: 1ms..10ms, for: 200ms..800ms, at-least: 1 }
   - { every: 1s..2s, slow: client, cost: 5ms..50ms, for: 500ms..2s }
   # A slow leader that loses power also loses its queue.
-  - { every: 1s..2s, power-loss: leader, restart: 10ms..200ms, atLeast: 1 }
+  - { every: 1s..2s, power-loss: leader, restart: 10ms..200ms, at-least: 1 }
 
-atLeast: { slow: 3 }
+at-least: { slow: 3 }

@@ -67,7 +67,7 @@ export class LoadedScenario {
  * @throws InputError with every mistake in the scenario, by file, line and column.
  * @example
  * const lossy = loadScenario('tutti.yaml', { set: ['network.loss=5%'] });
- * lossy.scenario.network['client-gateway'].lossPpm; // 50_000
+ * lossy.scenario.network['client-server'].lossPpm; // 50_000
  */
 export function loadScenario(scenario: ScenarioSource, options: LoadOptions = {}): LoadedScenario {
   rejectUnknownOptions('loadScenario', options, { protocol: true, set: true });

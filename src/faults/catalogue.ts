@@ -1,12 +1,12 @@
 /**
  * The fault catalogue: every fault that can be simulated, with its setting, its default and the IDs of its random
- * decisions. `tutti list` prints it, and scenarios use its names in `atLeast` (minimum counts of faults).
+ * decisions. `tutti list` prints it, and scenarios use its names in `at-least` (minimum counts of faults).
  */
 import type { Scenario } from '../scenario/types.ts';
 
 /** A fault, or a counted consequence of one. */
 export interface CatalogueEntry {
-  /** The name in the report's `faults` and in a scenario's `atLeast`. */
+  /** The name in the report's `faults` and in a scenario's `at-least`. */
   readonly name: string;
   readonly category: 'network' | 'node' | 'client' | 'disk' | 'clock';
   readonly summary: string;
@@ -197,7 +197,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'failed-read',
     summary: 'A read, or a query for size or names, fails.',
-    setting: 'disk: { failRead: 0.1% }',
+    setting: 'disk: { fail-read: 0.1% }',
     default: '0%',
     decisionId: 'OPERATION NODE FILES #n failure',
     scenario: 'disk-errors',
@@ -205,7 +205,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'failed-write',
     summary: 'A write, truncation, rename or removal fails; it may have taken effect.',
-    setting: 'disk: { failWrite: 0.1% }',
+    setting: 'disk: { fail-write: 0.1% }',
     default: '0%',
     decisionId: 'OPERATION NODE FILES #n failure',
     scenario: 'disk-errors',
@@ -213,7 +213,7 @@ const diskFaults = entriesOf('disk', [
   {
     name: 'failed-sync',
     summary: 'A sync fails, and the disk forgets that the data still has to be written: a later sync does not help.',
-    setting: 'disk: { failSync: 0.1% }',
+    setting: 'disk: { fail-sync: 0.1% }',
     default: '0%',
     decisionId: 'sync NODE FILES #n failure',
     scenario: 'disk-errors',
@@ -330,8 +330,8 @@ const networkFaults = entriesOf('network', [
     // `heal` is the point of a run at which all faults end.
     name: 'straggler',
     summary: 'Another copy of a packet arrives seconds or minutes later, even after heal.',
-    setting: 'network: { straggle: 0.1%, straggler: 10s..10m }',
-    default: '0%; straggler: 10s..10m',
+    setting: 'network: { straggle: 0.1%, straggle-delay: 10s..10m }',
+    default: '0%; straggle-delay: 10s..10m',
     decisionId: 'send FROM>TO KIND [KEY] #n straggle',
     scenario: 'stragglers',
   },
@@ -406,7 +406,7 @@ const linkFaults = entriesOf('network', [
   {
     name: 'hold',
     summary: 'Packets are held until a chosen event happens, or for a maximum time.',
-    setting: 'faults: [{ at: 0s, hold: { from: gw1, to: r1 }, releaseOn: { observed: applied, of: r2 }, for: 5s }]',
+    setting: 'faults: [{ at: 0s, hold: { from: gw1, to: r1 }, release-on: { observed: applied, of: r2 }, for: 5s }]',
     default: 'no rule; for: 1s..2s',
     decisionId: 'fault hold-TARGET #n happens, … gap, … target, … other, … lasts',
     scenario: 'clogs',
@@ -455,9 +455,9 @@ const linkFaults = entriesOf('network', [
 
 const nodeFaults = entriesOf('node', [
   {
-    name: 'order',
+    name: 'event-order',
     summary: 'Events that are due in the same microsecond happen in a random order.',
-    setting: 'order: random',
+    setting: 'event-order: random',
     default: 'fifo',
     decisionId:
       'send FROM>TO KIND [KEY] #n order, … copy 2 order; OPERATION NODE FILES #n order; timer NODE/BOOT NAME #n order',
@@ -550,7 +550,7 @@ export const catalogue: readonly CatalogueEntry[] = [
   ...clockFaults,
 ];
 
-/** The names that a scenario's `atLeast` may use. */
+/** The names that a scenario's `at-least` may use. */
 export const faultCounterNames: readonly string[] = catalogue
   .filter(({ isCounted }) => isCounted)
   .map(({ name }) => name);
@@ -560,7 +560,7 @@ const allPpm = 1_000_000;
 /** The random faults of a scenario, with their probability per packet or disk operation in parts per million. */
 export function randomFaultRates({ network, disk }: Scenario): readonly (readonly [string, number])[] {
   // A gateway is a server between clients and replicas.
-  const links = [network['client-gateway'], network['gateway-replica'], network['replica-replica']];
+  const links = [network['client-server'], network['gateway-replica'], network['server-server']];
   return [
     ['drop', Math.max(...links.map(({ lossPpm }) => lossPpm))],
     ['duplicate', Math.max(...links.map(({ duplicatePpm }) => duplicatePpm))],

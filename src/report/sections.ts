@@ -156,8 +156,9 @@ function generatedLines(scenario: NonNullable<RunResult['generatedScenario']>): 
   return generatedSections.flatMap((key) => {
     const value = key === 'workload' ? generatedWorkload(scenario[key]) : scenario[key];
     if (value === undefined) return [];
-    // Every generated fault has `atLeast: 0` (it need not happen), so that key is left out.
-    if (Array.isArray(value)) return [`${key}:`, ...value.map(({ atLeast: _, ...entry }) => `  - ${flowYaml(entry)}`)];
+    // Every generated fault has `at-least: 0` (it need not happen), so that key is left out.
+    if (Array.isArray(value))
+      return [`${key}:`, ...value.map(({ 'at-least': _, ...entry }) => `  - ${flowYaml(entry)}`)];
     return wrapItems(`${key}: ${flowYaml(value)}`.split(', ')).map((line, nth) => (nth === 0 ? line : `  ${line}`));
   });
 }

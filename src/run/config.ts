@@ -25,9 +25,9 @@ export function topologyOf(scenario: Scenario, protocol: SystemUnderTest): Topol
 export function networkOf(scenario: Scenario, nodesByRegion: ReadonlyMap<string, readonly NodeId[]>): NetworkModel {
   const { network } = scenario;
   return {
-    'client-gateway': linkOf(network['client-gateway']),
+    'client-server': linkOf(network['client-server']),
     'gateway-replica': linkOf(network['gateway-replica']),
-    'replica-replica': linkOf(network['replica-replica']),
+    'server-server': linkOf(network['server-server']),
     stragglerUs: network.stragglerUs,
     regions: network.regions.length === 0 ? undefined : regionsOf(scenario, nodesByRegion),
   };

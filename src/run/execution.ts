@@ -319,7 +319,7 @@ function createSimulator(
       tracer,
       checkpoints,
       hashesStates,
-      order: scenario.order,
+      order: scenario.eventOrder,
       keepGoing,
     });
   try {

@@ -40,9 +40,9 @@ function missingLinks({ network }: Scenario, { name }: SystemUnderTest, nodes: N
 
 /** A link joins a node of the first role to another node of any listed role, including the first. */
 const rolesAtEnds: Readonly<Record<RolePair, readonly [Role, ...Role[]]>> = {
-  'client-gateway': ['client', 'gateway', 'replica'],
+  'client-server': ['client', 'gateway', 'replica'],
   'gateway-replica': ['gateway', 'replica'],
-  'replica-replica': ['replica'],
+  'server-server': ['replica'],
 };
 
 function hasLinks(link: RolePair, nodes: Nodes): boolean {

@@ -111,7 +111,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   return unmet;
 }
 
-/** Leaves out faults with `atLeast: 0`. */
+/** Leaves out faults with `at-least: 0`. */
 function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): readonly ConfiguredFault[] {
   const configured: ConfiguredFault[] = [];
   for (const [rule, name] of nemesis.labels.entries()) {
@@ -162,11 +162,11 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
     case 'sometimes':
       return `"${name}" never happened (to allow this, remove it from \`sometimes\`)`;
     case 'fault-rule':
-      return `fault "${name}" never happened (to allow this, add \`atLeast: 0\` to the fault)`;
+      return `fault "${name}" never happened (to allow this, add \`at-least: 0\` to the fault)`;
     case 'fault-setting':
-      return `fault "${name}" never happened (to allow this, write \`atLeast: { ${name}: 0 }\`)`;
+      return `fault "${name}" never happened (to allow this, write \`at-least: { ${name}: 0 }\`)`;
     case 'trigger':
-      return `the event that "${name}" waits for never happened (to allow this, add \`atLeast: 0\` to the fault)`;
+      return `the event that "${name}" waits for never happened (to allow this, add \`at-least: 0\` to the fault)`;
     case 'at-least':
       return `"${name}" happened ${found} times, at least ${wanted} required`;
   }

@@ -76,7 +76,7 @@ export function checkNames(
   const { mutant, expect } = parts;
   const hasMutant =
     mutant !== undefined && check.checkInProtocol(mutant, ['mutant'], (protocol) => protocol.mutants, 'mutant');
-  for (const name of source.keysAt(['atLeast'])) check.checkKnown(name, ['atLeast', name], names.counters, 'counter');
+  for (const name of source.keysAt(['at-least'])) check.checkKnown(name, ['at-least', name], names.counters, 'counter');
   const expected = expect?.kind === 'violated' && !isUnknownProtocol ? expect.names : [];
   for (const [index, name] of expected.entries()) {
     check.checkKnown(name, ['expect', 'violated', index], [...findingKinds, ...names.properties], 'finding');

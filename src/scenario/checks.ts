@@ -100,7 +100,7 @@ class SectionChecker {
     }
   }
 
-  /** `straggler` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
+  /** `straggle-delay` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
   checkNetwork(): void {
     for (const { name: region, members } of this.#scenario.network?.regions ?? []) {
       for (const [index, member] of members.entries()) {
@@ -112,10 +112,10 @@ class SectionChecker {
         });
       }
     }
-    const path = ['network', 'straggler'];
+    const path = ['network', 'straggle-delay'];
     if (this.#scenario.network === undefined || !this.#source.has(path)) return;
     if (this.#source.has(['network', 'straggle'])) return;
-    this.#addError(path, '`straggler` has no effect without straggle', 'add straggle: 1%');
+    this.#addError(path, '`straggle-delay` has no effect without straggle', 'add straggle: 1%');
   }
 
   checkOperation(planned: PlannedOperation, path: Path): void {
@@ -233,7 +233,7 @@ class SectionChecker {
 /** A target and its path in the entry. */
 export type LocatedTarget = readonly [target: Target, at: Path];
 
-/** The targets of a fault, and the clients of `gatewayOf`. */
+/** The targets of a fault, and the clients of `gateway-of`. */
 export function targetsOf(action: FaultAction): readonly LocatedTarget[] {
   return directTargetsOf(action).flatMap(withClient);
 }
@@ -262,7 +262,7 @@ function directTargetsOf(action: FaultAction): readonly LocatedTarget[] {
   }
 }
 
-/** The events of `after`, `between` and `releaseOn`, each with its path in the entry. */
+/** The events of `after`, `between` and `release-on`, each with its path in the entry. */
 export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, Path])[] {
   const { timing } = rule;
   const events: (readonly [EventPattern, Path])[] = [];
@@ -270,7 +270,7 @@ export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPatte
   if (timing.kind === 'every') {
     for (const [nth, event] of (timing.between ?? []).entries()) events.push([event, ['between', nth]]);
   }
-  if (rule.verb === 'hold') events.push([rule.releaseOn, ['releaseOn']]);
+  if (rule.verb === 'hold') events.push([rule.releaseOn, ['release-on']]);
   return events;
 }
 
@@ -292,5 +292,5 @@ function eventTargetsOf(event: EventPattern, path: Path): readonly LocatedTarget
 
 function withClient(located: LocatedTarget): readonly LocatedTarget[] {
   const [target, at] = located;
-  return target.kind === 'gateway-of' ? [located, [target.client, [...at, 'gatewayOf']]] : [located];
+  return target.kind === 'gateway-of' ? [located, [target.client, [...at, 'gateway-of']]] : [located];
 }

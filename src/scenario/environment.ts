@@ -135,7 +135,7 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
   return { value: { kind: 'named', names } as const };
 }
 
-export const rolePairs: readonly RolePair[] = ['client-gateway', 'gateway-replica', 'replica-replica'];
+export const rolePairs: readonly RolePair[] = ['client-server', 'gateway-replica', 'server-server'];
 
 /** For pairs of roles that a file does not name. */
 const defaultLink: LinkPlan = {
@@ -176,9 +176,9 @@ const linkLatency = latencyOf(linkLatencies);
 function perRolePair<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
   const forAll = single.transform((value) => new Map(rolePairs.map((link) => [link, value] as const)));
   const byRolePair = mapping({
-    'client-gateway': single.optional().describe('Links with a client at one end.'),
+    'client-server': single.optional().describe('Links with a client at one end.'),
     'gateway-replica': single.optional().describe('Links between a gateway and a replica.'),
-    'replica-replica': single.optional().describe('Links between replicas.'),
+    'server-server': single.optional().describe('All other links: between replicas, or between server programs.'),
   }).transform((input) => new Map(rolePairs.map((link) => [link, input[link] ?? defaultValue] as const)));
   return oneOf<ReadonlyMap<RolePair, Value>>([forAll, byRolePair], (value) =>
     isMapping(value) && !sortedKeys(value).some((key) => singleValueKeys.includes(key)) ? byRolePair : forAll,
@@ -209,7 +209,7 @@ export const networkSchema = mapping({
   duplicate: faultFraction('Fraction of packets that arrive twice'),
   reorder: faultFraction('Fraction of packets that later packets overtake'),
   straggle: faultFraction('Fraction of packets of which another copy arrives much later'),
-  straggler: quantityRange(duration)
+  'straggle-delay': quantityRange(duration)
     .refine(({ min }) => min > 0, 'expected more than 0s')
     .prefault('10s..10m')
     .describe('How much later such a copy arrives.'),
@@ -242,11 +242,11 @@ export const networkSchema = mapping({
     );
   }
   return {
-    'client-gateway': plan('client-gateway'),
+    'client-server': plan('client-server'),
     'gateway-replica': plan('gateway-replica'),
-    'replica-replica': plan('replica-replica'),
+    'server-server': plan('server-server'),
     wire: input.wire,
-    stragglerUs: input.straggler,
+    stragglerUs: input['straggle-delay'],
     regions: input.regions,
   };
 });
@@ -261,12 +261,12 @@ export const diskSchema = mapping({
     .refine((bytes) => bytes > 0, 'a sector holds at least 1B')
     .prefault('512B')
     .describe('Sector size. A power loss keeps or loses whole sectors.'),
-  failRead: diskFraction('Fraction of reads that fail.'),
-  failWrite: diskFraction(
+  'fail-read': diskFraction('Fraction of reads that fail.'),
+  'fail-write': diskFraction(
     'Fraction of writes, truncations, renames and removals that fail. A failed one may have been done.',
   ),
-  failSync: diskFraction('Fraction of syncs that fail. The data then stays in the cache, marked as clean.'),
-  maxErrors: count(1, 1_000_000_000)
+  'fail-sync': diskFraction('Fraction of syncs that fail. The data then stays in the cache, marked as clean.'),
+  'max-errors': count(1, 1_000_000_000)
     .optional()
     .describe('After this many failed reads, writes and syncs, a disk works again. Default: no limit.'),
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
@@ -276,10 +276,10 @@ export const diskSchema = mapping({
   (input): DiskPlan => ({
     latency: input.latency,
     sectorBytes: input.sector,
-    failReadPpm: input.failRead,
-    failWritePpm: input.failWrite,
-    failSyncPpm: input.failSync,
-    ...(input.maxErrors !== undefined && { maxErrors: input.maxErrors }),
+    failReadPpm: input['fail-read'],
+    failWritePpm: input['fail-write'],
+    failSyncPpm: input['fail-sync'],
+    ...(input['max-errors'] !== undefined && { maxErrors: input['max-errors'] }),
     liePpm: input.lie,
     misdirectPpm: input.misdirect,
     tearPpm: input.tear,

@@ -1,5 +1,5 @@
 /**
- * The expectations of a scenario: `sometimes:`, `atLeast:` and `expect:`. Any name is accepted here, because the valid
+ * The expectations of a scenario: `sometimes:`, `at-least:` and `expect:`. Any name is accepted here, because the valid
  * names depend on the protocol.
  */
 import type { z } from 'zod';
@@ -25,7 +25,7 @@ const inSomeSeeds: z.ZodType<AtLeast> = mapping({
 /** `3`: at least 3 with every seed. `{ count: 1, of: 50% }`: at least 1 with half of the seeds. */
 export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) =>
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
-).meta({ id: 'atLeast' });
+).meta({ id: 'at-least' });
 
 export const atLeastsSchema = mapOf('counts', atLeastSchema);
 

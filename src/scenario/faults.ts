@@ -38,7 +38,7 @@ const timingFields = {
   nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
   times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),
   wait: quantityRange(duration).optional().describe('With after: the delay. Default: none.'),
-  atLeast: atLeastSchema
+  'at-least': atLeastSchema
     .optional()
     .describe('Minimum number of these faults in a run; below it the run is vacuous. Default: 1.'),
 };
@@ -53,7 +53,7 @@ export interface TimingInput {
   readonly nth?: number | undefined;
   readonly times?: number | undefined;
   readonly wait?: Range | undefined;
-  readonly atLeast?: AtLeast | undefined;
+  readonly 'at-least'?: AtLeast | undefined;
 }
 
 /** How long a fault lasts. */
@@ -98,7 +98,7 @@ function linkDurationField(defaultText: string, description: string) {
 }
 
 function commonFields(input: TimingInput, context: z.RefinementCtx<unknown>) {
-  return { timing: timingOf(input, context), atLeast: input.atLeast };
+  return { timing: timingOf(input, context), atLeast: input['at-least'] };
 }
 
 /** Keys that are allowed with `at`, `every` and `after`. */
@@ -143,9 +143,14 @@ function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing
   return { kind: 'every', everyUs: input.every as Range, fromUs, untilUs: input.until, between: input.between };
 }
 
-function checkCount({ atLeast }: TimingInput, max: number, why: string, context: z.RefinementCtx<unknown>): void {
+function checkCount(
+  { 'at-least': atLeast }: TimingInput,
+  max: number,
+  why: string,
+  context: z.RefinementCtx<unknown>,
+): void {
   if (atLeast === undefined || atLeast.count <= max) return;
-  addIssue(context, { problem: `${why}, not ${atLeast.count} times` }, ['atLeast']);
+  addIssue(context, { problem: `${why}, not ${atLeast.count} times` }, ['at-least']);
 }
 
 /** The fields of a fault with this verb. */
@@ -329,10 +334,10 @@ const linkFaults: VerbSchemas<FaultRule> = new Map([
     'hold',
     cutSchema,
     {
-      releaseOn: eventSchema.describe('The event that releases the held packets.'),
+      'release-on': eventSchema.describe('The event that releases the held packets.'),
       for: linkDurationField('1s..2s', 'Longest time to wait for the event.'),
     },
-    (cut, input) => ({ cut, releaseOn: input.releaseOn, durationUs: input.for }),
+    (cut, input) => ({ cut, releaseOn: input['release-on'], durationUs: input.for }),
   ),
   fault(
     'flap',

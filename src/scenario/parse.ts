@@ -67,7 +67,8 @@ export function parseScenario(
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(file);
-  const { programs = [], summary = '' } = whole.data;
+  const { 'at-least': atLeast, 'event-order': eventOrder, ...stated } = whole.data;
+  const { programs = [], summary = '' } = stated;
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = expandProgramsInRegions(whole.data.network, programs);
   const workload = resolveSenders(whole.data.workload, programs, whole.data.topology.clients);
@@ -75,7 +76,9 @@ export function parseScenario(
   const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { hasDeliveryDeadline: true as const }) };
   return {
     scenario: {
-      ...whole.data,
+      ...stated,
+      atLeast,
+      eventOrder,
       deadlines,
       network,
       workload,

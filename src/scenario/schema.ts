@@ -99,7 +99,7 @@ export const sections = {
   chaos: chaosSchema
     .optional()
     .describe(`Each seed draws workload and faults: everything, or a list of ${faultClasses.join(', ')}.`),
-  order: keyword(['fifo', 'random'] as const)
+  'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
@@ -108,7 +108,7 @@ export const sections = {
   sometimes: sometimesSchema
     .prefault([])
     .describe('Rare events of the protocol that must happen, by name. Else the run is vacuous.'),
-  atLeast: atLeastsSchema
+  'at-least': atLeastsSchema
     .prefault({})
     .describe('Minimum counts of faults, by name. Below them the run is vacuous. 0: the fault need not happen.'),
   expect: expectSchema

@@ -81,17 +81,17 @@ const oneClient = scalar<ClientTarget>(
 );
 
 const clientGateway: z.ZodType<Target> = mapping({
-  gatewayOf: oneClient.describe('The gateway of this client; any gateway if it is not connected.'),
-}).transform((input): Target => ({ kind: 'gateway-of', client: input.gatewayOf }));
+  'gateway-of': oneClient.describe('The gateway of this client; any gateway if it is not connected.'),
+}).transform((input): Target => ({ kind: 'gateway-of', client: input['gateway-of'] }));
 
-/** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gatewayOf: c3 }`. */
+/** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gateway-of: c3 }`. */
 export const targetSchema = oneOf<Target>(
   [targetWord, nodeNames, shardLeader, shardMinority, shardMajority, clientGateway],
   (value) => {
     if (Array.isArray(value)) return nodeNames;
     if (typeof value !== 'object' || value === null) return targetWord;
     if ('minority' in value) return shardMinority;
-    if ('gatewayOf' in value) return clientGateway;
+    if ('gateway-of' in value) return clientGateway;
     return 'majority' in value ? shardMajority : shardLeader;
   },
 ).meta({ id: 'target' });

@@ -15,10 +15,10 @@ export interface LatencyQuantiles {
 }
 
 /**
- * Roles at the ends of a link: `client-gateway` if one end is a client, else `gateway-replica` if one is a gateway,
- * else `replica-replica`.
+ * Roles at the ends of a link: `client-server` if one end is a client, else `gateway-replica` if one is a gateway,
+ * else `server-server`.
  */
-export type RolePair = 'client-gateway' | 'gateway-replica' | 'replica-replica';
+export type RolePair = 'client-server' | 'gateway-replica' | 'server-server';
 
 /** Latency and random faults of the links between two roles. */
 export interface LinkPlan {
@@ -208,7 +208,7 @@ export interface Scenario {
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly FaultRule[];
   /** Order of events in the same microsecond. */
-  readonly order: 'fifo' | 'random';
+  readonly eventOrder: 'fifo' | 'random';
   /** Each seed generates the workload and faults that the file leaves open. Only the generated scenario can run. */
   readonly chaos?: 'everything' | readonly FaultClass[] | undefined;
   /** Time limits for responses and deliveries. For programs, `deliveryUs` is checked only if the file sets it. */

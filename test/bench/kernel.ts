@@ -45,7 +45,7 @@ function kernelNs(events: number, pending: number, fresh: boolean): number {
   const simulator = new Simulator({
     layout: layout(pending, fresh),
     decisions: new Decisions(scheduleOfSeed('1'), { nameOf: (id) => `n${id}` }),
-    network: { 'client-gateway': link, 'gateway-replica': link, 'replica-replica': link, stragglerUs },
+    network: { 'client-server': link, 'gateway-replica': link, 'server-server': link, stragglerUs },
     disk: { latency: latencyDistribution('ssd'), sectorBytes: 512 },
     clocks: { skewUs: 0, driftPpm: 0 },
     limits: { events, virtualUs: Number.MAX_SAFE_INTEGER, handlerMs: 60_000 },

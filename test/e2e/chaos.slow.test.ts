@@ -31,7 +31,7 @@ it('a failure has the drawn scenario, and shrinking takes its lines away', () =>
   expect(replay(small).outcome).toBe('reproduced');
   const usedRules = new Set(small.schedule.faults?.map(({ fault }) => fault.split(' ')[0]));
   expect(small.scenario.faults).toHaveLength(usedRules.size);
-  for (const key of ['chaos', 'atLeast']) expect(small.scenario).not.toHaveProperty(key);
+  for (const key of ['chaos', 'at-least']) expect(small.scenario).not.toHaveProperty(key);
   expect(Object.keys(small.scenario.settings ?? {}).length).toBeLessThanOrEqual(
     Object.keys(run.generatedScenario?.settings ?? {}).length / 2,
   );

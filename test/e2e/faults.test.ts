@@ -14,7 +14,7 @@ const decisionOf: ReadonlyMap<string, RegExp> = new Map([
   ['disk-landed', /^(write|sync) \S+ \S+ #\d+ landed$/],
   ['clock-skew', /^clock \S+ skew$/],
   ['clock-drift', /^clock \S+ drift$/],
-  ['order', /^timer \S+ \S+ #\d+ order$/],
+  ['event-order', /^timer \S+ \S+ #\d+ order$/],
 ]);
 
 function decisionsIn(name: string) {

@@ -44,7 +44,7 @@ describeLinux('a fault of the scenario', [], () => {
   });
 
   it('fails a sync', () => {
-    const lines = linesOf('echo data > file; sync file', { scenario: { disk: { failSync: '100%' } } });
+    const lines = linesOf('echo data > file; sync file', { scenario: { disk: { 'fail-sync': '100%' } } });
     expect(lines).toEqual([expect.stringContaining('Input/output error')]);
   });
 

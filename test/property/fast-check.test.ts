@@ -73,7 +73,7 @@ describe('scenarios()', () => {
     const [smallest = {}] = counterexample ?? [];
     expect(smallest).toMatchObject({ topology: { clients: 2, rooms: 1 }, network: {}, disk: {} });
     const [fault = {}, ...others] = faultsOf(smallest);
-    expect([Object.keys(fault).sort(), others]).toEqual([['atLeast', 'every', 'power-loss'], []]);
+    expect([Object.keys(fault).sort(), others]).toEqual([['at-least', 'every', 'power-loss'], []]);
   });
 
   it('takes a protocol as a value, and draws only topologies that it accepts', () => {

@@ -27,7 +27,7 @@ const scenario = shipped('slow-readers', [
   'workload.broadcasts=120',
   'workload.reads=5',
   'sometimes=[]',
-  'atLeast={}',
+  'at-least={}',
   `faults=[${faults.join(', ')}]`,
 ]);
 const protocol = registry.get(scenario.protocol);

@@ -65,7 +65,7 @@ const valid = `${head}name: x
 seed: 007
 topology: { shards: 2, replicas: 3, clients: 4, rooms: { general: { members: [c1, c2] }, random: } }
 settings: { page: 2 }
-network: { latency: { client-gateway: mobile }, loss: 1%, duplicate: { client-gateway: 0.5% } }
+network: { latency: { client-server: mobile }, loss: 1%, duplicate: { client-server: 0.5% } }
 disk: { latency: { p50: 1ms, p90: 2ms, p99: 3ms, max: 4ms }, sector: 64B }
 clocks: &clocks { skew: 1ms, drift: 50ppm }
 workload: { broadcasts: 4, every: 1ms..2ms, senders: [c1], reads: 2, read-limit: 1..3 }
@@ -76,7 +76,7 @@ faults:
   - every: 400ms..900ms
     crash: { leader: { shard: 2 } }
     restart: 50ms..300ms
-    atLeast: { count: 1, of: 50% }
+    at-least: { count: 1, of: 50% }
   - { at: 1s, partition: { between: [clients, q1] } }
 sometimes: [resumed]
 expect: { violated: [persisted] }
@@ -160,7 +160,7 @@ describe('the parser', () => {
       'faults.0',
       'faults.0.crash',
       'faults.1.partition',
-      'atLeast',
+      'at-least',
       'expect',
       'sometimes',
       'settings',

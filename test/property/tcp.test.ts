@@ -97,7 +97,7 @@ const packetFaults = [
   'loss: 10%',
   'duplicate: 20%',
   'reorder: 20%',
-  'straggle: 5%, straggler: 1s..20s',
+  'straggle: 5%, straggle-delay: 1s..20s',
   'wire: encoded, corrupt: 5%',
   'bandwidth: { rate: 500KiB/s, buffer: 16KiB }',
 ];
@@ -105,7 +105,7 @@ const linkFaults = [
   'partition: { isolate: server }, for: 500ms',
   'partition: { from: server, to: c1 }, for: 500ms',
   'clog: { isolate: server }, for: 500ms',
-  'hold: { from: c1, to: server }, releaseOn: { observed: broadcast }, for: 500ms',
+  'hold: { from: c1, to: server }, release-on: { observed: broadcast }, for: 500ms',
   'swizzle: nodes, for: 500ms',
   'flap: { isolate: server }, down: 50ms, up: 50ms, for: 500ms',
   'grey: server, loss: 20%, delay: 10ms..100ms, for: 500ms',
@@ -119,7 +119,7 @@ it('streams between programs arrive intact and once under every network fault of
     const scenario = `{
       summary: An echo., topology: { rooms: [general] }, workload: { broadcasts: 40, every: 100ms, size: 100B..40KiB },
       programs: { server: { run: ./server.cjs }, client: { run: ./client.cjs, role: client, after: [server] } },
-      network: { ${packets.join(', ')} }, faults: [${links.map((fault) => `{ every: 1s..3s, atLeast: 0, ${fault} }`)}] }`;
+      network: { ${packets.join(', ')} }, faults: [${links.map((fault) => `{ every: 1s..3s, at-least: 0, ${fault} }`)}] }`;
     const { verdict, violations } = simulate(`${temporaryFolder({ ...echoChat, 'tutti.yaml': scenario })}/tutti.yaml`, {
       seed,
     });

@@ -187,7 +187,7 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms fetch-before-subscribe': {
     in: 'membership',
     // Joins and leaves overtake the slow response to a lookup.
-    set: ['network={ latency: zone, straggle: 20%, straggler: 20ms..200ms }'],
+    set: ['network={ latency: zone, straggle: 20%, straggle-delay: 20ms..200ms }'],
     seed: 1,
     by: 'all-or-nothing',
   },
@@ -201,21 +201,21 @@ export const pins: Readonly<Record<string, Pin>> = {
   'rooms acknowledges-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
   'rooms applies-repeats': { in: 'leader-crash', seed: 1, by: 'exactly-once' },
   'rooms ignores-sync-error': {
-    ...failingDisk('failSync: 10%'),
+    ...failingDisk('fail-sync: 10%'),
     seed: 1,
     by: 'persisted',
     ...without('failSyncPpm'),
   },
-  'rooms syncs-again': { ...failingDisk('failSync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
+  'rooms syncs-again': { ...failingDisk('fail-sync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
   'rooms ignores-write-error': {
-    ...failingDisk('failWrite: 10%'),
+    ...failingDisk('fail-write: 10%'),
     seed: 1,
     by: 'persisted',
     ...without('failWritePpm'),
   },
-  'rooms believes-the-cache': { ...failingDisk('failSync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
+  'rooms believes-the-cache': { ...failingDisk('fail-sync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
   'rooms unreadable-is-empty': {
-    ...failingDisk('failRead: 10%', 'settings={ segmentBytes: 1024 }'),
+    ...failingDisk('fail-read: 10%', 'settings={ segmentBytes: 1024 }'),
     seed: 6,
     by: 'persisted',
     ...without('failReadPpm'),
@@ -238,14 +238,14 @@ export const pins: Readonly<Record<string, Pin>> = {
     ...withoutActs('clock-step'),
   },
   'rooms takes-former-answer': {
-    ...restartedClients('network={ latency: zone, straggle: 20%, straggler: 20ms..500ms }'),
+    ...restartedClients('network={ latency: zone, straggle: 20%, straggle-delay: 20ms..500ms }'),
     seed: 3,
     by: 'persisted',
     ...withoutActs('crash'),
   },
   'rooms old-link-acknowledges': {
     ...restartedClients(
-      'network={ latency: zone, loss: 2%, straggle: 20%, straggler: 20ms..500ms }',
+      'network={ latency: zone, loss: 2%, straggle: 20%, straggle-delay: 20ms..500ms }',
       'settings={ window: 4, page: 2, cache: 2 }',
     ),
     seed: 1,

@@ -68,7 +68,7 @@ export function testSimulator(
   const simulator = new Simulator({
     layout: boots.map((boot, index) => ({ name: `n${index + 1}`, role: roles[index] ?? role, boot })),
     decisions: new Decisions(schedule, { nameOf: (id) => `n${id}` }),
-    network: { 'client-gateway': link, 'gateway-replica': link, 'replica-replica': link, stragglerUs },
+    network: { 'client-server': link, 'gateway-replica': link, 'server-server': link, stragglerUs },
     disk: { latency: steady, sectorBytes: 16 },
     clocks: { skewUs: 0, driftPpm: 0 },
     limits: { events: 100_000, virtualUs: 1_000_000_000, handlerMs: 2_000 },

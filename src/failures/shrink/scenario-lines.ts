@@ -15,10 +15,10 @@ export function dropScriptedOperations(shrinker: Shrinker): void {
 /** Removes fault rules that inject nothing, and returns settings, links, disks and clocks to their defaults. */
 export function dropUnusedLines(shrinker: Shrinker): void {
   dropUnusedRules(shrinker);
-  for (const name of ['atLeast', 'settings', 'network', 'disk', 'clocks']) {
+  for (const name of ['at-least', 'settings', 'network', 'disk', 'clocks']) {
     const { [name]: section, ...rest } = shrinker.failing.prepared.data;
     if (section === undefined || tryData(shrinker, rest)) continue;
-    // Backwards, because a key may need the one before it: `straggler` needs `straggle`.
+    // Backwards, because a key may need the one before it: `straggle-delay` needs `straggle`.
     for (const key of Object.keys(section ?? {}).reverse()) {
       const { data } = shrinker.failing.prepared;
       const { [key]: _, ...others } = data[name] as PreparedScenario['data'];

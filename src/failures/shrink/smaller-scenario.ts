@@ -61,7 +61,7 @@ export function noNetworkFaults(prepared: PreparedScenario): PreparedScenario | 
   const packets = { loss: '0%', duplicate: '0%', reorder: '0%', straggle: '0%', corrupt: '0%' };
   return prepareWith(prepared, {
     ...data,
-    order: 'fifo',
+    'event-order': 'fifo',
     network: { ...(data.network ?? {}), ...packets, latency: Object.fromEntries(links) },
     disk: { ...(data.disk ?? {}), latency: constant(scenario.disk.latency) },
   });

@@ -91,9 +91,9 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => node.name }),
     // The simulator needs a model for each pair of roles, although a single machine uses none.
     network: {
-      'client-gateway': link,
+      'client-server': link,
       'gateway-replica': link,
-      'replica-replica': link,
+      'server-server': link,
       stragglerUs: { min: 0, max: 0 },
     },
     disk: { latency, sectorBytes: blockBytes },

@@ -34,16 +34,16 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
     { scenario, data, profile },
     allowedClassesOfSeed(seed, allowed),
   );
-  // `atLeast: 0`: the run is valid even if a generated fault never happens.
+  // `at-least: 0`: the run is valid even if a generated fault never happens.
   const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
-  return withDrawn(stated, { ...drawn, atLeast: Object.fromEntries(optional) });
+  return withDrawn(stated, { ...drawn, 'at-least': Object.fromEntries(optional) });
 }
 
 /** The keys that turn faults on, outside of `faults`. */
 const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
-  ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggler', 'corrupt', 'bandwidth']],
+  ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggle-delay', 'corrupt', 'bandwidth']],
   ['crashes', 'heal', ['mode']],
-  ['disk-errors', 'disk', ['failRead', 'failWrite', 'failSync']],
+  ['disk-errors', 'disk', ['fail-read', 'fail-write', 'fail-sync']],
   ['clocks', 'clocks', ['skew', 'drift']],
 ];
 

@@ -59,10 +59,10 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
 }
 
 /**
- * The search has its own faults, so it ignores those of the scenario, its random `order`, and the expectations that
+ * The search has its own faults, so it ignores those of the scenario, its random `event-order`, and the expectations that
  * depend on them.
  */
-const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'order', 'atLeast', 'sometimes']);
+const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'event-order', 'at-least', 'sometimes']);
 
 export function ignoredSections({ data }: PreparedScenario): readonly string[] {
   return Object.keys(data).filter((section) => ignoredSectionNames.has(section));

@@ -331,20 +331,20 @@ export interface RegionModel {
 }
 
 /**
- * Links by class: `client-gateway` when one end is a client, else `gateway-replica` when one end is a gateway. The
+ * Links by class: `client-server` when one end is a client, else `gateway-replica` when one end is a gateway. The
  * latency between two regions replaces that of the class.
  */
 export interface NetworkModel {
-  readonly 'client-gateway': LinkModel;
+  readonly 'client-server': LinkModel;
   readonly 'gateway-replica': LinkModel;
-  readonly 'replica-replica': LinkModel;
+  readonly 'server-server': LinkModel;
   /** The delay of stragglers; inclusive bounds, in microseconds. */
   readonly stragglerUs: { readonly min: number; readonly max: number };
   readonly regions?: RegionModel | undefined;
 }
 
 /** Indexed by rank. A link's class is given by the higher rank of its two ends. */
-const rolePairs = ['replica-replica', 'gateway-replica', 'client-gateway'] as const;
+const rolePairs = ['server-server', 'gateway-replica', 'client-server'] as const;
 const roleRanks: Readonly<Record<Role, number>> = { server: 0, replica: 0, gateway: 1, client: 2 };
 
 export class LinkTable {
@@ -366,7 +366,7 @@ export class LinkTable {
     this.#groupCount = groups.length;
     this.#models = groups.flatMap((a) =>
       groups.map((b) => {
-        const ofClass = model[rolePairs[Math.max(a.rank, b.rank)] ?? 'replica-replica'];
+        const ofClass = model[rolePairs[Math.max(a.rank, b.rank)] ?? 'server-server'];
         const latency = a.region === undefined || b.region === undefined ? undefined : between[a.region]?.[b.region];
         return latency === undefined ? ofClass : { ...ofClass, latency };
       }),

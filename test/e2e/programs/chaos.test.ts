@@ -15,7 +15,7 @@ function drawn(folder: string, rounds: number): Scenario[] {
 }
 
 function classesIn({ faults, network, disk }: Scenario): string[] {
-  const { lossPpm, duplicatePpm, reorderPpm } = network['client-gateway'];
+  const { lossPpm, duplicatePpm, reorderPpm } = network['client-server'];
   const random = [
     lossPpm + duplicatePpm + reorderPpm > 0 ? 'network' : [],
     disk.failReadPpm + disk.failWritePpm + disk.failSyncPpm > 0 ? 'disk-errors' : [],
@@ -185,7 +185,7 @@ it.each([
   [false, true],
   [true, false],
 ])('with reliable: %s, random disk errors hit the program: %s', (reliable, isHit) => {
-  const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 10 }, disk: { failSync: '30%' } };
+  const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 10 }, disk: { 'fail-sync': '30%' } };
   expect(simulate(join(chaosChat('plain', keys, { reliable }), 'chat.yaml')).faults.has('failed-sync')).toBe(isHit);
 });
 
@@ -203,7 +203,7 @@ it.each([
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {
-  const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 3 }, disk: { failSync: '100%' } };
+  const keys = { chaos: undefined, topology: { rooms: 1 }, workload: { broadcasts: 3 }, disk: { 'fail-sync': '100%' } };
   const { verdict, faults } = simulate(join(chaosChat('plain', keys), 'chat.yaml'));
   expect([verdict === 'stuck', faults.has('failed-sync')]).toEqual([false, true]);
 });

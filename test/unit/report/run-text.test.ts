@@ -126,7 +126,7 @@ describe('a batch that held', () => {
   });
 
   it('shows the scenario that a single seed drew', () => {
-    const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], atLeast: 0 }] };
+    const generatedScenario = { settings: { page: 1 }, faults: [{ at: '1s', crash: ['s1', 's2'], 'at-least': 0 }] };
     expect(text(evaluateBatch(held, [resultWith({ generatedScenario })]), { detail: 'full' })).toMatch(
       /generated +settings: { page: 1 }\n +faults:\n +- { at: 1s, crash: \[s1, s2\] }\n/,
     );

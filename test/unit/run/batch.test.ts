@@ -147,10 +147,10 @@ describe('many seeds that must hold', () => {
     expect(sentences(held, [cut('1'), resultWith({ seed: '2' })])).toHaveLength(1);
     // A run that went on to its end without the event counts.
     expect(sentences(held, [cut('1'), vacuous('2', strike)]).slice(1)).toEqual([
-      'vacuous: fault "crash" never happened (to allow this, add `atLeast: 0` to the fault)',
+      'vacuous: fault "crash" never happened (to allow this, add `at-least: 0` to the fault)',
     ]);
     expect(sentences(held, [cut('1', false), cut('2', false)]).slice(1)).toEqual([
-      'vacuous: fault "crash" never happened (to allow this, add `atLeast: 0` to the fault)',
+      'vacuous: fault "crash" never happened (to allow this, add `at-least: 0` to the fault)',
       'vacuous: "crash" reached 3 with 0 of 2 seeds, 2 required',
     ]);
   });
@@ -179,7 +179,7 @@ describe('many seeds that must hold', () => {
     const missing = [vacuous('1', rare(1_000_000)), resultWith({ seed: '2', unmet: [rare(0)] })];
     expect(sentences(held, [...missing, resultWith({ seed: '3' })])).toEqual([]);
     expect(sentences(held, missing)).toEqual([
-      'vacuous: fault "failed-sync" never happened (to allow this, write `atLeast: { failed-sync: 0 }`)',
+      'vacuous: fault "failed-sync" never happened (to allow this, write `at-least: { failed-sync: 0 }`)',
     ]);
   });
 

@@ -30,8 +30,8 @@ describe('unmet expectations', () => {
     const faults = new Map([['lying-sync', 1]]);
     const lacks = unmetExpectations({ ...held, disk }, { ...shown, faults, broadcasts: 0, refused: 0 });
     expect(lacks.map(describeUnmet)).toEqual([
-      'fault "failed-sync" never happened (to allow this, write `atLeast: { failed-sync: 0 }`)',
-      'fault "torn-sector" never happened (to allow this, write `atLeast: { torn-sector: 0 }`)',
+      'fault "failed-sync" never happened (to allow this, write `at-least: { failed-sync: 0 }`)',
+      'fault "torn-sector" never happened (to allow this, write `at-least: { torn-sector: 0 }`)',
     ]);
   });
 
@@ -40,7 +40,7 @@ describe('unmet expectations', () => {
     const quorum = { ...held, heal: { ...held.heal, mode: 'quorum' } as const };
     const told = (...faults: (readonly [string, number])[]) =>
       unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
-    expect(told()).toEqual(['fault "retire" never happened (to allow this, write `atLeast: { retire: 0 }`)']);
+    expect(told()).toEqual(['fault "retire" never happened (to allow this, write `at-least: { retire: 0 }`)']);
     expect(told(['retire', 1])).toEqual([]);
     expect(told(['wipe', 1])).toEqual([]);
   });
@@ -50,9 +50,9 @@ describe('unmet expectations', () => {
     expect(unmetByOneRun(lacks)).toEqual(lacks);
   });
 
-  it('do not include faults with `atLeast: 0`', () => {
+  it('do not include faults with `at-least: 0`', () => {
     const held = scenarioWith({ kind: 'held' });
-    const crash = (atLeast: number) => ({ at: '1s', crash: 'server', atLeast });
+    const crash = (atLeast: number) => ({ at: '1s', crash: 'server', 'at-least': atLeast });
     const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: [crash(0), crash(1)] }).scenario;
     const scenario = { ...held, faults, disk: { ...held.disk, failSyncPpm: 1, failReadPpm: 1 } };
     const atLeast = { 'failed-sync': { count: 0, ofPpm: 1_000_000 } };
@@ -72,9 +72,9 @@ describe('unmet expectations', () => {
 
   it('include every random fault that never happened', () => {
     const scenario = scenarioWith({ kind: 'held' });
-    const link = { ...scenario.network['client-gateway'], stragglePpm: 1, corruptPpm: 1 };
+    const link = { ...scenario.network['client-server'], stragglePpm: 1, corruptPpm: 1 };
     const bandwidth = { bytesPerS: 1, bufferBytes: 1 };
-    const network = { ...scenario.network, 'client-gateway': link, 'replica-replica': { ...link, bandwidth } };
+    const network = { ...scenario.network, 'client-server': link, 'server-server': { ...link, bandwidth } };
     const lacks = unmetExpectations({ ...scenario, network }, { ...shown, broadcasts: 1, refused: 0 });
     expect(lacks.map(({ name }) => name)).toEqual(['straggler', 'corrupt', 'queued']);
     expect(unmetByOneRun(lacks)).toEqual(lacks);
@@ -108,8 +108,8 @@ describe('unmet expectations', () => {
   it('do not include a fault with a visible consequence: without a buffer, queued packets are dropped', () => {
     const scenario = scenarioWith({ kind: 'held' });
     const bandwidth = { bytesPerS: 1, bufferBytes: 0 };
-    const link = { ...scenario.network['client-gateway'], bandwidth };
-    const narrow = { ...scenario, network: { ...scenario.network, 'client-gateway': link } };
+    const link = { ...scenario.network['client-server'], bandwidth };
+    const narrow = { ...scenario, network: { ...scenario.network, 'client-server': link } };
     const told = (atLeast: typeof scenario.atLeast) => {
       const faults = new Map([['tail-drop', 1]]);
       return unmetExpectations({ ...narrow, atLeast }, { ...shown, faults, broadcasts: 0, refused: 0 }).map(

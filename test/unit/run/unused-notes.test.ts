@@ -34,7 +34,7 @@ it('names each event once that faults wait for and the protocol never reports', 
   const faults = `faults: [
     { after: { observed: becameLeader }, crash: it, restart: 1ms },
     { every: 1s, between: [{ observed: becameLeader }, { observed: applied }], crash: client, restart: 1ms },
-    { after: { observed: connected }, hold: { from: it, to: servers }, releaseOn: { observed: roomDeleted } }]`;
+    { after: { observed: connected }, hold: { from: it, to: servers }, release-on: { observed: roomDeleted } }]`;
   expect(notes('chat-server', faults)).toEqual([
     'chat-server does not report becameLeader, but faults wait for it',
     'chat-server does not report roomDeleted, but faults wait for it',
@@ -45,19 +45,19 @@ it('names each event once that faults wait for and the protocol never reports', 
 describe('settings for links that do not exist', () => {
   it.each([
     [
-      'latency: { replica-replica: wan }',
-      ['chat-server has no replica-replica links, but network.latency has settings for them'],
+      'latency: { server-server: wan }',
+      ['chat-server has no server-server links, but network.latency has settings for them'],
     ],
     [
-      'loss: { client-gateway: 1%, gateway-replica: 2% }, bandwidth: { gateway-replica: { rate: 1KiB/s } }',
+      'loss: { client-server: 1%, gateway-replica: 2% }, bandwidth: { gateway-replica: { rate: 1KiB/s } }',
       [
         'chat-server has no gateway-replica links, but network.loss has settings for them',
         'chat-server has no gateway-replica links, but network.bandwidth has settings for them',
       ],
     ],
-    ['latency: { client-gateway: mobile }', []],
+    ['latency: { client-server: mobile }', []],
     ['latency: wan, loss: 1%, bandwidth: { rate: 1KiB/s }', []],
-    ['latency: { client-gateway: mobile, gateway-replica: lan, replica-replica: wan }', []],
+    ['latency: { client-server: mobile, gateway-replica: lan, server-server: wan }', []],
   ])('network: { %s }', (network, told) => {
     expect(notes('chat-server', `network: { ${network} }`)).toEqual(told);
     expect(notes('rooms', `network: { ${network} }`)).toEqual([]);

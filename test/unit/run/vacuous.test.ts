@@ -40,22 +40,24 @@ describe('a run whose fault hits no node is vacuous', () => {
   it.each(acts)('$verb', (act) => {
     expect(under(act)).toMatchObject({
       verdict: 'vacuous',
-      reason: expect.stringMatching(/^fault ".*" never happened \(to allow this, add `atLeast: 0` to the fault\)$/),
+      reason: expect.stringMatching(/^fault ".*" never happened \(to allow this, add `at-least: 0` to the fault\)$/),
     });
   });
 });
 
 describe('packets that are held until something happens', () => {
   const held = (releaseOn: string, more = '') =>
-    outcome(`protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, releaseOn: ${releaseOn}${more} }]`);
+    outcome(
+      `protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, release-on: ${releaseOn}${more} }]`,
+    );
   const reason =
-    'the event that "hold-s1r2-to-s1r1" waits for never happened (to allow this, add `atLeast: 0` to the fault)';
+    'the event that "hold-s1r2-to-s1r1" waits for never happened (to allow this, add `at-least: 0` to the fault)';
 
   it.each(['{ received: appendd }', '{ synced: c1 }'])(
     'make the run vacuous where only time lets them go: %s',
     (releaseOn) => {
       expect(held(releaseOn)).toMatchObject({ verdict: 'vacuous', reason });
-      expect(held(releaseOn, ', atLeast: 0')).toMatchObject({ verdict: 'held' });
+      expect(held(releaseOn, ', at-least: 0')).toMatchObject({ verdict: 'held' });
     },
   );
 

@@ -16,7 +16,7 @@ function saidAfterHead(text: string): readonly string[] {
 describe('an error', () => {
   it('names the place, what was found, the nearest right word and all that is allowed', () => {
     expect(said(`${head}network: { latency: zone, lozz: 1% }\n`)).toEqual([
-      'x.yaml:3:27: unknown key "lozz"; did you mean "loss"?\n  keys here are latency, loss, duplicate, reorder, straggle, straggler, wire, corrupt, bandwidth, regions',
+      'x.yaml:3:27: unknown key "lozz"; did you mean "loss"?\n  keys here are latency, loss, duplicate, reorder, straggle, straggle-delay, wire, corrupt, bandwidth, regions',
     ]);
   });
 
@@ -162,22 +162,22 @@ describe('within a section', () => {
     ['network: { latency: { p50: 2ms, p90: 1ms, p99: 3ms, max: 4ms } }', '3:38: p90 is less than p50'],
     ['network: { latency: { min: 3ms, p50: 2ms, p90: 2ms, p99: 3ms, max: 4ms } }', '3:38: p50 is less than min'],
     [
-      'network: { latency: { client-gateway: zon } }',
-      '3:39: expected lan, zone, wan or mobile, or { p50, p90, p99, max }, found "zon"; did you mean "zone"?',
+      'network: { latency: { client-server: zon } }',
+      '3:38: expected lan, zone, wan or mobile, or { p50, p90, p99, max }, found "zon"; did you mean "zone"?',
     ],
-    ['network: { loss: { client-gatway: 1% } }', '3:20: unknown key "client-gatway"; did you mean "client-gateway"?'],
-    ['network: { loss: { client-gateway: 1 } }', '3:36: 1 has no unit'],
+    ['network: { loss: { client-sever: 1% } }', '3:20: unknown key "client-sever"; did you mean "client-server"?'],
+    ['network: { loss: { client-server: 1 } }', '3:35: 1 has no unit'],
     ['network: { loss }', '3:12: expected a fraction, found nothing'],
     [
       'network: { corrupt: 1% }',
       '3:21: `corrupt` needs an encoded wire: without one, packets are objects and have no bits to flip',
     ],
     ['network: { wire: encodd }', '3:18: expected plain or encoded, found "encodd"; did you mean "encoded"?'],
-    ['network: { straggler: 1s..2s }', '3:23: `straggler` has no effect without straggle'],
-    ['network: { straggler: 0s }', '3:23: expected more than 0s'],
+    ['network: { straggle-delay: 1s..2s }', '3:28: `straggle-delay` has no effect without straggle'],
+    ['network: { straggle-delay: 0s }', '3:28: expected more than 0s'],
     ['network: { bandwidth: { rate: 100KiB } }', '3:31: unknown unit "KiB" in "100KiB"'],
     ['network: { bandwidth: { rate: 0 } }', '3:31: expected more than 0B/s'],
-    ['network: { bandwidth: { client-gateway: { buffer: 1KiB } } }', '3:41: "rate" is missing'],
+    ['network: { bandwidth: { client-server: { buffer: 1KiB } } }', '3:40: "rate" is missing'],
     [
       'network: { regions: { eu: { nodes: [r1], to: { su: wan } }, us: { nodes: [r2] } } }',
       '3:48: there is no region "su"; did you mean "us"?',
@@ -222,10 +222,10 @@ describe('within a section', () => {
     ['mutant: forgts', '3:9: unknown mutant "forgts"; did you mean "forgets"?'],
     ['sometimes: [resumed, gap-fill]', '3:22: unknown "sometimes" name "gap-fill"; did you mean "gap-filled"?'],
     ['sometimes: resumed', '3:12: expected a list of names, found "resumed"'],
-    ['atLeast: { drp: 3 }', '3:12: unknown counter "drp"; did you mean "drop"?'],
-    ['atLeast: { drop: -1 }', '3:18: expected a whole number of at least 0, found -1'],
-    ['atLeast: { drop: { count: 1 } }', '3:18: "of" is missing'],
-    ['atLeast: { drop: { of: 0% } }', '3:24: expected a fraction above 0%'],
+    ['at-least: { drp: 3 }', '3:13: unknown counter "drp"; did you mean "drop"?'],
+    ['at-least: { drop: -1 }', '3:19: expected a whole number of at least 0, found -1'],
+    ['at-least: { drop: { count: 1 } }', '3:19: "of" is missing'],
+    ['at-least: { drop: { of: 0% } }', '3:25: expected a fraction above 0%'],
     [
       'expect: hold',
       '3:9: expected held, lost, not-delivered, duplicated, out-of-order, altered, unexpected, not-durable, late or stuck, or { violated: [persisted] }, found "hold"; did you mean "held"?',
@@ -300,7 +300,7 @@ describe('a fault', () => {
     ['{ at: 1s, until: 2s, crash: leader }', '4:15: "until" beside "at"'],
     ['{ every: 1s, from: 2s, until: 2s, crash: leader }', '4:35: "until" is not later than "from"'],
     ['{ every: 0s, crash: leader }', '4:14: expected a gap of at least 1us'],
-    ['{ at: 1s, crash: leader, atLeast: 2 }', '4:39: a fault with at: happens once, not 2 times'],
+    ['{ at: 1s, crash: leader, at-least: 2 }', '4:40: a fault with at: happens once, not 2 times'],
     ['{ after: { observed: becameLeader }, until: 1s, crash: it }', '4:42: "until" beside "after"'],
     ['{ every: 1s, nth: 2, crash: leader }', '4:18: "nth" beside "every"'],
     [
@@ -321,8 +321,8 @@ describe('a fault', () => {
       '4:27: expected a list of two events, found one of 1',
     ],
     [
-      '{ after: { sent: appendEntries }, times: 2, crash: it, atLeast: 3 }',
-      '4:69: this fault happens at most 2 times, not 3 times',
+      '{ after: { sent: appendEntries }, times: 2, crash: it, at-least: 3 }',
+      '4:70: this fault happens at most 2 times, not 3 times',
     ],
     ['{ after: { observed: becameLeader, of: c99 }, crash: it }', '4:44: there is no client c99'],
     ['{ after: { sent: appendEntries, to: { leader: { shard: 2 } } }, crash: it }', '4:60: there is no shard 2'],
@@ -338,7 +338,7 @@ describe('a fault', () => {
       '{ after: { from: q1, recieved: append }, crash: it }',
       '4:14: this pattern does not say which kind of event it waits for; did you mean "received"?',
     ],
-    ['{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { synced: c99 } }', '4:69: there is no client c99'],
+    ['{ at: 1s, hold: { from: q1, to: clients }, release-on: { synced: c99 } }', '4:70: there is no client c99'],
     [
       '{ every: 1s, between: [{ observed: becameLeader, of: c99 }, { observed: becameLeader }], crash: q1 }',
       '4:58: there is no client c99',
@@ -349,22 +349,22 @@ describe('a fault', () => {
       '4:69: unknown "sometimes" name "torn"',
     ],
     [
-      '{ at: 1s, hold: { from: q1, to: clients }, releaseOn: { sometimes: gap-filed } }',
-      '4:72: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
+      '{ at: 1s, hold: { from: q1, to: clients }, release-on: { sometimes: gap-filed } }',
+      '4:73: unknown "sometimes" name "gap-filed"; did you mean "gap-filled"?',
     ],
     ['{ at: 31m, crash: leader }', '4:11: 31m is past the end: limits.virtual is 30m'],
     ['{ every: 1s, crash: leadr }', '4:25: unknown target "leadr"; did you mean "leader"?'],
     ['{ every: 1s, crash: [] }', '4:25: expected at least one node, found none'],
     ['{ every: 1s, crash: 5 }', '4:25: expected a target, found 5'],
-    ['{ every: 1s, crash: { gatewayOf: q1 } }', '4:38: expected a client, found "q1"'],
-    ['{ every: 1s, crash: { gatewayOf: c99 } }', '4:38: there is no client c99'],
+    ['{ every: 1s, crash: { gateway-of: q1 } }', '4:39: expected a client, found "q1"'],
+    ['{ every: 1s, crash: { gateway-of: c99 } }', '4:39: there is no client c99'],
     [
-      '{ every: 1s, crash: { gatewayOf: it } }',
-      '4:38: "it" is the node of the event after which a fault happens, and this fault waits for no event',
+      '{ every: 1s, crash: { gateway-of: it } }',
+      '4:39: "it" is the node of the event after which a fault happens, and this fault waits for no event',
     ],
     [
-      '{ after: { synced: { gatewayOf: it } }, crash: q1 }',
-      '4:37: "it" means the node of this same event, so it matches every node',
+      '{ after: { synced: { gateway-of: it } }, crash: q1 }',
+      '4:38: "it" means the node of this same event, so it matches every node',
     ],
     ['{ every: 1s, crash: c99 }', '4:25: there is no client c99'],
     ['{ every: 1s, crash: [q1, c99] }', '4:30: there is no client c99'],

@@ -35,9 +35,9 @@ describe('a scenario file', () => {
       },
       settings: {},
       network: {
-        'client-gateway': link,
+        'client-server': link,
         'gateway-replica': link,
-        'replica-replica': link,
+        'server-server': link,
         wire: 'plain',
         stragglerUs: { min: 10_000_000, max: 600_000_000 },
         regions: [],
@@ -69,7 +69,7 @@ describe('a scenario file', () => {
       operations: [],
       faults: [],
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
-      order: 'fifo',
+      eventOrder: 'fifo',
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: { events: 20_000_000, virtualUs: 1_800_000_000, handlerMs: 10_000 },
       sometimes: [],
@@ -161,26 +161,26 @@ describe('regions', () => {
 
 describe('bandwidth', () => {
   it('is for all links or by class, without bound where nothing is said', () => {
-    const { network } = scenario('network: { bandwidth: { client-gateway: { rate: 1.5KiB/s, buffer: 100B } } }');
-    expect(network['client-gateway'].bandwidth).toEqual({ bytesPerS: 1536, bufferBytes: 100 });
-    expect(network['replica-replica'].bandwidth).toBeUndefined();
+    const { network } = scenario('network: { bandwidth: { client-server: { rate: 1.5KiB/s, buffer: 100B } } }');
+    expect(network['client-server'].bandwidth).toEqual({ bytesPerS: 1536, bufferBytes: 100 });
+    expect(network['server-server'].bandwidth).toBeUndefined();
     const everywhere = scenario('network: { bandwidth: { rate: 1MiB/s } }').network;
-    expect(everywhere['replica-replica'].bandwidth).toEqual({ bytesPerS: 1_048_576, bufferBytes: 65_536 });
+    expect(everywhere['server-server'].bandwidth).toEqual({ bytesPerS: 1_048_576, bufferBytes: 65_536 });
   });
 });
 
 describe('a network', () => {
   it('is the same everywhere, or differs by pair of roles', () => {
     const { network } = scenario(
-      'network: { latency: lan, loss: 1%, duplicate: { client-gateway: 0.5% }, reorder: { replica-replica: 200ppm } }',
+      'network: { latency: lan, loss: 1%, duplicate: { client-server: 0.5% }, reorder: { server-server: 200ppm } }',
     );
-    expect(network['client-gateway']).toMatchObject({
+    expect(network['client-server']).toMatchObject({
       latency: 'lan',
       lossPpm: 10_000,
       duplicatePpm: 5_000,
       reorderPpm: 0,
     });
-    expect(network['replica-replica']).toMatchObject({
+    expect(network['server-server']).toMatchObject({
       latency: 'lan',
       lossPpm: 10_000,
       duplicatePpm: 0,
@@ -191,12 +191,12 @@ describe('a network', () => {
   it('has latencies by name or by quantiles, for all or by class', () => {
     const latencies = (told: string) => {
       const { network } = scenario(`network: { latency: ${told} }`);
-      return [network['client-gateway'].latency, network['gateway-replica'].latency];
+      return [network['client-server'].latency, network['gateway-replica'].latency];
     };
     const given = { minUs: 500, p50Us: 1_000, p90Us: 2_000, p99Us: 20_000, maxUs: 50_000 };
     expect(latencies('{ p50: 1ms, p90: 2ms, p99: 20ms, max: 50ms }')).toEqual([given, given]);
     expect(latencies('{ min: 0, p50: 1ms, p90: 2ms, p99: 20ms, max: 50ms }')[0]).toEqual({ ...given, minUs: 0 });
-    expect(latencies('{ client-gateway: mobile }')).toEqual(['mobile', 'zone']);
+    expect(latencies('{ client-server: mobile }')).toEqual(['mobile', 'zone']);
     expect(latencies('{ gateway-replica: { p50: 1ms, p90: 2ms, p99: 20ms, max: 50ms } }')).toEqual(['zone', given]);
   });
 });
@@ -206,7 +206,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
     'disk: { latency: hdd, sector: 4KiB }\nclocks: { skew: 100ms, drift: 50ppm }\nlimits: { events: 9, virtual: 1m, handler: 1.5s }\nheal: { within: 3s, mode: quorum }\ndeadlines: { response: 2s, delivery: 800ms }',
   );
   expect(told.disk).toMatchObject({ latency: 'hdd', sectorBytes: 4_096, failSyncPpm: 0 });
-  const often = 'failRead: 1%, failWrite: 2%, failSync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
+  const often = 'fail-read: 1%, fail-write: 2%, fail-sync: 3%, lie: 4%, misdirect: 5%, tear: 6%';
   expect(scenario(`disk: { ${often} }`).disk).toEqual({
     latency: 'ssd',
     sectorBytes: 512,
@@ -360,8 +360,8 @@ describe('a fault', () => {
     ['minority', { kind: 'minority', shard: undefined }],
     ['{ minority: { shard: 1 } }', { kind: 'minority', shard: 1 }],
     ['{ majority: { shard: 1 } }', { kind: 'majority', shard: 1 }],
-    ['{ gatewayOf: c1 }', { kind: 'gateway-of', client: { kind: 'named', names: ['c1'] } }],
-    ['{ gatewayOf: client }', { kind: 'gateway-of', client: { kind: 'one', role: 'client' } }],
+    ['{ gateway-of: c1 }', { kind: 'gateway-of', client: { kind: 'named', names: ['c1'] } }],
+    ['{ gateway-of: client }', { kind: 'gateway-of', client: { kind: 'one', role: 'client' } }],
     ['client', { kind: 'one', role: 'client' }],
     ['servers', { kind: 'all', role: 'server' }],
     ['s1.r2', { kind: 'named', names: ['s1.r2'] }],
@@ -398,7 +398,7 @@ describe('a fault', () => {
 
 it('what a run must show is counted in every seed, or in a share of a batch', () => {
   const told = scenario(
-    'sometimes: [resumed]\natLeast: { drop: 10, lost-sector: { count: 2, of: 50% }, crash: { of: 1% } }\nfaults: [ { every: 1s, crash: q1, atLeast: 3 } ]',
+    'sometimes: [resumed]\nat-least: { drop: 10, lost-sector: { count: 2, of: 50% }, crash: { of: 1% } }\nfaults: [ { every: 1s, crash: q1, at-least: 3 } ]',
   );
   expect(told.sometimes).toEqual(['resumed']);
   expect(told.atLeast).toEqual({

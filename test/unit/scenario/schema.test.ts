@@ -49,6 +49,12 @@ describe('the JSON Schema of scenarios', () => {
     expect(silent).toEqual([]);
   });
 
+  it('writes every key in lower case, with hyphens between words', () => {
+    const keys = within(schema).flatMap((part) => Object.keys(part.properties ?? {}));
+    expect(keys).toContain('release-on');
+    expect(keys.filter((key) => !/^[a-z][a-z0-9]*(-[a-z]+)*$/.test(key))).toEqual([]);
+  });
+
   it('has defaults that are valid themselves', () => {
     const parts = within(schema).filter((part) => 'default' in part);
     expect(parts.length).toBeGreaterThan(20);
@@ -63,13 +69,13 @@ describe('the JSON Schema of scenarios', () => {
   it.each([
     'seed: 007',
     'topology: { replicas: 5, rooms: { a: , b: { members: [c1] }, c: { members: 3 } }, retention: 7 }',
-    'network: { latency: { client-gateway: mobile }, loss: 1%, duplicate: { replica-replica: 200ppm } }',
+    'network: { latency: { client-server: mobile }, loss: 1%, duplicate: { server-server: 200ppm } }',
     'network: { latency: { p50: 1ms, p90: 2ms, p99: 3ms, max: 4ms } }',
-    'network: { straggle: 0%, straggler: 1s..2s }',
+    'network: { straggle: 0%, straggle-delay: 1s..2s }',
     'workload: { every: 1ms..2.5ms, senders: [c1, c2], size: 0, read-limit: 1..5 }',
     'operations: [ { at: 1s, connect: c1 }, { at: 1s, node: q1, command: x, arguments: { a: true } } ]',
     'faults: [ { every: 1s, crash: [q1, q2] }, { at: 1s, partition: { from: q1, to: { leader: { shard: 1 } } } } ]',
-    'atLeast: { drop: 3, crash: { of: 50% } }',
+    'at-least: { drop: 3, crash: { of: 50% } }',
     'expect: { violated: [persisted] }',
     'expect: stuck',
   ])('and the parser take %s', (text) => {

@@ -28,7 +28,7 @@ describe('--set', () => {
       'faults.0.restart=1ms..2ms',
       'faults.1={ at: 1s, crash: q2 }',
       'seed=007',
-      'network.duplicate.client-gateway=1%',
+      'network.duplicate.client-server=1%',
       'summary=a=b',
     );
     expect(result).toMatchObject({
@@ -37,7 +37,7 @@ describe('--set', () => {
         summary: 'a=b',
         topology: { clients: 3, rooms: [{ name: 'one', members: [1, 2, 3] }, { name: 'two' }] },
         heal: { mode: 'all', withinUs: 3_000_000 },
-        network: { 'client-gateway': { lossPpm: 50_000, duplicatePpm: 10_000 } },
+        network: { 'client-server': { lossPpm: 50_000, duplicatePpm: 10_000 } },
         faults: [{ durationUs: { min: 1_000, max: 2_000 } }, { verb: 'crash', timing: { kind: 'at' } }],
       },
     });
@@ -45,7 +45,7 @@ describe('--set', () => {
 
   it('goes in order: the last one counts', () => {
     expect(set('network.loss=5%', 'network.loss=6%')).toMatchObject({
-      scenario: { network: { 'client-gateway': { lossPpm: 60_000 } } },
+      scenario: { network: { 'client-server': { lossPpm: 60_000 } } },
     });
   });
 

@@ -111,7 +111,7 @@ describe('an exhaustive search', () => {
   });
 
   it('injects its own faults, and ignores those of the scenario', async () => {
-    const withFaults = `${tiny}\nfaults: [{ at: 1ms, crash: chat1, atLeast: 1 }]\nchaos: everything\natLeast: { drop: 1 }`;
+    const withFaults = `${tiny}\nfaults: [{ at: 1ms, crash: chat1, at-least: 1 }]\nchaos: everything\nat-least: { drop: 1 }`;
     const [own, other] = [
       await exhausted(world('chat-server')),
       await exhausted(world('chat-server', { rest: withFaults })),

@@ -33,7 +33,7 @@ export function guessOf(run: FailingRun, groups: readonly ElementGroup[], nth: n
 }
 
 /** The probabilities of faults that `chaos` sets for programs, by section of the scenario. */
-const rateKeys = { network: ['loss', 'duplicate', 'reorder'], disk: ['failRead', 'failWrite', 'failSync'] } as const;
+const rateKeys = { network: ['loss', 'duplicate', 'reorder'], disk: ['fail-read', 'fail-write', 'fail-sync'] } as const;
 
 /** A new seed would otherwise draw faults again. */
 function withoutRandomFaults(prepared: PreparedScenario): PreparedScenario | undefined {

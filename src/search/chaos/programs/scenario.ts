@@ -82,11 +82,11 @@ export function drawProgramRun(
     topology: { rooms: rooms.length },
     network,
     disk: drawDisk(random.fork('disk'), profile, classes, swarm),
-    order: 'random',
+    'event-order': 'random',
     workload: workloadOf(data, swarm, senders.length > 0, durationUs),
     operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
-    // `atLeast: 0` allows that a generated fault never happens: it may find no target or no event.
-    faults: episodes.faults.map((rule) => ({ ...rule, atLeast: 0 })),
+    // `at-least: 0` allows that a generated fault never happens: it may find no target or no event.
+    faults: episodes.faults.map((rule) => ({ ...rule, 'at-least': 0 })),
   };
 }
 
@@ -171,12 +171,11 @@ function drawNetwork(
 ) {
   const slowUs = random.oneOf([5_000, 40_000]);
   const isSlow = swarm.has('slow-links') && !isStated(data, 'network', 'latency');
-  // `client-gateway` stands for all links between clients and servers.
-  const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-gateway'].latency;
+  const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-server'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
   const isFlaky = classes.includes('network') && random.chance(60);
   const network = {
-    ...(isSlow && { latency: slowUs === 5_000 ? metro : { 'client-gateway': 'wan' } }),
+    ...(isSlow && { latency: slowUs === 5_000 ? metro : { 'client-server': 'wan' } }),
     ...(isFlaky && random.chance(70) && { loss: random.percentFromPpm(3_000, 50_000) }),
     ...(isFlaky && random.chance(30) && { duplicate: random.percentFromPpm(3_000, 200_000) }),
     ...(isFlaky && random.chance(50) && { reorder: random.percentFromPpm(10_000, 300_000) }),
@@ -201,13 +200,13 @@ function drawDisk(
   // Only a power loss shows whether a program has ignored a failed sync.
   const hasPowerLoss = classes.includes('power-loss');
   const failing = random.weighted([
-    [hasPowerLoss ? 12 : 1, 'failSync'],
-    [1, 'failWrite'],
-    [1, 'failRead'],
+    [hasPowerLoss ? 12 : 1, 'fail-sync'],
+    [1, 'fail-write'],
+    [1, 'fail-read'],
   ]);
   const hasErrors = canFail && random.chance(hasPowerLoss ? 100 : 70);
   return {
     ...(swarm.has('slow-disks') && { latency: 'hdd' }),
-    ...(hasErrors && { [failing]: random.percentFromPpm(40_000, 200_000), maxErrors: maxDiskErrors }),
+    ...(hasErrors && { [failing]: random.percentFromPpm(40_000, 200_000), 'max-errors': maxDiskErrors }),
   };
 }

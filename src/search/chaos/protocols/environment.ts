@@ -42,12 +42,12 @@ export function drawNetwork(
   const reorder = fractionOf('late-packets', 60, 400_000);
   // A straggler should arrive when its term, session or operation is over.
   const straggle = fractionOf('late-packets', 90, 400_000);
-  const straggler = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
+  const delay = `${duration(failoverUs / 20)}..${duration(random.logUniform(failoverUs / 2, failoverUs * 10))}`;
   return {
     ...(loss && { loss }),
     ...(duplicate && { duplicate }),
     ...(reorder && { reorder }),
-    ...(straggle && { straggle, straggler }),
+    ...(straggle && { straggle, 'straggle-delay': delay }),
     ...(isEncoded && { wire: 'encoded', corrupt: random.percentFromPpm(1_000, 30_000) }),
     ...(random.chance(5) && { bandwidth: { rate: `${random.logUniform(64, 1_000)}KiB/s`, buffer: '8KiB' } }),
   };
@@ -56,8 +56,8 @@ export function drawNetwork(
 /** Only the errors that every protocol must survive. */
 export function drawDisk(random: RandomStream, { usesDisks }: Profile, { features }: SwarmConfig): ScenarioFragment {
   if (!usesDisks) return {};
-  const errors = ['failRead', 'failWrite', 'failSync'];
-  const guaranteedError = random.oneOf([...errors, 'failSync']);
+  const errors = ['fail-read', 'fail-write', 'fail-sync'];
+  const guaranteedError = random.oneOf([...errors, 'fail-sync']);
   const isDrawn = (error: string) => error === guaranteedError || random.chance(15);
   const drawn = features.has('disk-errors') ? errors.filter(isDrawn) : [];
   return {

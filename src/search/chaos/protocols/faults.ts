@@ -28,6 +28,6 @@ export function drawFaults(random: RandomStream, context: RuleContext): readonly
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
   const count = Math.max(0, random.integer(1, 3) - featureRules.length);
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
-  // `atLeast: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...featureRules, ...others].map((rule) => ({ ...rule, atLeast: 0 }));
+  // `at-least: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
+  return [...featureRules, ...others].map((rule) => ({ ...rule, 'at-least': 0 }));
 }

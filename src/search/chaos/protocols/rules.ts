@@ -317,7 +317,7 @@ export class RuleGenerator {
       [1, { slow: server, cost, for: long }],
       [14, { partition: cut, for: long }],
       [4, { clog: cut, for: long }],
-      [1, { hold: cut, releaseOn: this.#event().event, for: long }],
+      [1, { hold: cut, 'release-on': this.#event().event, for: long }],
       [1, { flap: cut, down: brief, up: brief, for: long }],
       [2, { grey: server, loss: random.percentFromPpm(50_000, 600_000), delay: brief, for: long }],
       [1, { swizzle: random.oneOf(['nodes', 'servers']), for: long }],

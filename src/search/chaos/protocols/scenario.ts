@@ -35,7 +35,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
-  // These get `atLeast: 0`: the run is valid even if they never happen.
+  // These get `at-least: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
     random.fork('quorum').chance(swarm.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
@@ -43,7 +43,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     network,
     disk: drawDisk(random.fork('disk'), profile, swarm),
     clocks: drawClocks(random.fork('clocks'), swarm),
-    order: 'random',
+    'event-order': 'random',
     workload,
     operations,
     faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs, commands }),
@@ -51,7 +51,7 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
     // Each replica that `quorum` mode does not heal counts as a `retire` fault.
     heal: { within, ...(healsOnlyQuorum && { mode: 'quorum' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
-    atLeast: Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
+    'at-least': Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
   });
 }
 

@@ -75,7 +75,7 @@ describe('tutti explore', () => {
   });
 
   it('exits with 3 if too little happened or the wanted coverage was not reached', async () => {
-    expect((await explored(`${small}atLeast: { drop: 1 }`)).code).toBe(3);
+    expect((await explored(`${small}at-least: { drop: 1 }`)).code).toBe(3);
     const relay = resolve('test/fixtures/protocols/relay.ts');
     const rare = `import { relay } from '${relay}';\nexport default { ...relay('rare'), sometimes: ['never'] };`;
     const protocol = join(temporaryFolder({ 'rare.ts': rare }), 'rare.ts');

@@ -87,7 +87,7 @@ describe('tutti run', () => {
   it('exits with 1 for an unexpected result, and with 3 if too little happened', async () => {
     const { terminal } = fakeTerminal();
     expect(await runScenarios([fileWith(`${small}expect: stuck`)], {}, terminal)).toBe(1);
-    expect(await runScenarios([fileWith(`${small}atLeast: { drop: 1 }`)], {}, terminal)).toBe(3);
+    expect(await runScenarios([fileWith(`${small}at-least: { drop: 1 }`)], {}, terminal)).toBe(3);
   });
 
   it('prints one object under --json that fits the schema', async () => {

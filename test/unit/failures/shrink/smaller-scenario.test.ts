@@ -40,9 +40,9 @@ describe('a smaller scenario', () => {
   });
 
   it('has no packet loss', () => {
-    expect(crowd.scenario.network).toMatchObject({ 'client-gateway': { lossPpm: 1_000 } });
+    expect(crowd.scenario.network).toMatchObject({ 'client-server': { lossPpm: 1_000 } });
     expect(noNetworkFaults(crowd)?.scenario.network).toMatchObject({
-      'client-gateway': { lossPpm: 0, duplicatePpm: 0 },
+      'client-server': { lossPpm: 0, duplicatePpm: 0 },
     });
   });
 

@@ -29,7 +29,7 @@ faults:
 
   it('holds when the server crashes, loses power, and its disk fails', () => {
     const scenario = `${busy}
-disk: { latency: hdd, sector: 64B, failRead: 50%, failWrite: 10%, failSync: 20% }
+disk: { latency: hdd, sector: 64B, fail-read: 50%, fail-write: 10%, fail-sync: 20% }
 faults:
   - { every: 200ms..400ms, power-loss: server, restart: 50ms..200ms }
   - { every: 200ms..400ms, crash: server, restart: 50ms..200ms }

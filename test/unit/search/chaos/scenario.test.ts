@@ -60,7 +60,7 @@ describe('drawn scenarios', () => {
   it('keep stated values, and the nodes that they name', () => {
     const stated = { settings: { page: 7 }, network: { loss: '0%' }, faults: [{ at: '1s', crash: ['gw2', 'c9'] }] };
     for (const { settings, network, topology, faults, operations } of drawn(4, { ...stated, operations: [] })) {
-      expect([settings.page, network['client-gateway'].lossPpm, operations]).toEqual([7, 0, []]);
+      expect([settings.page, network['client-server'].lossPpm, operations]).toEqual([7, 0, []]);
       expect(topology.clients).toBeGreaterThanOrEqual(9);
       expect(faults[0]).toMatchObject({ verb: 'crash', timing: { atUs: 1_000_000 } });
       expect(faults.length).toBeGreaterThan(1);

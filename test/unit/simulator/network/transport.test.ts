@@ -87,9 +87,9 @@ describe('regions', () => {
     bandwidth: undefined,
   });
   const byRolePair = {
-    'client-gateway': model(1),
+    'client-server': model(1),
     'gateway-replica': model(2),
-    'replica-replica': model(3),
+    'server-server': model(3),
     stragglerUs: { min: 1, max: 1 },
   };
 
