@@ -36,7 +36,7 @@ export type * from './messages/events.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { nameOfMessage, RunHistory } from './messages/run-history.ts';
 
-/** Replaces `commonProperties` when `MessageChecker` checks deliveries by id, and not by sequence number (position). */
+/** Replaces `commonProperties` when `MessageChecker` checks deliveries by id, and not by position. */
 export function propertiesWithoutPositions({ persisted: isPersisted }: Guarantees): readonly PropertyFactory[] {
   return [...(isPersisted ? [durableConfirmations] : []), oneLeader, contract];
 }

@@ -1,10 +1,7 @@
 /**
- * The current state of the cluster: the *gateway* of each client (the server that it talks to), the leaders, which
- * replicas are healthy, whether some replicas are a quorum, and why a room makes no progress. Derived from events of
- * the simulator and from disks. Nothing here is checked. A *slot* is the log name, epoch (in Raft, the term) and index
- * of a log entry, and the *head* is the last slot on a disk. A *position* is the sequence number of a message in its
- * room. A *retired* node never restarts. The *voters* of a shard are the replicas that count for its quorums; during a
- * change of membership there are several sets of them. Each log records these changes, so logs may disagree on voters.
+ * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
+ * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
+ * here is checked. Each log records the changes of voters, so logs may disagree on them.
  */
 import type { DiskReader, LogSlot, MessageId, NodeId, NodeInfo, Outcome, RoomId } from '../contract/index.ts';
 import { storesMessages } from '../contract/values.ts';
@@ -16,8 +13,8 @@ import type { HistoryRecorder } from './history/history.ts';
 export type StallReason = { readonly sinceUs: number } & (
   | {
       /**
-       * `down`: the processes are gone. `late`: they are paused or degraded (slow, or with a faulty disk or clock).
-       * `cut-off`: they reach too few other voters.
+       * `down`: the processes are gone. `late`: they are paused or degraded. `cut-off`: they reach too few other
+       * voters.
        */
       readonly kind: 'down' | 'late' | 'cut-off';
       readonly nodes: readonly NodeId[];
@@ -27,8 +24,8 @@ export type StallReason = { readonly sinceUs: number } & (
 );
 
 /**
- * A stuck room waits for the next position, at one client or at all; or the acceptance (confirmation to the
- * sender) of a message that was delivered or refused.
+ * A stuck room waits for the next position, at one client or at all; or the acceptance of a message that was delivered
+ * or refused.
  */
 export type UnfinishedBroadcast =
   | { readonly client: NodeId | undefined; readonly position: number; readonly message?: MessageId | undefined }
@@ -81,8 +78,7 @@ export class ClusterStatus {
 
   /**
    * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
-   * log, and include any fixed leader (in a protocol without elections). If no disk shows the voters, all replicas
-   * vote.
+   * log, and include any fixed leader. If no disk shows the voters, all replicas vote.
    */
   isQuorum(replicas: readonly NodeId[], shard: number): boolean {
     return this.#quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));

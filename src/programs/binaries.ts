@@ -1,4 +1,4 @@
-/** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`, which prepares its disk. */
+/** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';

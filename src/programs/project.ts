@@ -15,7 +15,7 @@ const mountPoint = '/app';
 const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
 
 export interface ProgramPaths extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint'> {
-  /** The binary of `setup`, a command that prepares the program's disk before the run. */
+  /** The binary of `setup`. */
   readonly setupFile?: string | undefined;
   /** The binaries outside of the project. The program sees them at their real paths. */
   readonly binaries: readonly string[];

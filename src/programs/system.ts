@@ -25,7 +25,6 @@ interface Copy {
   readonly id: NodeId;
   readonly name: string;
   readonly program: Program;
-  /** An extra client that starts only at the end of a run, to read what was persisted. */
   readonly isOnlyForFinalRead: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
@@ -40,13 +39,11 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     summary: 'The programs of a scenario, as they are.',
     topologyOptions: [],
     codec,
-    // A program calls `sometimes(name)` to report that it reached a situation. The names are not known before the run.
     hasDynamicCoveragePoints: true,
     // Services poll and write logs, so they never become idle.
     neverQuiescent: true,
-    // The optional events that programs may report to the checker.
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
-    // The sequence numbers of a room's messages may have gaps, as database ids do.
+    // Positions may have gaps, as database ids do.
     positions: 'sparse',
     layout({ clients }) {
       const copies = copiesOf(programs, clients);
@@ -104,7 +101,6 @@ function processSpecOf(program: Program, hostName: string, id: NodeId): MachineO
   };
 }
 
-/** A guest is a running program, as its simulated machine sees it. */
 function guestOf({ exec }: Program): MachineOptions['createGuest'] {
   return (processSpec, calls) => new (exec === undefined ? NodeGuest : LinuxGuest)(processSpec, calls);
 }
@@ -137,7 +133,6 @@ function nodeOf(
     diskImage: { ...diskImageOf(program, processSpec), saved },
     hosts,
     diagnostics,
-    // Serves `tutti/user`, the API through which a client program takes requests and reports messages.
     user: new UserAdapter(diagnostics, isOnlyForFinalRead),
     restartUs,
     mayExit: isOnlyForFinalRead,
@@ -150,7 +145,6 @@ function nodeOf(
     isOnlyForFinalRead,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
-    // Reports read the program's output and status from here.
     program: diagnostics,
     after: isOnlyForFinalRead ? [] : after.map(idsOf),
     powerOn: (host) => new ProgramMachine(host, options),

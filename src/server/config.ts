@@ -169,7 +169,7 @@ export function clusterOf(config: Config, protocol: Protocol): Cluster {
   const { file, secret, origins, limits, errorAt } = config;
   const { codec } = protocol;
   if (codec === undefined) throw errorAt(['protocol'], `${protocol.name} has no codec`, 'a real network carries bytes');
-  // A frame must hold the largest message, or a client's keep-alive packet with a sequence number for each room.
+  // A frame must hold the largest message, or a client's keep-alive packet with a cursor for each room.
   const minFrame = Math.max(limits.message, 100 * config.topology.rooms.length) + 1_024;
   if (limits.frame < minFrame)
     throw errorAt(['limits', 'frame'], `expected limits.frame of at least ${minFrame}B, found ${limits.frame}B`);
@@ -209,7 +209,6 @@ function settingsOf({ settings, errorAt }: Config, { settings: known = {} }: Pro
   return Object.fromEntries(Object.entries(known).map(([name, setting]) => [name, settings[name] ?? setting.default]));
 }
 
-/** The protocol's list of nodes for this topology. */
 function buildNodeLayout({ errorAt }: Config, protocol: Protocol, topology: ClusterTopology): readonly NodeSpec[] {
   try {
     return protocol.layout(topologyOf(topology));

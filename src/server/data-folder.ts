@@ -87,7 +87,6 @@ async function readIdentity(file: string): Promise<Readonly<Record<string, unkno
   } catch (error) {
     if (error instanceof SyntaxError) return {};
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    // A spare is a standby replica that does not vote.
     const remedy =
       'before the first start, run this command with --init; if a replica has lost its data, let a spare replace it';
     throw InputError.of(dirname(file), `is no data folder of tutti: it has no ${identityFile}`, remedy);

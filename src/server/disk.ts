@@ -1,8 +1,7 @@
 /**
- * The `Disk` interface that protocol code uses, on the real files of one folder. Each operation opens its file, so a
- * rename leaves no stale descriptor. Open and close normally touch only the kernel's caches, so they are synchronous: a
- * commit then waits for the thread pool twice instead of six times. Writes are asynchronous, so a stalled disk does not
- * block the node.
+ * The `Disk` interface on the real files of one folder. Each operation opens its file, so a rename leaves no stale
+ * descriptor. Open and close normally touch only the kernel's caches, so they are synchronous: a commit then waits for
+ * the thread pool twice instead of six times. Writes are asynchronous, so a stalled disk does not block the node.
  */
 import fs, { constants } from 'node:fs';
 import { readdir, rename, stat, unlink } from 'node:fs/promises';

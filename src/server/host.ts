@@ -1,7 +1,6 @@
 /**
- * A `Host`, the interface through which protocol code reaches its environment, on real clocks and timers. It runs in
- * Node and browsers. The caller supplies network and disk. Handlers never overlap, because JavaScript has one thread
- * and no callback here is synchronous.
+ * A `Host` on real clocks and timers. It runs in Node and browsers. The caller supplies network and disk. Handlers
+ * never overlap, because JavaScript has one thread and no callback here is synchronous.
  */
 import {
   type AnyPacket,

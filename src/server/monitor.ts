@@ -34,7 +34,6 @@ export class Monitor {
     const events = this.#counter('events', 'Rare events of the protocol.', 'name');
     this.observer = {
       applied: (room) => applied.inc({ room }),
-      // The protocol reports a rare event by its name.
       sometimes: (name) => {
         events.inc({ name });
         const description = eventDescriptions.get(name);

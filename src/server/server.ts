@@ -1,6 +1,6 @@
 /**
  * One server of a real cluster: its folder, its ports, and the protocol's process with real timers, network and disk.
- * The protocol is the code that also runs in the simulator. It reaches its environment only through a *host* object.
+ * The protocol is the code that also runs in the simulator.
  */
 import { createSecureContext } from 'node:tls';
 import type { AnyPacket, NodeId, Observer, Process } from '../contract/index.ts';
@@ -49,7 +49,6 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
   };
   const peers = new Peers(cluster, self, monitor, receive);
   const clients = self.websocket && new ClientSockets(cluster, self, monitor, receive);
-  // `admits` is the protocol's authorization check for packets from clients.
   if (clients && cluster.protocol.admits === undefined)
     options.log(`${cluster.protocol.name} has no admits: users can send any packet, also in the name of others`);
   const admin = adminListener({

@@ -1,8 +1,7 @@
 /**
  * Tracks which nodes run at normal speed, which links work, and since when. Derived from events of the simulator, not
  * from reports of the protocol. Times are virtual microseconds, and `Infinity` for a node or link that fails now.
- * Single lost packets do not matter: the time limits for deliveries and responses allow for retries. A node is
- * *degraded* while it runs, but too slowly or with a faulty disk or clock.
+ * Single lost packets do not matter: the time limits for deliveries and responses allow for retries.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
@@ -160,9 +159,9 @@ function blocks({ from, to }: LinkOutage, a: NodeId, b: NodeId): boolean {
 const maxVoters = 9;
 
 /**
- * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a
- * *fixed leader* (one that no election replaces). Only computed for deliveries that seem late, so it may take a few
- * microseconds. If the voters are unknown, the node must reach all possible voters.
+ * Finds since when a node can reach a quorum of a room's voters, whose members also reach each other, including a fixed
+ * leader. Only computed for deliveries that seem late, so it may take a few microseconds. If the voters are unknown,
+ * the node must reach all possible voters.
  */
 export class Quorums {
   readonly #replicas: readonly NodeInfo[];

@@ -1,7 +1,6 @@
 /**
  * Tracks leaders, sessions and connectivity, which decide when the deadlines for responses and deliveries apply. Gets
- * each event after the properties (the checks of a run). So when a session, a link or a process ends, properties still
- * see the state before. A *session* is the connection of a client to a *gateway*, the server that it talks to.
+ * each event after the properties. So when a session, a link or a process ends, properties still see the state before.
  */
 import type { LinkOutage, NodeId, NodeInfo, Operation, Property, PropertyContext } from '../../contract/index.ts';
 import { Connectivity } from './connectivity.ts';
@@ -71,7 +70,6 @@ export class ClusterHealth implements Property {
     this.connectivity.nodeUp(node, this.#nowUs());
   }
 
-  /** The node runs, but is impaired: it is slow, for example, or its disk stalls. */
   degraded(node: NodeId): void {
     this.connectivity.degrade(node, this.#nowUs());
   }
@@ -189,7 +187,7 @@ class Sessions {
   }
 }
 
-/** The current incarnation of each node: the number of its process, which each boot increments. */
+/** The current incarnation of each node. */
 export class Incarnations {
   readonly #latest: Int32Array;
   readonly #up: Uint8Array;

@@ -29,7 +29,6 @@ export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'at'> {
 }
 
 export interface CheckResult {
-  /** `vacuous`: no violation, but nothing was delivered either. */
   readonly verdict: 'held' | 'violated' | 'vacuous';
   readonly guarantees: Guarantees;
   readonly nodes: number;

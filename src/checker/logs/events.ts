@@ -24,7 +24,6 @@ const memberKinds: readonly EventKind[] = [
   'joining',
   'left',
   'leaving',
-  // A member is subscribed while it is connected and gets new messages live.
   'subscribed',
   'unsubscribed',
 ];

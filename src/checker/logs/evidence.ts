@@ -1,4 +1,4 @@
-/** Finds and describes the lines of a recorded history that show a finding (a violated guarantee). */
+/** Finds and describes the lines of a recorded history that show a finding. */
 import { type MessageFinding, nameOfMessage } from '../index.ts';
 import type { Recording } from './recording.ts';
 
@@ -14,8 +14,7 @@ const maxFaultLines = 3;
 /**
  * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
  * between the first of them and the violation. Deliveries are shown only for the nodes of the finding, and for one
- * other node to compare with. `at` is the violating event, and `related` a second message, such as one that overtook
- * the first.
+ * other node to compare with.
  */
 export function findEvidence(
   recording: Recording,
@@ -31,7 +30,6 @@ export function findEvidence(
       const hitsOneClient = recording.detailsOf<'fault'>(event).scope === 'client';
       if (!hitsOneClient || nodes.includes(node)) faults.push(event);
     }
-    // An `exempt` line only says that a node need not get the message.
     if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;
     if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
     if (kind !== 'delivered' || shownNodes.has(node)) events.push(event);

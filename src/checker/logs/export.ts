@@ -20,7 +20,6 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
   const { guarantees, deadlines } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
-  // `complete`: the log has every broadcast, join and fault. `unfinished`: messages may still be under way.
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
 }
@@ -57,10 +56,8 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         node: nameOf(event.node),
         room: event.room,
         messages: event.items.map(idAndBodyOf),
-        // How much of the room's history the read must return.
         extent: event.extent,
         startLine: firstEventLine + event.startedAt,
-        // If the system keeps only part of its history: the result of this read in a second run, without faults.
         baseline: event.baseline?.slice(),
       };
     default:

@@ -67,7 +67,6 @@ const lineSchema = z.discriminatedUnion('event', [
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),
     order: z.enum(guaranteeValues.order).optional(),
-    // Which clients must get a message.
     to: z.enum(guaranteeValues.to).optional(),
     persisted: z.boolean().optional(),
     latencyMs: z.number().positive().optional(),

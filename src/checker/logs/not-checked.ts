@@ -21,9 +21,7 @@ export function findNotChecked(
   const lacksFaults = !isComplete || hasSeveralFiles;
   // The guarantees allow a loss during a fault, and the log does not show when there was none.
   const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
-  // `connected`: only those who are subscribed at the time must get a message. `members`: everybody in the room.
   const isPubSub = recipients === 'connected' && !excusesEveryLoss;
-  // Messages and nodes are numbers. `texts` has the string that each number stands for.
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);

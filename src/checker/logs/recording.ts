@@ -188,7 +188,7 @@ export class Recording {
     return this.#timesUs.find(event);
   }
 
-  /** The sequence number that the logged system gave to the message. */
+  /** The position that the logged system gave to the message. */
   positionOf(event: number): number | undefined {
     return this.#positions.find(event);
   }

@@ -5,7 +5,6 @@ import type { Recording } from './recording.ts';
 
 /** Undefined if the log is unlikely to be the reason. */
 export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
-  // `at` is the event that shows the finding, and `related` a second message that overtook or replaced the first.
   const { kind, check, messageId, related, at, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];

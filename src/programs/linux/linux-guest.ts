@@ -1,6 +1,6 @@
 /**
- * Runs a Linux program, with all its threads and child processes, on a simulated machine. The running program is the
- * machine's *guest*. A step handles one event of the machine, and runs the threads until all wait or time must advance.
+ * Runs a Linux program, with all its threads and child processes, on a simulated machine. A step handles one event of
+ * the machine, and runs the threads until all wait or time must advance.
  */
 import { constants } from 'node:os';
 import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessSpec } from '../machine/guest.ts';
@@ -59,7 +59,6 @@ export class LinuxGuest implements Guest {
       hooks: this.#processes.hooks,
       recordTimeoutDuration: calls.process.recordTimeoutDuration,
     };
-    // `threads` names the random stream that decides the order of threads.
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));
     this.#watchdog = this.#kernel.get(Watchdog);
   }

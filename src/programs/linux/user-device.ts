@@ -1,7 +1,7 @@
 /**
- * `/dev/tutti`, the device behind the API `tutti/user`. A client program reads the actions of a simulated user
- * (requests) from it, and writes what it saw (reports), both as lines of JSON. A report takes effect within its
- * write(2), so no crash can lose it. The device reads like a FIFO, so event loops can wait for it.
+ * `/dev/tutti`, the device behind `tutti/user`. A client program reads requests from it and writes reports, both as
+ * lines of JSON. A report takes effect within its write(2), so no crash can lose it. The device reads like a FIFO, so
+ * event loops can wait for it.
  */
 import { z } from 'zod';
 import type { MachineEvent } from '../machine/guest.ts';
@@ -15,14 +15,8 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
-/** A `command` comes from an operator, the other requests from a user. */
 const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence', 'connect', 'disconnect', 'command'];
 
-/**
- * `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the outcomes of a `broadcast`.
- * `returned` answers a `read`, `sometimes` marks a coverage point, and `unreachable` is a failed assertion.
- * `position` is a message's sequence number in its room, and `length` the number of messages in the room.
- */
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
@@ -70,7 +64,6 @@ export class UserDevice implements Subsystem {
     }
   }
 
-  /** Fails the run. `misused`: the line is malformed. `asserted`: an assertion of the program has failed. */
   #reportViolation(violationKind: 'misused' | 'asserted', message: string): void {
     this.#kernel.machine.process.reportViolation(violationKind, message, { name: 'Error', message, stack: '' });
   }

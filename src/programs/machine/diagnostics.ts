@@ -21,7 +21,7 @@ const maxTimers = 200;
 
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
-  /** The kinds of workload operations that the program has added a listener for, such as `broadcast` or `join`. */
+  /** The kinds of requests that the program has added a listener for, such as `broadcast` or `join`. */
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
   readonly deliveredIds = new Map<RoomId, Set<MessageId>>();

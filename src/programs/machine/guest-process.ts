@@ -1,7 +1,4 @@
-/**
- * Drives one process: queues events for its guest (the program), wakes it at its deadline (its next timer), and reports
- * its exit.
- */
+/** Drives one process: queues events for its guest, wakes it at its deadline, and reports its exit. */
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Guest, GuestState, MachineEvent } from './guest.ts';
 
@@ -11,7 +8,6 @@ export type Exit = Extract<GuestState, { type: 'exited' }>;
 const deadlineTimer = 'program';
 
 export class GuestProcess {
-  /** The simulator's clocks, timers and event queue for this machine. */
   readonly #host: Omit<MachineHost, 'send'>;
   readonly #guest: Guest;
   readonly #onExit: (exit: Exit) => void;

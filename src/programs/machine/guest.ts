@@ -1,7 +1,6 @@
 /**
- * The interface between a simulated machine and its guest, the program that runs on it. They run in lock step: the
- * guest gets an event, makes system calls until it must wait, and returns its next deadline. The simulator is paused
- * meanwhile.
+ * The interface between a simulated machine and its guest. They run in lock step: the guest gets an event, makes system
+ * calls until it must wait, and returns its next deadline. The simulator is paused meanwhile.
  */
 
 import type { FileCalls, FileEvent } from './files/calls.ts';
@@ -34,7 +33,7 @@ export interface ProcessCalls {
   random(name: string): number;
   /** Standard output or standard error. */
   print(text: string): void;
-  /** A client program says what its user saw, through the API `tutti/user`. */
+  /** A call of `tutti/user`. */
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
   recordTimeoutDuration(durationUs: number): void;
@@ -57,7 +56,6 @@ export type MachineEvent =
   | { readonly type: 'start' }
   | { readonly type: 'deadline' }
   | { readonly type: 'signal'; readonly name: string }
-  /** An action of the simulated user, for a client program. */
   | { readonly type: 'request'; readonly request: UserRequest }
   | SocketEvent
   | FileEvent;
@@ -96,10 +94,7 @@ export interface ProcessSpec {
   /** The directory of the user's project on the host, which the guest sees at `mountPoint`. It is never written. */
   readonly sourceRoot: string;
   readonly mountPoint: string;
-  /**
-   * Binaries outside of the project, whose installed files a Linux guest (one started by `exec:`) sees at the same
-   * paths as on the host.
-   */
+  /** Binaries outside of the project, whose installed files a Linux guest sees at the same paths as on the host. */
   readonly binaries: readonly string[];
   /** Seeds all randomness in the process. */
   readonly seed: number;

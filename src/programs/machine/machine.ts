@@ -18,15 +18,12 @@ import type { UserAdapter } from './user-adapter.ts';
 export interface MachineOptions {
   readonly processSpec: Omit<ProcessSpec, 'seed'>;
   readonly diskImage: DiskImage;
-  /** The host names and addresses of all machines. */
   readonly hosts: Hosts;
-  /** Passes the workload's operations to a client program as requests, and its reports to the checker. */
   readonly user: UserAdapter;
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
   readonly mayExit: boolean;
-  /** A guest is the running program: a Node module or a Linux binary. */
   createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
 }
 
@@ -34,7 +31,6 @@ export interface MachineOptions {
 const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
 export class ProgramMachine implements Machine<Packet> {
-  /** The simulator's clocks, network, disk and randomness for this machine. */
   readonly #host: MachineHost<Packet>;
   readonly #options: MachineOptions;
   readonly #network: NetworkStack;
@@ -160,13 +156,11 @@ export class ProgramMachine implements Machine<Packet> {
       },
       report: (report) => {
         user.report(report, observe);
-        // The program now has a listener for this kind of request.
         if (report.type === 'listens') this.#requests.onListener(report.kind);
       },
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
       recordChildCrash: (signal, isLoop) => diagnostics.childCrashed(signal, isLoop, this.#host.nowUs()),
       warn: (description) => void diagnostics.warnings.add(description),
-      // A contract violation is a bug that fails the run whatever its guarantees, such as an uncaught error.
       reportViolation: (kind, description, error) =>
         recordContractViolation(kind, description, this.#withRealPaths(error)),
     };

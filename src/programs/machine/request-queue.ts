@@ -1,7 +1,4 @@
-/**
- * The workload drives a client program with requests, such as to send a message. This queue holds them, in order, until
- * the starting program listens for them through the API `tutti/user`.
- */
+/** Holds the requests for a client program, in order, until the starting program listens for them. */
 import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -23,7 +20,6 @@ type QueueHost = Pick<MachineHost, 'schedule' | 'setTimer' | 'hasFaultHappened'>
 
 export class RequestQueue {
   readonly #host: QueueHost;
-  /** Its set `handledRequests` has the kinds that the program has ever listened for, also before a restart. */
   readonly #diagnostics: Diagnostics;
   readonly #deliver: (request: UserRequest) => void;
   /** The kinds that the current process listens for. */
@@ -75,7 +71,6 @@ export class RequestQueue {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
     const description = describeMissingListener(kind);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);
-    // `misused` fails the run for a wrong use of the API.
     else recordContractViolation('misused', description, undefined);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The simulator's side of `tutti/user`, the API of client programs. The workload's operations become requests to the
- * program, and the program's reports become observations for the checker. The adapter outlives processes,
- * because a client with a durable outbox reports outcomes after a restart.
+ * The simulator's side of `tutti/user`. The workload's operations become requests to the program, and the program's
+ * reports become observations for the checker. The adapter outlives processes, because a client with a durable outbox
+ * reports outcomes after a restart.
  */
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
@@ -19,10 +19,7 @@ export class UserAdapter {
   readonly #reads = new Map<number, Extract<Operation, { kind: 'read' }>>();
   /** The first text of each room's latest page of history, the answer to a `read`. */
   readonly #pageStarts = new Map<RoomId, string | undefined>();
-  /**
-   * Set only for a final reader, the extra client that reads each room at the end of a run: its deliveries are the
-   * result of that read.
-   */
+  /** Set only for a final reader: its deliveries are the result of the final read. */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
   constructor(diagnostics: Diagnostics, isOnlyForFinalRead: boolean) {
@@ -58,7 +55,6 @@ export class UserAdapter {
   report(report: UserReport, observe: Observer): void {
     switch (report.type) {
       case 'listens':
-        // The program has added a listener for this kind of request.
         this.#diagnostics.handledRequests.add(report.kind);
         break;
       case 'delivered':
@@ -76,7 +72,6 @@ export class UserAdapter {
         this.#returned(report, observe);
         break;
       case 'sometimes':
-        // The program has reached a coverage point: rare code that some runs should reach.
         observe.sometimes(report.name);
         break;
       default:
@@ -105,8 +100,8 @@ export class UserAdapter {
 }
 
 /**
- * A message's sequence number in its room; 0 without one. Database drivers return 64-bit ids as strings or bigints. An
- * integer beyond 2^53 is ignored. An id that is no integer is passed on, and reported as a misuse.
+ * 0 for a message without a position. Database drivers return 64-bit ids as strings or bigints. An integer beyond 2^53
+ * is ignored. An id that is no integer is passed on, and reported as a misuse.
  */
 function positionOf(id: number | bigint | string | undefined): number {
   const position = Number(id ?? 0);

@@ -1,13 +1,6 @@
-/**
- * `tutti/user` is the API through which a client program gets the actions of a simulated user (requests), and says what
- * it saw (reports). Here both are plain data.
- */
+/** The requests and reports of `tutti/user`, as plain data. */
 
-/**
- * An action of the simulated user, which the client program must perform. `broadcast` sends a message to a room. `read`
- * asks for up to `limit` messages of its history, and has the request's id in the field `read`. `typing` shows others
- * that the user types, and `presence` asks who is in the room. `command` is a custom action that the scenario names.
- */
+/** An action of the simulated user, which the client program must perform. */
 export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave' | 'typing' | 'presence'; readonly room: string }
@@ -22,18 +15,13 @@ export type UserRequest =
     }
   | { readonly kind: 'command'; readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 
-/**
- * A call of `tutti/user`. `listens` subscribes to a kind of request. `accepted`, `refused` and `unknown` are the
- * outcomes of a `broadcast`. `returned` answers a `read` request, and repeats its id. `sometimes` marks rare code that
- * some runs should reach.
- */
+/** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }
   | {
       readonly type: 'delivered';
       readonly room: string;
       readonly text: string;
-      /** The message's sequence number in its room. */
       readonly position: number | bigint | string | undefined;
     }
   | {

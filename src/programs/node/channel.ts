@@ -1,6 +1,6 @@
 /**
- * The channel between the simulator and the worker thread that runs one simulated Node process (the *guest*). Only one
- * side runs at a time: it sends messages, passes the turn, and blocks until the turn comes back.
+ * The channel between the simulator and the worker thread that runs one simulated Node process. Only one side runs at a
+ * time: it sends messages, passes the turn, and blocks until the turn comes back.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';

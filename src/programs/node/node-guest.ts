@@ -1,7 +1,6 @@
 /**
  * Runs a Node program as the guest of a simulated machine. Each process gets a new worker thread, which is never
- * reused. That thread and the simulator's thread take turns: only one of them runs at a time. In a *step*, the process
- * handles one event of the machine.
+ * reused. That thread and the simulator's thread take turns: only one of them runs at a time.
  */
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
@@ -20,7 +19,6 @@ export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
   readonly #thread: Thread = takeThread();
   #waitedForStartMs = 0;
-  /** The watchdog and the call count are reset at each step. */
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
@@ -42,7 +40,7 @@ export class NodeGuest implements Guest {
         message: error.message,
         stack: this.#calls.modules.applySourceMaps(String(error.stack)),
       };
-      // A hang and runaway memory both count as `limit-exceeded`. `isReported` prevents a second violation.
+      // `isReported` prevents a second violation.
       this.#calls.process.reportViolation('limit-exceeded', error.message, thrown);
       return { type: 'exited', code: sigkillExitCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
     }
@@ -78,7 +76,6 @@ export class NodeGuest implements Guest {
 
   #check(waitedMs: number): void {
     const { worker, channel } = this.#thread;
-    // Linux's id of the thread, or 0 until the thread runs.
     if (channel.threadId === 0) {
       this.#waitedForStartMs += waitedMs;
       if (this.#waitedForStartMs > maxStartMs) throw new Error(`a thread did not start within ${maxStartMs / 1_000} s`);

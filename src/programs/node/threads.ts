@@ -27,7 +27,7 @@ let code: BundleCode | undefined;
 
 /**
  * Keeps V8's code cache of the bundle for later threads. V8 compiles lazily, so the process that has handled the most
- * `events` (packets, timers, …) has the fullest cache.
+ * `events` has the fullest cache.
  */
 export function saveBundleCode(saved: BundleCode): void {
   if (saved.events > (code?.events ?? 0)) code = saved;

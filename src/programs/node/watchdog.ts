@@ -1,6 +1,6 @@
 /**
- * Watches a thread during one step (the handling of one event): its CPU time, its memory, and whether it still exists.
- * A busy thread answers no messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
+ * Watches a thread during one step: its CPU time, its memory, and whether it still exists. A busy thread answers no
+ * messages, so its CPU time comes from /proc, and its stack from a Node diagnostic report.
  */
 
 import { type ProcessorClock, processorClock } from '../../simulator/sandbox/processor-time.ts';

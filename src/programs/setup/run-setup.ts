@@ -13,7 +13,6 @@ import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 
-/** The *guest* is the running program. */
 export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & { readonly program: string };
 
 export class SetupFailure extends Error {
@@ -28,10 +27,8 @@ export class SetupFailure extends Error {
 export const setupNodeId = 1;
 
 const maxMinutes = 10;
-/** `handlerMs`: the real CPU time that one event may take. */
 const limits = { events: 10_000_000, virtualUs: maxMinutes * 60_000_000, handlerMs: 60_000 };
 const latency = latencyDistribution({ minUs: 10, p50Us: 10, p90Us: 10, p99Us: 10, maxUs: 10 });
-/** A network link without faults. Rates are in parts per million; a straggler is a very late packet. */
 const link = {
   latency,
   lossPpm: 0,
@@ -51,7 +48,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
     diskImage,
     diagnostics,
     hosts: new Hosts([processSpec.hostName], []),
-    // Serves `tutti/user`, the API of client programs. Every machine needs one.
+    // Every machine needs one.
     user: new UserAdapter(diagnostics, true),
     restartUs: undefined,
     // The exit code is checked below.
@@ -70,14 +67,13 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
   throw new SetupFailure(program, violation?.description.replace(`${processSpec.hostName} `, '') ?? end, output);
 }
 
-/** Runs until the program exits, or until it breaks a rule of the simulator, as by an unsupported system call. */
+/** Runs until the program exits, or until a contract violation, such as an unsupported system call. */
 function simulate(options: MachineOptions): ContractViolation | undefined {
   const { diagnostics, processSpec } = options;
   const violations: ContractViolation[] = [];
   const node: ProgramNodeSpec<Packet> = {
     name: processSpec.hostName,
     role: 'server',
-    // True only for the client that reads the persisted messages at the end of a run.
     isOnlyForFinalRead: false,
     program: diagnostics,
     after: [],

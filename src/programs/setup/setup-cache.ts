@@ -1,7 +1,7 @@
 /**
  * Caches the files that programs' `setup` commands (such as `initdb`) create, in memory and in the user's cache folder.
- * The key is the command, its environment and tutti's code. An entry is valid until a real file (one on the host's
- * disk) that the command accessed changes.
+ * The key is the command, its environment and tutti's code. An entry is valid until a real file that the command
+ * accessed changes.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,6 @@
 /**
  * A client: sends one request at a time, and retransmits it until it is answered. Its heartbeats say which messages it
  * has, so the server can send the rest. It keeps no state across a restart. Left out: a retry limit, and backpressure.
- * A *position* is a message's number in its room, from 1. `host.observe` reports events to the checker.
  */
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Process, RoomId } from '../../contract/index.ts';

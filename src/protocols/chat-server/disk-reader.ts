@@ -1,7 +1,4 @@
-/**
- * Shows the checker which messages are durable: those in the synced bytes of the server's file. A `LogSlot` is the
- * location of a change (to the chat's state, such as a new message) in the log; its `index` counts from 1.
- */
+/** Shows the checker which messages are durable: those in the synced bytes of the server's file. */
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { readBatches } from './log.ts';
@@ -42,7 +39,6 @@ export class LogReader implements DiskReader {
     return slot.index <= this.#changes.length;
   }
 
-  /** The nodes of which a majority must store a change: only this server. */
   votersAt(): readonly (readonly NodeId[])[] {
     return [[this.#server]];
   }
@@ -60,7 +56,7 @@ export class LogReader implements DiskReader {
   }
 
   #slot(index: number): LogSlot {
-    // An epoch is the term of a leader. A single server has no elections.
+    // A single server has no elections.
     return { log: 'server', epoch: 0, index };
   }
 }

@@ -1,7 +1,6 @@
 /**
  * A small chat server: start here to see what a protocol looks like. One server keeps the rooms and a file to recover
- * them from; clients retry until they are answered. Its mutant (a variant with a known bug) acknowledges before the
- * sync, as many chat servers do.
+ * them from; clients retry until they are answered. Its mutant acknowledges before the sync, as many chat servers do.
  */
 import type { NodeSpec, Protocol, Topology } from '../../contract/index.ts';
 import { Client } from './client.ts';
@@ -37,18 +36,14 @@ export const chatServer: Protocol<Packet> = {
   summary: 'A small chat server: one process, one file, and clients that retry.',
   topologyOptions: [],
   codec,
-  // An operator can give its nodes no commands.
   commands: {},
-  // The optional events that its nodes report to the checker.
   observes: ['connected', 'disconnected', 'applied', 'memberJoined', 'memberLeft', 'readStarted', 'readReturned'],
   layout: (topology) => layout(topology, 'sync'),
-  // Lets the checker see which messages are durable.
   diskReader: (node) => (node.role === 'replica' ? new LogReader(server) : undefined),
   mutants: {
     'ack-before-sync': {
       summary: 'The server acknowledges and shows a message once it is written, and syncs it later.',
       breaks: ['persisted', 'all-or-nothing'],
-      // A scenario and a seed that are known to catch this bug.
       failsIn: { scenario: 'chat-server-forgets', seed: '1' },
       // Without the disk reader, the checker finds the mistake as users do: when a message is gone.
       apply: ({ diskReader: _, ...protocol }) => ({

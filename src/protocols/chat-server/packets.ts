@@ -1,7 +1,4 @@
-/**
- * The packets between clients and the server, and their binary format. A *position* is a message's number in its room,
- * from 1.
- */
+/** The packets between clients and the server, and their binary format. */
 import {
   byteString,
   framed,
@@ -55,7 +52,6 @@ export type Fetch = Extract<Packet, { kind: 'fetch' }>;
 export const codec: Codec<Packet> = {
   ...framed(variants(packets)),
 
-  /** Tells packets of one kind apart, so that a replay loses or delays the same packet. */
   key(packet) {
     if (packet.kind === 'messages') return `${packet.room}#${packet.from}`;
     const first = packet.kind === 'changes' ? packet.changes[0] : undefined;

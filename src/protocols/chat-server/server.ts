@@ -130,7 +130,6 @@ export class Server implements Process<Packet> {
   }
 
   #apply(client: NodeId, change: Change): void {
-    // `observe` reports each change to tutti's checker.
     const { observe } = this.#host;
     const { room } = change;
     const { messages, memberships } = this.#room(room);

@@ -1,6 +1,6 @@
 /**
  * A client of the newsfeed. It sends posts without waiting for an answer, and delivers each received post once, in
- * order of arrival. It reports each step to the checker through `host.observe`.
+ * order of arrival.
  */
 
 import { messageOf } from '../../contract/bytes/index.ts';

@@ -13,7 +13,6 @@ export const newsfeed: Protocol<Packet> = {
   summary: 'Gossip, as in a social feed: messages have no order, and some get lost.',
   topologyOptions: ['gateways'],
   codec,
-  // Operators cannot give its nodes any commands.
   commands: {},
 
   layout({ gateways, clients, rooms }) {

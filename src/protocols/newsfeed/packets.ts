@@ -1,7 +1,4 @@
-/**
- * The packets of the newsfeed, an example protocol, and their binary format. A gateway is a server that clients connect
- * to.
- */
+/** The packets of the newsfeed, an example protocol, and their binary format. */
 
 import { byteString, flag, text, type ValueOf, variants } from '../../contract/bytes/format.ts';
 import { ByteReader, ByteWriter, messageIdOf } from '../../contract/bytes/index.ts';
@@ -33,7 +30,6 @@ export const codec: Codec<Packet> = {
     return reader.atEnd ? packet : undefined;
   },
 
-  /** Identifies a packet among those of its kind, so that a fault hits the same packet after shrinking. */
   key(packet) {
     return packet.kind === 'follow' ? packet.room : `${packet.room}/${messageIdOf(packet.bytes)}`;
   },

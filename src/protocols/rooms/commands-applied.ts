@@ -1,11 +1,11 @@
 /**
- * Checks that once faults have ended, the voters, the shard of each room and its deletion match the
- * operators' last commands.
+ * Checks that once faults have ended, the voters, the shard of each room and its deletion match the operators' last
+ * commands.
  *
- * A command lives in the memory of the process that got it. A command is *binding* if that process still runs (even if
- * it is partitioned), or if the command's effect was seen. Any other command may take effect or not. A binding command
- * *supersedes* the earlier commands to the same process, and all commands whose effect was seen before it was given.
- * The final state must match a command that is not superseded.
+ * A command lives in the memory of the process that got it. A command is binding if that process still runs (even if it
+ * is partitioned), or if the command's effect was seen. Any other command may take effect or not. A binding command
+ * supersedes the earlier commands to the same process, and all commands whose effect was seen before it was given. The
+ * final state must match a command that is not superseded.
  */
 import type {
   Finding,
@@ -22,7 +22,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import { replicasNumbered } from './state/configuration.ts';
 import { shardOf } from './state/settings.ts';
 
-/** The conditions of this property, by the name that a violation reports. "Heal" is the time at which faults end. */
+/** The conditions of this property, by the name that a violation reports. */
 const checks = {
   voters: 'after heal a shard has the voters that an operator asked for last',
   placement: 'after heal a room is in the shard that an operator asked for last',
@@ -32,7 +32,6 @@ const checks = {
 
 interface Command {
   readonly node: NodeId;
-  /** Distinguishes the node's processes: it changes with each restart. */
   readonly incarnation: number;
   readonly value: string;
   /** The earlier commands that it supersedes if it is binding. */
@@ -83,12 +82,11 @@ class CommandsApplied implements Property {
   /** By shard. */
   readonly #replicas = new Map<number, NodeInfo[]>();
   readonly #voters = new Map<number, Register>();
-  /** By shard, the term (`epoch`) and index of the newest log entry that was seen on the disks of a majority. */
+  /** By shard, the slot of the newest log entry that was seen on the disks of a majority. */
   readonly #majorityHeads = new Map<number, LogSlot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();
   readonly #deletions = new Map<RoomId, Register>();
-  /** Nodes that are gone for good. */
   readonly #retired = new Set<NodeId>();
   /** By node, the commands of its running process. */
   readonly #commands = new Map<NodeId, Command[]>();
@@ -107,7 +105,6 @@ class CommandsApplied implements Property {
     const { name, arguments: args } = operation;
     const { role, shard } = nodes[node] ?? {};
     if (name === 'voters' && shard !== undefined) this.#requestVoters(node, shard, `${args.replicas}`);
-    // Commands about rooms go to a gateway, a server that clients connect to.
     if (role !== 'gateway') return;
     const room = `${args.room}`;
     // A command for a room that is not created yet may do nothing.
@@ -149,7 +146,6 @@ class CommandsApplied implements Property {
     return undefined;
   }
 
-  /** Called when the time allowed for recovery from the last fault has run out. */
   onDeadline(): void {
     for (const [check, finding] of this.#unmet()) this.#context.reportViolation(check, finding);
   }

@@ -1,7 +1,6 @@
 /**
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would read them. Appends
- * are read incrementally; any other change makes it read the log again. A `LogSlot` is the location of an entry: its
- * shard (`log`), term (`epoch`) and index.
+ * are read incrementally; any other change makes it read the log again.
  */
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';

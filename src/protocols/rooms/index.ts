@@ -1,7 +1,7 @@
 /**
  * The chat protocol: rooms on replicated shards, gateways, and clients that retry and resume. A shard is a Raft group
  * (Ongaro and Ousterhout 2014) of 1, 3, 5 or 7 voting replicas, plus spares: replicas that do not vote until an
- * operator adds them. A gateway holds the connections of clients, and sends them the messages of their rooms.
+ * operator adds them.
  */
 import {
   type DiskReader,
@@ -42,7 +42,6 @@ interface Shard {
 /** Node order: `s1r1`, `s1r2`, … with the shard's spares last, `s2r1`, …, then `gw1`, …, then clients. */
 function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>[] {
   const settings = readSettings(topology);
-  // `retention` is the minimum number of messages that a room keeps.
   const { clients, gateways: gatewayCount, retention } = topology;
   if (![1, 3, 5, 7].includes(topology.replicas)) {
     throw new InvalidTopologyError(`a shard of rooms has 1, 3, 5 or 7 replicas, not ${topology.replicas}`);
@@ -111,7 +110,7 @@ function isReadable(node: NodeSpec<Packet>): node is ReadableSpec {
   return 'reader' in node;
 }
 
-/** Coverage points: rare paths that an exploration should reach. The code reports them with `observe.sometimes`. */
+/** The coverage points of the protocol. */
 const sometimes = [
   'torn-tail-cut',
   // A replica found corruption in its log.
@@ -137,7 +136,7 @@ const sometimes = [
   // After its session expired, a client learned whether its unanswered requests were applied.
   'found-applied',
   'found-not-applied',
-  // A gateway fell too far behind in the leader's stream of changes to rooms (effects).
+  // A gateway fell too far behind in the leader's stream of effects.
   'effects-restarted',
   // A gateway got a range of older messages from a replica.
   'page-fetched',
@@ -155,7 +154,7 @@ const sometimes = [
   'signal-dropped',
 ];
 
-/** The protocol with these rules (its safety decisions, as functions). A mutant is a variant in which one has a bug. */
+/** The protocol with these rules. */
 export function roomsWith(rules: Rules): Protocol<Packet> {
   return {
     name: 'rooms',
@@ -164,29 +163,24 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     topologyOptions: ['shards', 'replicas', 'gateways', 'retention'],
     settings: settingDefinitions,
     codec,
-    // Authorizes packets from clients.
     admits,
     diskReader: (node) => (isReadable(node) ? node.reader() : undefined),
-    // The optional events that its nodes report to the checker.
     observes: [
       'resumed',
-      // A client skips messages that the room no longer keeps.
       'truncated',
       'connected',
       'disconnected',
       'readStarted',
       'readReturned',
       'applied',
-      // A replica has loaded a room from a snapshot or its disk.
       'restored',
       'memberJoined',
       'memberLeft',
       'roomDeleted',
-      // A room has moved to the shard of this replica.
       'roomArrived',
       'becameLeader',
     ],
-    // Packets that an idle cluster keeps sending. A `hello` is a client's keep-alive.
+    // Packets that an idle cluster keeps sending.
     heartbeats: [
       'appendEntries',
       'appendEntriesResponse',
@@ -199,20 +193,17 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'requestVote',
       'requestVoteResponse',
     ],
-    // Checks that the commands of operators take effect.
     properties: [commandsApplied],
     // Each shard must survive one corrupted copy of each log entry, and the permanent loss of a minority of its voters.
-    // The hard state is Raft's term and vote, which two files hold.
     faultBudget: { badCopies: 1, lostNodes: 'minority', redundantFiles: hardStateFiles },
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
-    // `lead` asks for leadership, and `voters` changes the voters. Generated scenarios send `followedBy` soon after.
+    // `lead` asks for leadership, and `voters` changes the voters.
     commands: {
       gateway: [
         { name: 'drain', followedBy: 'serve' },
         { name: 'serve' },
         { name: 'move', arguments: { room: 'room', to: 'shard' } },
         { name: 'delete', arguments: { room: 'room' }, followedBy: 'create' },
-        // `next room`: the deleted room's name with a new generation number, such as `general~2`.
         { name: 'create', arguments: { room: 'next room' } },
       ],
       replica: [{ name: 'voters', arguments: { replicas: 'replicas' } }, { name: 'lead' }, { name: 'drain' }],

@@ -1,4 +1,4 @@
-/** Disk wrappers for mutants (variants with a known bug): each hides an error, or skips an operation. */
+/** Disk wrappers for mutants: each hides an error, or skips an operation. */
 import type { Disk } from '../../contract/index.ts';
 
 /** Reports a failed sync as done. */

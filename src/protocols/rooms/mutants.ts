@@ -1,8 +1,6 @@
 /**
- * Mutants: variants of the protocol with a known bug, most of them from other systems. Each replaces a rule (a function
- * with a part of the safety logic), or wraps the processes of a role. The summaries cite the original reports. The
- * roles are Raft replicas, clients, and gateways, which hold the clients' connections and send them *pages*: packets of
- * consecutive messages.
+ * Mutants of the protocol, most of them bugs from other systems. Each replaces a rule, or wraps the processes of a
+ * role. The summaries cite the original reports.
  */
 import {
   type Disk,
@@ -33,12 +31,8 @@ import type { Packet, PacketOf } from './wire/packets.ts';
 type Boot = NodeSpec<Packet>['boot'];
 
 interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'failsIn'> {
-  /**
-   * The bug must violate at least one of these guarantees. Default: `lossProperties`. `contract` covers the rules
-   * for all protocol code, such as that it stops when there is nothing to do.
-   */
+  /** The bug must violate at least one of these guarantees. Default: `lossProperties`. */
   readonly breaks?: readonly string[];
-  /** Replaces these rules: the protocol's safety decisions, as functions. */
   readonly rules?: Partial<Rules>;
   /** Wraps the processes of a role. */
   readonly wrap?: readonly [role: NodeSpec['role'], (boot: Boot) => Boot];
@@ -178,7 +172,7 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'fetch-before-subscribe': {
     summary: 'Messages that arrive during a client’s membership lookup are lost (Rocket.Chat.ReactNative#7547).',
     breaks: ['all-or-nothing'],
-    // The gateway drops the changes to rooms (effects) that arrive while it looks up the client's rooms.
+    // The gateway drops the effects that arrive while it looks up the client's rooms.
     rules: { effectsSince: () => [] },
   },
   'resume-from-newest': {
@@ -213,7 +207,6 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'counts-before-own-sync': {
     summary: 'The leader counts its own copy of an entry before it is synced.',
     rules: { leaderMatchIndex: (_durable, last) => last },
-    // A scenario and a seed that are known to catch this bug.
     failsIn: { scenario: 'leader-crash', seed: '1' },
   },
   'acknowledges-before-sync': {
@@ -251,7 +244,6 @@ const table: Readonly<Record<string, MutantEntry>> = {
     breaks: ['liveness', ...lossProperties],
     wrap: ['replica', onDisk(forgetsRenames)],
   },
-  // The nonce is the random number that identifies a client's process.
   'nonce-from-wall-clock': {
     summary: 'A client identifies its process by the time of its start, and a stopped clock gives the same time twice.',
     breaks: ['persisted', 'exactly-once', 'all-or-nothing'],
@@ -343,8 +335,6 @@ export function mutants(roomsWith: (rules: Rules) => Protocol<Packet>): Readonly
 function acceptsStaleConnection(boot: Boot): Boot {
   return (host) => {
     const lastDelivered = new Map<RoomId, number>();
-    // The gateway numbers all connections that it accepts (`connectionEpoch`), and a client its own
-    // (`connectionNumber`).
     let epoch: GatewayIdAndEpoch = { gatewayId: 0, connectionEpoch: 0 };
     const delivered: Observer['delivered'] = (room, position, message) => {
       lastDelivered.set(room, position);

@@ -1,7 +1,6 @@
 /**
  * `tutti/client`: a chat client for Node and browsers. It runs the client of the protocol, the same code as in the
- * simulator. That code retries, changes gateways (the servers that accept clients), and delivers each message once and
- * in order.
+ * simulator. That code retries, changes gateways, and delivers each message once and in order.
  */
 import {
   type AnyPacket,
@@ -25,7 +24,7 @@ export type { Outcome };
 
 export interface ChatMessage {
   readonly room: string;
-  /** The sequence number in the room, from 1. All clients see the same numbers. */
+  /** Its place in the room, from 1. All clients see the same numbers. */
   readonly position: number;
   readonly id: string;
   /** Authenticated by the gateway. */
@@ -102,7 +101,6 @@ export async function connect(options: ConnectOptions): Promise<ChatClient> {
         problem = description;
         if (isFinal) fail(description);
       },
-      // The gateway's answer to a login.
       onWelcome(welcome) {
         if (welcome.protocol !== (protocol?.name ?? 'rooms'))
           return fail(`the cluster runs ${welcome.protocol}: pass it as the option protocol`);
@@ -166,7 +164,6 @@ class Session implements ChatClient {
 
   async send(room: string, text: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<SendResult> {
     const id = `${this.user}:${Array.from(crypto.getRandomValues(new Uint32Array(3)), (word) => word.toString(36)).join('')}`;
-    // Its bytes are the id, a space and the text.
     const message = makeMessage(id, text);
     const reason =
       typeof text !== 'string'
@@ -238,7 +235,6 @@ const overheadBytes = maxIdBytes + 256;
 
 function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }: ConnectOptions): Process<AnyPacket> {
   const { id, topology, urls, maxFrameBytes, maxTextBytes } = welcome;
-  // A layout is the list of a protocol's nodes. Their ids count from 1.
   const ownNode = protocol?.layout(topologyOf(topology))[id - 1];
   if (ownNode !== undefined) return ownNode.boot(host);
   const settings = topology.settings as Settings;
@@ -248,14 +244,12 @@ function boot(host: Host<AnyPacket>, welcome: Welcome, { protocol, after = {} }:
     Math.floor(maxFrameBytes / (maxTextBytes + overheadBytes)),
   );
   return new Client(host, {
-    // The functions on which the protocol's safety depends. Tests replace them with buggy ones.
     rules: correctRules,
     settings: { ...settings, requestsPerPacket },
     rooms: topology.rooms,
     isDurable: false,
     gateways: urls.map(([gateway]) => gateway),
-    // A cursor is the last delivered position in a room. `joinNumber` tells a user's memberships of a room apart: every
-    // user is a member from the start, which is number 0.
+    // Every user is a member from the start, which has `joinNumber` 0.
     cursors: Object.entries(after).map(([room, position]) => ({ room, joinNumber: 0, position })),
   });
 }

@@ -22,7 +22,7 @@ export interface SoakOptions {
   /** Must be new or empty. */
   readonly folder: string;
   readonly forMs: number;
-  /** The name of a variant of the protocol with a known bug, to run in place of the correct one. */
+  /** The name of a mutant, to run in place of the correct protocol. */
   readonly mutant: string | undefined;
   readonly signal: AbortSignal;
   readonly onProgress: (stats: SoakStats) => void;

@@ -1,7 +1,4 @@
-/**
- * The steps that all reads and writes share: access checks, I/O vectors, waiting for readiness, and SIGPIPE. A step
- * that may sleep is a generator (`Blocking`): it yields the wait queues to sleep on, and gets the reason of its wakeup.
- */
+/** The steps that all reads and writes share: access checks, I/O vectors, waiting for readiness, and SIGPIPE. */
 
 import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';

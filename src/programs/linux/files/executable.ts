@@ -1,7 +1,4 @@
-/**
- * Finds the file of execve(2) in the simulated file system, and hands it to the real kernel. Each simulated process is
- * a real one under ptrace(2) (the `tracee`), in a sandbox that shows only some of the host's files.
- */
+/** Finds the file of execve(2) in the simulated file system, and hands it to the real kernel. */
 import { writeFileSync } from 'node:fs';
 import { Inode } from '../../machine/files/inode.ts';
 import { fail } from '../kernel/errno.ts';

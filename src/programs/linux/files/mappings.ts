@@ -79,8 +79,8 @@ export class PageCache implements Subsystem {
 }
 
 /**
- * The path at which the real kernel finds the same bytes within the program's mount namespace (sandbox). Undefined
- * unless the inode is an unchanged real file: it has a `source`, and no `content` on the simulated disk.
+ * The path at which the real kernel finds the same bytes within the program's sandbox. Undefined unless the inode is an
+ * unchanged real file: it has a `source`, and no `content` on the simulated disk.
  */
 export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;

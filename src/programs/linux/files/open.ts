@@ -1,4 +1,4 @@
-/** The calls that open files. Those of /proc, /sys and /dev/fd are *synthetic*: no disk holds them. */
+/** The calls that open files. Those of /proc, /sys and /dev/fd are synthetic: no disk holds them. */
 
 import { openFlags } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
@@ -50,7 +50,6 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
 }
 
 function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
-  // Client programs talk to the simulator through /dev/tutti.
   if (device.name === 'tutti') return new TuttiDeviceDescription(call.kernel, statusFlags(flags));
   const stream = standardStreams.indexOf(device.name);
   return stream < 0

@@ -22,10 +22,6 @@ const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, res
 const sembuf = struct({ index: u16, change: i16, flags: u16 });
 type SemaphoreOperation = ValueOf<typeof sembuf>;
 
-/**
- * `passed`: the real kernel runs the call. With an errno name, the call fails. With `injectSyscall`, a handler makes
- * the calling thread run another call in the real kernel.
- */
 export const systemVCalls: CallTable = {
   shmget,
   shmat: 'passed',
@@ -52,10 +48,7 @@ export class SystemV implements Subsystem {
   }
 }
 
-/**
- * shmget(2). A detached segment belongs to no process, so the periodic check of the processes' memory misses it.
- * Exceeding this or any other limit fails the run as `limit-exceeded`.
- */
+/** shmget(2). A detached segment belongs to no process, so the periodic check of the processes' memory misses it. */
 function shmget(call: Call): Result {
   const id = call.runInRealKernel();
   const info = Buffer.alloc(shmInfo.size);

@@ -63,7 +63,6 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
 
 const statusOf = (call: Call) => ({ code: call.int(0) & 0xff });
 
-/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const cloneCalls: CallTable = {
   clone: (call) => clone(call, call.int(cloneArguments.flags), call.pointer(cloneArguments.stack)),
   fork: (call) => clone(call, SIGCHLD, 0),

@@ -23,10 +23,7 @@ export const execCalls: CallTable = {
   execveat: 'ENOSYS',
 };
 
-/**
- * The first execve(2) of a machine's process. A failure ends the run with the violation `banned`, which marks a program
- * that cannot be simulated.
- */
+/** The first execve(2) of a machine's process. A failure ends the run with the violation `banned`. */
 export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.processSpec;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.

@@ -23,7 +23,6 @@ export class Hooks {
     }
   }
 
-  /** The thread returns to user mode. `isRestartable`: its call has failed with `EINTR`, and `SA_RESTART` applies. */
   onReturnToUserMode(thread: Thread, isRestartable: boolean): void {
     for (const subsystem of this.#frequent) subsystem.onReturnToUserMode?.(thread, isRestartable);
   }

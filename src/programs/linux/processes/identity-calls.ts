@@ -4,7 +4,6 @@ import { errno, fail } from '../kernel/errno.ts';
 import { type Process, programUid } from '../kernel/kernel.ts';
 import { initPid, ProcessTree } from './process-tree.ts';
 
-/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const identityCalls: CallTable = {
   getpid: 'passed',
   gettid: 'passed',

@@ -1,7 +1,4 @@
-/**
- * The emulated kernel of one program: creates each subsystem (a part with state, such as the process table) on first
- * use, and supplies seeded random bytes.
- */
+/** The emulated kernel of one program: creates each subsystem on first use, and supplies seeded random bytes. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';

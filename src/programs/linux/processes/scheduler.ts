@@ -13,7 +13,6 @@ const maxSliceExponent = 8;
 export class Scheduler implements Subsystem {
   readonly #context: TaskContext;
   readonly #random: () => number;
-  /** A task is the scheduling state of one thread. */
   readonly #tasks = new Map<Thread, Task>();
   #current: Task | undefined;
   #sliceLeft = 0;

@@ -10,14 +10,13 @@ const SCHED_RR = 2;
 const NZERO = 20;
 const timeSliceNs = 4e6;
 
-/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const schedulingCalls: CallTable = {
   sched_getaffinity: getAffinity,
   sched_setaffinity: (call) => (call.memory.get(call.pointer(2), u8) & 1 ? 0 : -errno.EINVAL),
   getcpu,
   /** sched_yield(2) */
   *sched_yield({ kernel }) {
-    // Sleeps for no time, on no wait queue, so that other threads run. Signals do not interrupt the sleep.
+    // Sleeps for no time, so that other threads run. Signals do not interrupt the sleep.
     yield { queues: [], deadlineNs: kernel.clock.nowNs, interruption: 'none' };
     return 0;
   },

@@ -13,7 +13,6 @@ const SIG_BLOCK = 0;
 const SIG_UNBLOCK = 1;
 const SIG_SETMASK = 2;
 
-/** `passed`: the real kernel runs the call. */
 export const signalCalls: CallTable = {
   rt_sigaction: changeAction,
   rt_sigprocmask: changeMask,

@@ -59,7 +59,7 @@ export class Inbox {
   }
 }
 
-/** Rights are the open files that `SCM_RIGHTS` passes. Each copy of a message holds a reference to them. */
+/** Each copy of a message holds a reference to the open files that it passes. */
 function withRetainedRights(message: Message): Message {
   for (const description of message.rights ?? []) description.retain();
   return message;

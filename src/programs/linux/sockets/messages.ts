@@ -1,7 +1,4 @@
-/**
- * Calls that send and receive on sockets. A message's `name` is a socket address, and its `rights` are the descriptors
- * that it passes (`SCM_RIGHTS`). Left out: urgent data, the error queue and TCP Fast Open.
- */
+/** Calls that send and receive on sockets. Left out: urgent data, the error queue and TCP Fast Open. */
 import { O_CLOEXEC } from '../descriptors/description.ts';
 import {
   gather,

@@ -1,7 +1,4 @@
-/**
- * Unix domain sockets of all three types, as in unix(7). A message's `rights` are the descriptors that it passes
- * (`SCM_RIGHTS`). Left out: the limit of a listener's backlog.
- */
+/** Unix domain sockets of all three types, as in unix(7). Left out: the limit of a listener's backlog. */
 
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
 import { absolutePath } from '../files/paths.ts';

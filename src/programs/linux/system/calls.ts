@@ -25,7 +25,6 @@ const systemInfo = struct({
   unitBytes: u32,
 });
 
-/** `passed`: the real kernel runs the call. With an errno name, the call fails. */
 export const miscCalls: CallTable = {
   uname,
   sysinfo,

@@ -1,6 +1,6 @@
 /**
- * Pins the tracer (the simulator's thread) and the thread that it resumes to one CPU. They never run at the same time,
- * and waking another CPU costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
+ * Pins the tracer and the thread that it resumes to one CPU. They never run at the same time, and waking another CPU
+ * costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
  */
 import { libc } from './libc.ts';
 

@@ -1,7 +1,4 @@
-/**
- * Requests and stops of ptrace(2), and waiting for the threads of one sandbox (the namespaces in which the processes of
- * one simulated machine run). *Real* means of the host's kernel, not of the simulated one.
- */
+/** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
 import { ProgramViolation } from '../kernel/errno.ts';
 import { lastError, libc } from './libc.ts';
 

@@ -1,7 +1,7 @@
 /**
  * The namespaces of one machine, built by bubblewrap: no network, and only read-only folders. Process 1 is a stub that
  * never runs its own code. It dies with the simulator's thread, and the real kernel then kills all other processes.
- * That thread is the *tracer*: it controls them with ptrace(2), and can *inject* system calls into them.
+ * That thread, the tracer, controls them with ptrace(2).
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { programUid } from '../kernel/kernel.ts';

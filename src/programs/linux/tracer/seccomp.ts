@@ -1,7 +1,4 @@
-/**
- * Compiles the table of system calls to a filter for seccomp(2). Emulated and unknown calls stop the thread. A `passed`
- * call runs in the real kernel.
- */
+/** Compiles the table of system calls to a filter for seccomp(2). Emulated and unknown calls stop the thread. */
 import type { CallTable } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { encode, i64, struct, u8, u16, u32 } from '../kernel/struct.ts';
@@ -22,8 +19,7 @@ const SECCOMP_RET_TRACE = 0x7ff0_0000;
 const SECCOMP_RET_ALLOW = 0x7fff_0000;
 
 /**
- * The tracer injects calls of its own into a thread. A program could jump into that code, so injected calls stop for a
- * check. These two are harmless and skip it.
+ * A program could jump into the code of injected calls, so they stop for a check. These two are harmless and skip it.
  */
 const uncheckedCalls: CallTable = { mmap: 'passed', close: 'passed' };
 

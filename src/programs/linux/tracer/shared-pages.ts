@@ -1,7 +1,6 @@
 /**
- * The memory shared by the tracer and its tracees: machine code that the tracees run (`sharedCode`, such as a
- * replacement for the vDSO), the simulated clock, and the arguments of system calls that the tracer injects into a
- * tracee.
+ * The memory shared by the tracer and its tracees: `sharedCode`, the simulated clock, and the arguments of injected
+ * calls.
  */
 import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';

@@ -57,7 +57,6 @@ export class TracedCall implements Call {
     return this.thread.tracee.runInRealKernel();
   }
 
-  /** Makes this thread run another system call, in the real kernel. */
   injectSyscall(name: string, ...args: readonly Argument[]): Result {
     return this.thread.tracee.injectSyscall(name, ...args);
   }

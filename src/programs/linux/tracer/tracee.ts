@@ -1,9 +1,4 @@
-/**
- * A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. To
- * inject a call is to make the thread run a system call of the tracer's choice; `injection` has the addresses of the
- * code that does so. A `ProgramViolation` fails the run: `banned` for something unsupported, `limit-exceeded` for an
- * exceeded limit.
- */
+/** A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. */
 
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';

@@ -1,7 +1,7 @@
 /**
- * Ends a program that computes or allocates without end, with the violation `limit-exceeded`. The tracer (tutti's
- * thread that calls ptrace(2)) is blocked while a thread of the program runs, so each process has a real timer on its
- * CPU time. At each tick the timer sends SIGSTOP, which no program can block, and the tracer discards it.
+ * Ends a program that computes or allocates without end, with the violation `limit-exceeded`. The tracer is blocked
+ * while a thread of the program runs, so each process has a real timer on its CPU time. At each tick the timer sends
+ * SIGSTOP, which no program can block, and the tracer discards it.
  */
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
@@ -39,7 +39,7 @@ export class Watchdog {
   readonly #openedFiles = new WeakSet<object>();
   /** CPU time since all threads were last waiting, or since the program loaded another file. */
   #busyMs = 0;
-  /** The tracer's CPU time at the last check within this step (the handling of one simulator event). */
+  /** The tracer's CPU time at the last check within this step. */
   #checkedMs: number | undefined;
 
   constructor({ processes }: Kernel) {

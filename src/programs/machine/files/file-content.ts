@@ -16,12 +16,9 @@ const maxContiguousBytes = 64 * 2 ** 20;
 
 /** A write or a truncation. */
 interface Change {
-  /** The sequence number of the change within its file, from 1. */
+  /** The number of the change within its file, from 1. */
   readonly nth: number;
-  /**
-   * The disk operation that made the change. Random decisions about the change, such as whether it survives a power
-   * loss, are named after it.
-   */
+  /** The disk operation that made the change. Decisions about the change are named after it. */
   readonly operationId: string;
   /** The file's size after the change. */
   readonly size: number;
@@ -185,7 +182,7 @@ export class FileContent implements StoredFile {
     return this.#dirty.size;
   }
 
-  /** The ids of the random decisions that a power loss would make now: whether each change is kept. */
+  /** The ids of the decisions that a power loss would make now: whether each change is kept. */
   get powerLossDecisions(): readonly string[] {
     const sectors = Array.from(this.#dirty, ([sector, write]) => sectorIdOf(sector, write));
     return [...this.#truncations.map(({ operationId }) => operationId), ...sectors].map((id) => `${id} kept`);

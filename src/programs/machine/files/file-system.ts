@@ -1,8 +1,6 @@
 /**
  * The file system of a running machine: its system calls, and the open files of its process. Directories and inodes are
- * always in the cache, so lookups take no time and never fail. Left out: permissions and access times. A call returns a
- * `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it. The caller gets an `Answer`: the
- * result, or a `pending` id under which the result follows.
+ * always in the cache, so lookups take no time and never fail. Left out: permissions and access times.
  */
 import { posix } from 'node:path';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
@@ -31,7 +29,6 @@ interface FileSystemOptions extends DiskImage {
 }
 
 export class FileSystem {
-  /** The machine's inodes, layered over the user's read-only project folder. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
   readonly #directories: DirectoryCalls;
@@ -174,7 +171,7 @@ export class FileSystem {
     return node;
   }
 
-  /** A failure leaves the pages dirty. So does a lying sync, a fault that only reports success. */
+  /** A failure leaves the pages dirty, and so does a lying sync. */
   #syncAll(): DiskWork<0> {
     const { device, journal, mappings, writeBack } = this.#overlay;
     mappings.collectAllMappedWrites();

@@ -1,6 +1,6 @@
 /**
  * File system calls for the emulated Linux kernel and other code in the simulator's thread. They return live inodes,
- * which the caller must not change. An `Answer` is a result, a failure, or the id of a call `pending` on the disk.
+ * which the caller must not change.
  */
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes } from './calls.ts';

@@ -26,7 +26,7 @@ export class Journal {
     return this.#lastSequence;
   }
 
-  /** The ids of the random decisions that a power loss would make now: whether each changed name is kept. */
+  /** The ids of the decisions that a power loss would make now: whether each changed name is kept. */
   get powerLossDecisions(): readonly string[] {
     return this.#open.map(({ operationId }) => `${operationId} name kept`);
   }

@@ -79,7 +79,6 @@ export class Mappings {
     for (let at = 0; at < mapped.length; at += sectorBytes) {
       const sector = mapped.subarray(at, at + sectorBytes);
       if (sector.equals(cached.subarray(at, at + sectorBytes))) continue;
-      // The id names this write in the random choice of whether it survives a power loss.
       content.write(offset + at, new Uint8Array(sector), operations.nextId('write', 'mapping'));
     }
   }

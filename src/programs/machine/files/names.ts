@@ -1,7 +1,4 @@
-/**
- * The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. A call
- * returns a `Plan`: its result, or the `DiskWork` that takes effect when the disk completes it.
- */
+/** The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. */
 import { type Failure, isFailure } from '../failure.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
@@ -11,7 +8,6 @@ import { find, type Location, locate } from './resolve-path.ts';
 import { childPath } from './source-tree.ts';
 
 export class DirectoryCalls {
-  /** The machine's inodes, layered over the user's read-only project folder. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
 

@@ -1,7 +1,6 @@
 /**
- * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect, unless only
- * its sync (O_DSYNC) failed. A call returns a `Plan`: its result, or the `DiskWork` that takes effect when the disk
- * completes it.
+ * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect, unless only its
+ * sync (O_DSYNC) failed.
  */
 import { openFlags } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
@@ -19,7 +18,6 @@ export class OpenFile {
   readonly node: Inode;
   position = 0;
   flags: number;
-  /** The file system. As in OverlayFS, a file is copied up to the simulated disk at its first change. */
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
   /** How many of the file's failed syncs this description has reported to the program, or was opened after. */
@@ -100,10 +98,7 @@ export class OpenFile {
     });
   }
 
-  /**
-   * Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. A
-   * lying sync is a fault: it succeeds, and makes nothing durable.
-   */
+  /** Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. */
   fsync(): Plan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };

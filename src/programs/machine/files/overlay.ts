@@ -1,7 +1,7 @@
 /**
  * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the user's project folder is a
  * read-only lower layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable
- * there. The `source` of an inode is its original in the lower layer.
+ * there.
  */
 import {
   closeSync,
@@ -191,7 +191,7 @@ export class Overlay implements Volume {
     return this.#contents('durableEntries');
   }
 
-  /** A power loss keeps or drops each unsynced directory change at random. These ids name those choices. */
+  /** The ids of the decisions that a power loss makes about unsynced directory changes. */
   get powerLossDecisions(): readonly string[] {
     return this.journal.powerLossDecisions;
   }

@@ -11,7 +11,7 @@ export class DiskWork<Value> {
   readonly kind: OperationKind;
   readonly paths: readonly string[];
   readonly effect: (operationId: string) => Value | Failure;
-  /** More arguments for the trace, and for the hash of the run's events. */
+  /** More arguments for the trace, and for the digest. */
   tracedArguments: readonly unknown[] = [];
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
   fail: (variant: 1 | 2) => void = () => undefined;
@@ -38,11 +38,10 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
   });
 }
 
-/** The disk tags each operation with the restart count (incarnation) of its caller. System calls carry none. */
+/** The disk tags each operation with the incarnation of its caller. System calls carry none. */
 const noIncarnation = 0;
 
 export class DiskDispatcher {
-  /** The machine's file system, layered over the user's project as in OverlayFS. */
   readonly #overlay: Overlay;
   readonly #notify: (event: FileEvent) => void;
   readonly #cancelled = new Set<number>();

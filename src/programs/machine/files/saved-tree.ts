@@ -1,7 +1,6 @@
 /**
  * The files that a program's `setup` command (such as `initdb`) changes before the run, as plain data. A restored file
- * belongs to the read-only lower layer, as in OverlayFS: it moves to the simulated disk at its first change, so all
- * runs share its bytes.
+ * belongs to the lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
 import { getOrCreate } from '../../../contract/maps.ts';
 import type { FileKind } from './calls.ts';
@@ -32,7 +31,6 @@ interface Tree {
 
 export function saveTree(tree: Tree): SavedNode {
   const saved = new Map<Inode, SavedNode>();
-  // `source` is the node's original in the lower layer.
   const isInPlace = (node: Inode) => node.source?.path === node.path;
   const isChanged = (node: Inode | undefined): boolean =>
     node === undefined ||

@@ -1,9 +1,9 @@
 /**
  * The read-only files that every machine starts with, like the lower layer of OverlayFS: a few standard directories,
- * and the project (the user's source folder) at its mount point. `/node_modules` merges the `node_modules` above the
- * project, so that packages resolve as they really do. A symbolic link that leaves the project appears as its target,
- * like a bind mount. Nothing else of the real disk is visible, and neither are its times, owners and inode numbers. A
- * Linux program also gets a `SystemLayer`, whose files keep their real mtime.
+ * and the project at its mount point. `/node_modules` merges the `node_modules` above the project, so that packages
+ * resolve as they really do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing
+ * else of the real disk is visible, and neither are its times, owners and inode numbers. A Linux program also gets a
+ * `SystemLayer`, whose files keep their real mtime.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import type { FileKind, FileStatus } from './calls.ts';

@@ -8,7 +8,7 @@ import { type Medium, TcpConnection } from './tcp.ts';
 /** The simulator's network, timers and randomness for one machine. */
 export interface NetworkHost extends Pick<Host<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs'> {
   /**
-   * A random choice that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
+   * A decision that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
    * Shrinking sets the result to 0.
    */
   decide(name: string, draw: (word: number) => number): number;

@@ -16,7 +16,6 @@ import type { TcpConnection } from './tcp.ts';
 
 interface NetworkOptions {
   readonly host: NetworkHost;
-  /** The names, addresses and open ports of all machines in the run. `host` is this machine. */
   readonly hosts: Hosts;
   readonly socketFiles: SocketFiles;
   readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };

@@ -24,10 +24,7 @@ export interface TcpEnvironment {
   /** Calls `timeout` of the connection after the delay. */
   setTimer(timer: TcpTimer, delayUs: number): void;
   clearTimer(timer: TcpTimer): void;
-  /**
-   * A seeded random choice: whether to split a read (`split`), or to coalesce writes (`join`). `draw` maps a random
-   * uint32 to the result. Shrinking sets the result to 0.
-   */
+  /** A decision: whether to split a read (`split`), or to coalesce writes (`join`). */
   decide(name: 'split' | 'join', draw: (word: number) => number): number;
 }
 

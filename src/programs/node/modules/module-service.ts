@@ -1,7 +1,4 @@
-/**
- * Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes.
- * `runUnguarded` lifts the simulator's ban on real I/O and real clocks.
- */
+/** Serves the module loader of one process. Compiled TypeScript and V8's code cache are kept for later processes. */
 import { statSync } from 'node:fs';
 import { createRequire, type SourceMap } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
@@ -113,10 +110,8 @@ export class ModuleService implements ModuleCalls {
     for (const [name, entry] of code) this.#cache.code.set(name, entry);
   }
 
-  /** Keeps V8's code cache of the bundle: tutti's own code, which runs in the thread of each process. */
   readonly saveBundleCode = saveBundleCode;
 
-  /** `file` is a path of the simulated machine, which sees the real directory `sourceRoot` at `mountPoint`. */
   #tsconfigOf(file: string): TsConfigResult | null {
     const { sourceRoot, mountPoint } = this.#processSpec;
     if (!file.startsWith(`${mountPoint}/`)) return null;

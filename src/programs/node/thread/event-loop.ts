@@ -1,8 +1,7 @@
 /**
  * libuv's event loop on virtual time, under Node's own timers: timers, poll, check, close (docs.libuv.org, "Design
  * overview"). A turn is one iteration, and it is busy if it does not wait. It runs within one callback of the real
- * loop, so no real I/O callback can run in between. Events from the simulator wait in the `inbox`. `spendTime` lets
- * virtual time pass, and `block` waits for an event or a deadline.
+ * loop, so no real I/O callback can run in between.
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';

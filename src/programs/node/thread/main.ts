@@ -27,7 +27,6 @@ function start(): void {
   installClocks();
   installThreadPool();
   installMessagePorts();
-  // `tutti/user`, through which a client gets the requests of its simulated user.
   installUserApi();
   const runProgram = installModules();
   installIsolation();

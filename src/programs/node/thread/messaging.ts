@@ -9,8 +9,8 @@ export function installMessagePorts(): void {
 }
 
 /**
- * One turn (iteration) of Node's real event loop closes a port, the next one its peer. The current turn may be past its
- * close phase.
+ * One turn of Node's real event loop closes a port, the next one its peer. The current turn may be past its close
+ * phase.
  */
 const turnsToClose = 3;
 

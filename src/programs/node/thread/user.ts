@@ -1,7 +1,4 @@
-/**
- * The simulator's side of `tutti/user`, the API through which a client gets the simulated user's requests and reports
- * what it saw. A program that listens for requests stays alive, like an open application.
- */
+/** The simulator's side of `tutti/user`. A program that listens for requests stays alive, like an open application. */
 import type { UserReport } from '../../machine/user-messages.ts';
 import { keepAlive, subscribe } from './event-loop.ts';
 import { errorOf, simulatorOneWay } from './system.ts';

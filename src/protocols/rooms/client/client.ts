@@ -1,7 +1,6 @@
 /**
- * A chat client. It is connected to one gateway at a time, and repeats its requests until they are
- * committed. While its user is offline, requests wait in memory. A durable client stores delivered
- * messages on disk. `observe.sometimes` marks rare paths, to measure test coverage.
+ * A chat client. It is connected to one gateway at a time, and repeats its requests until they are committed. While its
+ * user is offline, requests wait in memory. A durable client stores delivered messages on disk.
  */
 import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Host, NodeId, Operation, Outcome, Process, RoomId } from '../../../contract/index.ts';
@@ -17,19 +16,18 @@ import { ClientStore } from './store.ts';
 /** While the leader rejects requests as busy, the limit of the outbox (unanswered requests) is divided by this. */
 const busyDivisor = 8;
 
-/** The most pages (packets of consecutive messages) to keep until the gateway accepts the connection. */
+/** The most pages to keep until the gateway accepts the connection. */
 const maxEarlyPages = 4;
 const noPages: readonly never[] = [];
 
 export interface ClientOptions {
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly settings: Settings;
   readonly gateways: readonly NodeId[];
   readonly rooms: readonly RoomId[];
   /** Whether the client stores delivered messages on disk. */
   readonly isDurable: boolean;
-  /** For a client without a disk: the last position (sequence number) that it has delivered in each room. */
+  /** For a client without a disk: the last position that it has delivered in each room. */
   readonly cursors?: readonly Cursor[];
 }
 
@@ -37,7 +35,6 @@ export interface ClientOptions {
 export class Client implements Process<Packet>, ConnectionOwner {
   readonly #host: Host<Packet>;
   readonly #options: ClientOptions;
-  /** A random number that identifies this process. Answers to an earlier process have another one. */
   readonly #nonce: number;
   readonly #connection: ClientConnection;
   readonly #rooms: ClientRooms;
@@ -87,7 +84,6 @@ export class Client implements Process<Packet>, ConnectionOwner {
 
   connected(): void {
     this.#retries = 0;
-    // A room's session numbers the requests, so that each is applied once. It may have expired during the outage.
     this.#outboxes?.forEach((outbox) => {
       outbox.renewSession();
     });
@@ -151,7 +147,6 @@ export class Client implements Process<Packet>, ConnectionOwner {
       case 'sessionProgress':
         if (!this.#connection.isCurrentConnection(packet)) break;
         this.#connection.onGatewayHeard();
-        // `progress` says up to which number the client's requests to a room are committed.
         this.#outboxes?.get(packet.progress.room)?.onProgress(packet.progress);
         this.#stopRetrying();
         break;

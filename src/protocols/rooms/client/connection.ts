@@ -1,8 +1,7 @@
 /**
- * A client's connection to a gateway, a proxy between clients and replicas. The client periodically sends a `hello`: a
- * keep-alive packet with its cursors (how far it has delivered in each room). If the gateway does not answer, the
- * client connects to the next one, with a new connection number, and ignores packets of earlier connections. Retries
- * back off exponentially, with jitter.
+ * A client's connection to a gateway. The client periodically sends a hello with its cursors. If the gateway does not
+ * answer, the client connects to the next one, with a new connection number, and ignores packets of earlier
+ * connections. Retries back off exponentially, with jitter.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { GatewayIdAndEpoch } from '../gateway/clients.ts';
@@ -22,7 +21,6 @@ export interface ConnectionOwner {
 export interface ClientConnectionOptions {
   readonly host: Host<Packet>;
   readonly settings: Settings;
-  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly gateways: readonly NodeId[];
   readonly owner: ConnectionOwner;
@@ -78,7 +76,7 @@ export class ClientConnection {
     return this.#isOnline && nonce === this.#nonce && connectionNumber === this.#connectionNumber;
   }
 
-  /** Whether a page (the next messages of a room) is for this connection. If so, it counts as the gateway's answer. */
+  /** Whether a page is for this connection. If so, it counts as the gateway's answer. */
   accepts(page: PacketOf<'page'>): boolean {
     const isAccepted = this.isSentSinceAccept(page);
     if (isAccepted) this.onGatewayHeard();

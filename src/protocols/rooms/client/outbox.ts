@@ -1,9 +1,9 @@
 /**
  * A client's unanswered requests to one room. They are numbered within a session of the room, and repeated, through any
- * gateway, until they are known to be committed. If the session has expired, the client asks which of its
- * requests were applied, and sends the others in a new session. An outcome stays unknown only if the room no longer
- * keeps the messages of that time. Confirmations carry a digest (a running hash) of the requests, because another
- * process may have used the same numbers. `observe.sometimes` marks rare paths, to measure test coverage.
+ * gateway, until they are known to be committed. If the session has expired, the client asks which of its requests were
+ * applied, and sends the others in a new session. An outcome stays unknown only if the room no longer keeps the
+ * messages of that time. Confirmations carry a digest of the requests, because another process may have used the same
+ * numbers.
  */
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
@@ -13,9 +13,7 @@ import type { Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 
 export interface OutboxOptions {
   readonly host: Host<Packet>;
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
-  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly room: RoomId;
   readonly maxPerPacket: number;
@@ -25,10 +23,7 @@ export interface OutboxOptions {
 
 interface PendingRequest {
   readonly request: Request;
-  /**
-   * A position (a message's number in the room) that the room had reached before the request. The request's message
-   * gets a higher one.
-   */
+  /** A position that the room had reached before the request. The request's message gets a higher one. */
   readonly floor: number;
 }
 

@@ -1,8 +1,7 @@
 /**
  * A client's delivery state: one cursor per room and membership. Each message is delivered once and in order, even if
- * pages (packets of consecutive messages) arrive late, twice or out of order. Pages that arrive early wait, up to a
- * window. A durable client delivers a message when it is on disk. `observe.sometimes` marks rare paths, to measure test
- * coverage.
+ * pages arrive late, twice or out of order. Pages that arrive early wait, up to a window. A durable client delivers a
+ * message when it is on disk.
  */
 import type { Message, Observer, RoomId } from '../../../contract/index.ts';
 import type { DeliveryRules } from '../state/rules.ts';
@@ -17,9 +16,9 @@ interface RoomCursor {
   received: number;
   /** Delivered up to here. Less than `received` while the store is writing. */
   delivered: number;
-  /** The cursor last reported to the gateway (the server that the client is connected to). */
+  /** The cursor last reported to the gateway. */
   reported: number;
-  /** The newest position (sequence number of a message in the room) that the client knows of. */
+  /** The newest position that the client knows of. */
   head: number;
   /** The value of `received` at the last check for missing messages. */
   receivedAtCheck: number;
@@ -36,7 +35,6 @@ interface RoomCursor {
 
 export interface ClientRoomsOptions {
   readonly observe: Observer;
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   /** Most messages that a gateway sends beyond the acknowledged cursor. */
   readonly window: number;
@@ -75,8 +73,8 @@ export class ClientRooms {
   }
 
   /**
-   * Continues from the stored cursors. Reports skipped messages (which the room no longer kept) to the checker again:
-   * the previous process may not have done so.
+   * Continues from the stored cursors. Reports skipped messages to the checker again: the previous process may not have
+   * done so.
    */
   restore(store: ClientStore | undefined, { cursors, skipped }: StoredState): void {
     this.#store = store;

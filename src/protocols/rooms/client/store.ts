@@ -1,9 +1,8 @@
 /**
- * Stores a client's delivered messages on its disk, with their positions (sequence numbers in a room). A message is
- * delivered when it is durable here, and acknowledged after that. So a restarted client counts everything in the store
- * as delivered. Batches are appended to one file. A restarted client rewrites the file, and a file that grows too large
- * is compacted to its cursors (the last delivered position in each room). After a disk error nothing more is delivered
- * until a restart.
+ * Stores a client's delivered messages on its disk, with their positions. A message is delivered when it is durable
+ * here, and acknowledged after that. So a restarted client counts everything in the store as delivered. Batches are
+ * appended to one file. A restarted client rewrites the file, and a file that grows too large is compacted to its
+ * cursors. After a disk error nothing more is delivered until a restart.
  */
 import {
   ByteReader,
@@ -29,7 +28,7 @@ import type { Cursor } from '../wire/packets.ts';
 const storeFile = 'store';
 const temporaryFile = 'store.partial';
 
-/** A received message; without `bytes`, only a cursor. `joinNumber` tells a client's memberships of a room apart. */
+/** A received message; without `bytes`, only a cursor. */
 export interface StoredRecord extends Cursor {
   readonly bytes?: Uint8Array;
 }
@@ -177,9 +176,8 @@ function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
 }
 
 /**
- * Tells tutti's checks which messages a client has durably received. `DiskReader` is made for replicated logs. This
- * file is local, so a `LogSlot` (log position) has only an index: its epoch (Raft's term) is 0, and there are no
- * voters.
+ * Shows the checker which messages a client has durably received. This file is no replicated log, so a slot has only an
+ * index: its epoch is 0, and there are no voters.
  */
 export class ClientStoreReader implements DiskReader {
   readonly #image = new InMemoryFile();

@@ -1,18 +1,12 @@
-/**
- * The connections of a gateway, the server between clients and Raft replicas. Only a client's newest connection counts.
- * A silent client is disconnected. `observe.sometimes` marks rare paths, to measure test coverage.
- */
+/** The connections of a gateway. Only a client's newest connection counts. A silent client is disconnected. */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
 import type { ClientProcess, Cursor, Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 
-/** A client is disconnected after this many missed hellos (keep-alive packets). */
+/** A client is disconnected after this many missed hellos. */
 const maxMissedHellos = 4;
 
-/**
- * A *session* numbers a client's requests in one room, to deduplicate them. They are committed up to `through`. `floor`
- * is the room's newest sequence number when the session opened. `reported` is the value that the client got last.
- */
+/** The session's requests are committed up to `through`. `reported` is the value that the client got last. */
 interface ReportedProgress {
   current: SessionProgress;
   reported: SessionProgress | undefined;
@@ -20,7 +14,6 @@ interface ReportedProgress {
 
 export class Connection implements ClientProcess {
   readonly client: NodeId;
-  /** A random number that identifies the client's process. */
   readonly nonce: number;
   readonly connectionNumber: number;
   lastHelloUs = 0;

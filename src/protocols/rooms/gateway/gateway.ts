@@ -2,11 +2,6 @@
  * A gateway holds client connections, forwards requests to the leaders of the rooms' shards, and distributes committed
  * messages. It keeps no state that it cannot fetch again, does not retry for clients, and does not detect duplicates.
  * Operators can `drain` it, make it `serve` again, `move` a room to a shard, and `delete` or `create` one.
- *
- * An *effect* is the change that a committed log entry made to a room. A client numbers its requests within a
- * *session*, and the session's *progress* says how many are committed, with a hash of them (`digest`). A `nonce`
- * identifies a client's process, and a `joinNumber` one membership in a room. A *page* is a packet of consecutive
- * messages. `observe.sometimes` marks rare paths, to measure test coverage.
  */
 import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
@@ -19,7 +14,6 @@ import { GatewayRoom } from './room.ts';
 import { GatewayShard, RoutingTable, type ShardOptions } from './shard.ts';
 
 export interface GatewayOptions {
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly settings: Settings;
   readonly shards: readonly Omit<ShardOptions, 'settings'>[];
@@ -147,13 +141,10 @@ export class Gateway implements Process<Packet> {
     }
   }
 
-  /** A hello opens a client's connection, or keeps it alive. */
   #hello(client: NodeId, packet: PacketOf<'hello'>): void {
     const { connection, isNew } = this.#clients.connect(client, packet) ?? {};
     if (connection === undefined) return;
     const { nonce, connectionNumber, rooms } = connection;
-    // `connectionNumber` counts this client's connections; `connectionEpoch` counts all that this gateway accepted.
-    // With them, a client can ignore packets for its earlier connections.
     const { gatewayId, connectionEpoch } = this.#clients;
     this.#host.send(client, { kind: 'helloResponse', nonce, connectionNumber, gatewayId, connectionEpoch });
     if (isNew) for (const shard of this.#shards) shard.lookUpRoomsOfClient(connection);
@@ -208,10 +199,7 @@ export class Gateway implements Process<Packet> {
     for (const room of changedRooms) room.sendPages();
   }
 
-  /**
-   * Records a client's membership in a room of this shard. Returns the room if the client is a member. `head` is the
-   * position (sequence number) of the room's newest message.
-   */
+  /** Records a client's membership in a room of this shard. Returns the room if the client is a member. */
   #addMembership(
     shard: GatewayShard,
     connection: Connection,
@@ -253,7 +241,7 @@ export class Gateway implements Process<Packet> {
   #applyEffect(shard: GatewayShard, { room: name, sender, change }: Effect, client: NodeId): void {
     const connection = this.#clients.get(client);
     if (sender !== undefined && connection?.nonce === sender.nonce) {
-      // All messages of a session have positions above its `floor`. Only `sessionOpened` carries that number.
+      // Only `sessionOpened` carries the session's `floor`.
       const floor = change.kind === 'sessionOpened' ? change.floor : 0;
       const { session, number: through, digest } = sender;
       connection.recordProgress({ room: name, session, floor, through, digest });
@@ -261,14 +249,13 @@ export class Gateway implements Process<Packet> {
     if (this.#routes.to(name) !== shard) return;
     if (change.kind === 'joined' && connection !== undefined) {
       const room = this.#roomOf(name);
-      // `since` is the room's head when the client joined.
       room.advanceHead(change.member.since);
       room.addMember(connection, change.member);
     } else if (change.kind === 'left') this.#removeMember(name, client, change.joinNumber);
     else if (change.kind === 'message') this.#rooms.get(name)?.addMessage(change.position, change.bytes);
   }
 
-  /** The room has moved to another shard, so its memberships must be looked up there. `epoch` counts its moves. */
+  /** The room has moved to another shard, so its memberships must be looked up there. */
   #reroute(room: RoomId, shard: GatewayShard | undefined, epoch: number): void {
     if (shard === undefined || !this.#routes.update(room, shard, epoch)) return;
     this.#host.observe.sometimes('room-rerouted');

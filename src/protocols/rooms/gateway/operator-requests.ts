@@ -1,8 +1,8 @@
 /**
- * Operators' requests to create and delete rooms, and to move them between shards. The gateway (a server that clients
- * connect to) works through the requests for a room in order, and repeats each until it is done. A move first asks how
- * often the room has moved (its `epoch`), and is valid for that count only. So a late packet cannot move the room
- * again. If several gateways move a room at once, the first move in the shard's Raft log wins.
+ * Operators' requests to create and delete rooms, and to move them between shards. The gateway works through the
+ * requests for a room in order, and repeats each until it is done. A move first asks how often the room has moved (its
+ * `epoch`), and is valid for that count only. So a late packet cannot move the room again. If several gateways move a
+ * room at once, the first move in the shard's Raft log wins.
  */
 import type { Host, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';

@@ -1,9 +1,8 @@
 /**
- * A room at a gateway (a server between clients and replicas): its newest messages, and the members connected here.
- * Each member has one cursor, for catching up and for live messages alike. The gateway sends pages (runs of consecutive
- * messages) from there, at most a window ahead of what the client has acknowledged. A slow client misses nothing and
- * delays nobody. Messages that the gateway does not have are fetched from a replica, once for all members.
- * `observe.sometimes` marks rare paths, to measure test coverage.
+ * A room at a gateway: its newest messages, and the members connected here. Each member has one cursor, for catching up
+ * and for live messages alike. The gateway sends pages from there, at most a window ahead of what the client has
+ * acknowledged. A slow client misses nothing and delays nobody. Messages that the gateway does not have are fetched
+ * from a replica, once for all members.
  */
 import { messageOf } from '../../../contract/bytes/index.ts';
 import type { Host, Message, NodeId, RoomId } from '../../../contract/index.ts';
@@ -13,7 +12,7 @@ import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf, Page } from '../wire/packets.ts';
 import type { Connection, GatewayIdAndEpoch } from './clients.ts';
 
-/** A member that is connected here, and how far it has got. A position numbers the messages of a room, from 1. */
+/** A member that is connected here, and how far it has got. */
 interface Subscriber {
   readonly connection: Connection;
   /** Identifies the client's membership: a later join has a higher number. It began after position `since`. */
@@ -23,7 +22,7 @@ interface Subscriber {
   acknowledged: number;
   /** Sent up to here. Invariant: acknowledged <= sent. */
   sent: number;
-  /** The value of `sent` at the client's previous hello (keep-alive). */
+  /** The value of `sent` at the client's previous hello. */
   sentAtHello: number;
 }
 
@@ -39,13 +38,8 @@ const maxFetchedPages = 8;
 export interface GatewayRoomOptions {
   readonly host: Host<Packet>;
   readonly settings: Settings;
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: DeliveryRules;
   readonly room: RoomId;
-  /**
-   * The id of the gateway's process, and the number of connections that it has accepted (`connectionEpoch`). Each page
-   * carries both, so that a client can ignore pages for its earlier connections.
-   */
   readonly gatewayIdAndEpoch: GatewayIdAndEpoch;
   readonly requestPage: (packet: PacketOf<'fetch'>) => void;
 }
@@ -207,7 +201,7 @@ export class GatewayRoom {
         return;
       }
       subscriber.sent = from + packet.page.items.length - 1;
-      // The page says which of the client's requests are committed (its progress). Mark that as reported.
+      // The page says which of the client's requests are committed. Mark that as reported.
       subscriber.connection.takeProgress(room);
       host.send(subscriber.connection.client, packet);
     }

@@ -1,9 +1,8 @@
 /**
- * A gateway (a server that clients connect to) has this view of each shard (a Raft group that stores some rooms): its
- * leader, and the newest effects (changes that committed entries made to rooms). The gateway subscribes at the leader
+ * A gateway has this view of each shard: its leader, and the newest effects. The gateway subscribes at the leader
  * periodically; if the leader is silent, at all replicas. When a client connects, the gateway looks up the rooms that
  * it is a member of, and from then on follows the effects. Lookup and effects both carry a log index, so a client that
- * has left never sees later messages. `observe.sometimes` marks rare paths, to measure test coverage.
+ * has left never sees later messages.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -31,7 +30,7 @@ export class GatewayShard {
   /** Its `through` is the log index up to which the effects are known. */
   readonly #recentEffects: RecentEffects;
   #isSubscribed = false;
-  /** Clients whose memberships are not known yet. A `nonce` identifies the client's process. */
+  /** Clients whose memberships are not known yet. */
   readonly #pendingLookups = new Map<NodeId, ClientProcess>();
   #leader: NodeId;
   /** Packets sent to the leader since it was last heard. */

@@ -1,9 +1,7 @@
 /**
- * Decides which client requests a leader appends to its log. A client process, identified by a random `nonce`, numbers
- * its requests to a room within a session. Only the request that follows the session's newest one in the log is
- * appended; duplicates are answered or dropped. Other requests get `busy`, `unknownSession` or no answer, and the
- * client repeats them. Requests and answers pass through a `gateway`, the server that the client is connected to.
- * `observe.sometimes` marks rare paths, to measure test coverage.
+ * Decides which client requests a leader appends to its log. Only the request that follows the session's newest one in
+ * the log is appended; duplicates are answered or dropped. Other requests get `busy`, `unknownSession` or no answer,
+ * and the client repeats them.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { EntryBody, Sender } from '../state/entry.ts';
@@ -61,21 +59,17 @@ export class Admission {
       host.send(gateway, { kind: 'unknownSession', client, nonce, room, session });
       return;
     }
-    // `rules` holds the decisions that tests replace with deliberate bugs.
     const { rules } = options;
     const proposed = this.#newestProposed(room, session);
     const digestAt = (number: number) => (number === applied.last ? applied.digest : (proposed?.digest ?? 0));
     const through = rules.committedThrough(applied.last, proposed?.number ?? 0);
     if (through >= first) {
-      // The session's requests are committed up to `through`. `floor` is the sequence number of the room's newest
-      // message when the session was opened.
       const progress = { room, session, floor: applied.floor, through, digest: digestAt(through) };
       host.send(gateway, { kind: 'submitResponse', client, nonce, progress });
     }
     let last = rules.lastKnownRequest(applied.last, proposed?.number ?? 0);
     const digests = runningDigests(packet.digest, requests);
-    // A digest is a running hash of the session's requests. A different digest means that the client has lost count, or
-    // that another process has used these numbers.
+    // A different digest means that the client has lost count, or that another process has used these numbers.
     const clientDigest = digests[last + 1 - first];
     if (clientDigest !== undefined && !rules.isSameDigest(digestAt(last), clientDigest)) return;
     for (const [nth, request] of requests.entries()) {

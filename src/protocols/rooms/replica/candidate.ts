@@ -1,7 +1,7 @@
 /**
  * A replica that campaigns. It first asks for pre-votes without a new term, so a partitioned replica does not disrupt
  * the cluster when it rejoins (Ongaro's thesis, section 9.6). With a majority of them it starts the new term and
- * requests votes (Raft, section 5.2). `observe.sometimes` marks rare paths, to measure test coverage.
+ * requests votes (Raft, section 5.2).
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet } from '../wire/packets.ts';
@@ -10,7 +10,6 @@ import type { ReplicaState, Role } from './replica-state.ts';
 export class Candidate implements Role {
   readonly #replica: ReplicaState;
   readonly #onElected: () => void;
-  /** Node id 0 means that no leader is known. */
   readonly leader = 0;
   #isTransferee = false;
   #isStopped = false;
@@ -87,9 +86,7 @@ export class Candidate implements Role {
   #countVote(votes: Set<NodeId>, voter: NodeId, request: { term: number; isPreVote: boolean }): boolean {
     if (votes.has(voter)) return false;
     votes.add(voter);
-    // `voterSets` has one set of voters, or two during joint consensus (Raft, section 6).
     const { hardState, host, log, options, voterSets } = this.#replica;
-    // `rules` are Raft's safety checks as functions, which mutation tests replace with buggy ones.
     const { rules } = options;
     if (rules.isQuorum(voterSets, (node) => votes.has(node))) return true;
     const configurations = log.configurations.lastTwo.map(({ sets }) => sets);

@@ -1,7 +1,6 @@
 /**
  * A follower (Raft, sections 5.2 and 5.3). It replaces conflicting entries by the leader's, and acknowledges entries
- * that match the leader's log and are on its own disk. `observe.sometimes` marks rare paths, to measure test coverage.
- * `options.rules` is the safety logic, as functions that a test can replace with buggy ones.
+ * that match the leader's log and are on its own disk.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { isForLeader, type Packet, type PacketOf } from '../wire/packets.ts';
@@ -14,7 +13,7 @@ export class Follower implements Role {
   /** The leader of this term; 0 if unknown. */
   #leader: NodeId = 0;
   #heardUs = 0;
-  /** The highest round number received from the leader. A round is one append to all followers. */
+  /** The highest round number received from the leader. */
   #round = 0;
   /** Up to this index, the log matches the leader's. */
   #verifiedThrough = 0;

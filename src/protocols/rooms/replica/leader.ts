@@ -1,8 +1,7 @@
 /**
  * The leader of a shard for one term (Raft, section 5.3). It appends requests to its log, replicates them in batches,
  * and commits what a majority has on disk. It steps down if it does not hear from a majority for an election timeout
- * (thesis, section 6.2). "Thesis" is Ongaro's dissertation on Raft (2014). `observe.sometimes` marks rare paths, to
- * measure test coverage. `rules` are the decisions that safety depends on; a test can replace one to plant a bug.
+ * (Ongaro's thesis, section 6.2).
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
@@ -28,7 +27,7 @@ export class Leader implements Role {
   readonly #onDeposed: () => void;
   readonly #term: number;
   readonly #progress: ProgressTracker;
-  /** The gateways (servers that clients connect to) that receive committed changes. */
+  /** The gateways that receive committed changes. */
   readonly #subscriptions: Subscriptions;
   readonly #reads: LeaderReads;
   /** Decides which client requests enter the log. */
@@ -399,7 +398,7 @@ class Reconfiguration {
 
 interface PendingRead {
   readonly answer: () => void;
-  /** A majority has to answer this round. A round is one append to all followers; they are numbered. */
+  /** A majority has to answer this round. */
   readonly requiredRound: number;
 }
 

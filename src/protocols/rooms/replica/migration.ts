@@ -1,8 +1,7 @@
 /**
- * Moves a chat room from one shard (a Raft group) to another. With each heartbeat, the source's leader asks the
- * target's leader how much of the room has arrived, and sends the next part. When the room is complete there, the
- * source removes it. Both sides decide from their logs alone, so new leaders continue the move. A room's `epoch` counts
- * its moves, and its `head` is the position of its newest message.
+ * Moves a chat room from one shard to another. With each heartbeat, the source's leader asks the target's leader how
+ * much of the room has arrived, and sends the next part. When the room is complete there, the source removes it. Both
+ * sides decide from their logs alone, so new leaders continue the move.
  */
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
@@ -34,8 +33,8 @@ export class RoomMigrator {
   }
 
   /**
-   * Answers with the room's epoch, which the gateway (a server that clients connect to) needs to request a move. Runs
-   * after a linearizable read. A room that is moving gets no answer, and the gateway asks again.
+   * Answers with the room's epoch, which the gateway needs to request a move. Runs after a linearizable read. A room
+   * that is moving gets no answer, and the gateway asks again.
    */
   prepareMove(gateway: NodeId, { room, requestId, targetShard }: PacketOf<'prepareMove'>): void {
     const { queries, host, options, state } = this.#replica;
@@ -91,7 +90,6 @@ export class RoomMigrator {
       return;
     }
     const first = nextPosition ?? room.oldest;
-    // `image` is the room's serialized state.
     const image = nextPosition === undefined ? writeMigratingRoom(room) : undefined;
     const { append: maxPerPacket } = options.settings;
     queries.readEntries(room.messageIndexesFrom(first, maxPerPacket), (entries) => {

@@ -1,8 +1,7 @@
 /**
  * A leader's view of its followers (`nextIndex` and `matchIndex` in Raft, figure 2), and what it
  * sends them. Entries are pipelined, a few packets ahead of the acknowledgements. After a rejection
- * the leader probes with empty appends until the logs match, then continues from there. `log.base` is the last entry
- * that the snapshot covers. `options.rules` holds the decisions that tests replace with deliberate bugs.
+ * the leader probes with empty appends until the logs match, then continues from there.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import type { Entry } from '../state/entry.ts';
@@ -18,7 +17,7 @@ interface Progress {
   isProbing: boolean;
   /** Its next entries are being read from disk. */
   isReadingDisk: boolean;
-  /** The highest round (numbered append to all followers) that it has answered, and the time of its last answer. */
+  /** The highest round that it has answered, and the time of its last answer. */
   round: number;
   heardUs: number;
 }

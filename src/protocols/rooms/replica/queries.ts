@@ -1,7 +1,6 @@
 /**
- * Answers queries about rooms: messages, memberships, and which requests of a session were applied. A session numbers
- * the requests from one client process to one room. A random `nonce` identifies the process. Committed state never
- * changes, so any replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has
+ * Answers queries about rooms: messages, memberships, and which requests of a session were applied. Committed state
+ * never changes, so any replica may answer. Only `answer` guarantees the newest state; it runs after ReadIndex has
  * confirmed the commit index.
  */
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
@@ -36,7 +35,7 @@ export class RoomQueries {
     this.#replica = replica;
   }
 
-  /** Reads messages that a gateway (a server that holds the connections of clients) does not have. */
+  /** Reads messages that a gateway does not have. */
   fetch(gateway: NodeId, { room, from, limit }: PacketOf<'fetch'>): void {
     this.#readPage(room, from, limit, (page) =>
       this.#replica.host.send(gateway, { kind: 'fetchResponse', room, ...page }),
@@ -62,10 +61,7 @@ export class RoomQueries {
     return movedAway !== undefined;
   }
 
-  /**
-   * If the room is deleted, reports the last applied request of the client's session, and returns true. `digest` is a
-   * running hash of the session's requests up to that one.
-   */
+  /** If the room is deleted, reports the last applied request of the client's session, and returns true. */
   reportDeleted(
     gateway: NodeId,
     { client, nonce, room, session }: Omit<PacketOf<'roomDeleted'>, 'kind' | 'through' | 'digest'>,
@@ -97,9 +93,8 @@ export class RoomQueries {
 
   /**
    * Reports the last applied request of a session. If the room has forgotten the session, the session's last message
-   * gives the answer, because requests are applied in order. The session's messages have positions (sequence numbers in
-   * the room) above `floor`. `isExact`: the room remembers the session. `isComplete`: it does, or it retains all
-   * messages above `floor`.
+   * gives the answer, because requests are applied in order. `isExact`: the room remembers the session. `isComplete`:
+   * it does, or it retains all messages above `floor`.
    */
   #reportSession(gateway: NodeId, { client, nonce, room: name, session, floor }: PacketOf<'sessionStatus'>): void {
     const { host, state } = this.#replica;
@@ -147,7 +142,6 @@ export class RoomQueries {
       const member = members.get(client);
       const { number: session = 0, last: through = 0, digest = 0, floor = 0 } = sessions.find(client, nonce) ?? {};
       if (member === undefined && session === 0) continue;
-      // `epoch` counts the room's moves between shards, and `head` is the position of its newest message.
       memberships.push({ room: name, session, floor, through, digest, epoch, head, member });
     }
     return memberships;

@@ -1,7 +1,7 @@
 /**
  * The state that a replica keeps in every role: log, term, vote and state machine. Entries are
  * applied as soon as they are known to be committed; so the commit index is the index of the last
- * applied entry. `observe.sometimes` marks rare paths, to measure test coverage.
+ * applied entry.
  */
 import type { Host, NodeId } from '../../../contract/index.ts';
 import type { VoterSets } from '../state/configuration.ts';
@@ -21,7 +21,6 @@ import { RoomQueries } from './queries.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 
 export interface ReplicaOptions {
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: Rules;
   readonly settings: Settings;
   /** Counted from 1. */
@@ -53,7 +52,7 @@ export class ReplicaState {
   readonly hardState: HardState;
   readonly log: Log;
   state: State;
-  /** What the newest committed entries changed in rooms, for the gateways (the servers that clients connect to). */
+  /** What the newest committed entries changed in rooms, for the gateways. */
   readonly recentEffects: RecentEffects;
   readonly queries: RoomQueries;
   readonly snapshots: SnapshotTaker;

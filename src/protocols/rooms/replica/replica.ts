@@ -1,9 +1,7 @@
 /**
  * A replica of a shard: it recovers from its disk, then switches between follower, candidate and
  * leader. Terms and votes are handled here, in every role (Raft, section 5.1 and figure 2). After a
- * disk error the replica stops until it is restarted. `observe.sometimes` marks rare paths, to measure test coverage.
- * `rules` holds the decisions that safety depends on, so that a test can replace one with a deliberate bug. As a
- * vote or a leader, node 0 means nobody.
+ * disk error the replica stops until it is restarted. As a vote or a leader, node 0 means nobody.
  */
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
@@ -111,8 +109,7 @@ class Replica {
     }
     if (packet.kind === 'requestVote') this.#answerVoteRequest(from, packet);
     else if (packet.kind === 'appendEntries' && packet.term < hardState.term) {
-      // Tells a deposed leader about the newer term. A response echoes `round`, the number of the leader's broadcast.
-      // In a rejection, `index` is the entry after which the leader should retry.
+      // Tells a deposed leader about the newer term.
       const { round, prevLogIndex: comparedIndex } = packet;
       this.#replica.sendWhenDurable(from, {
         kind: 'appendEntriesResponse',

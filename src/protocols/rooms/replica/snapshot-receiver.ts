@@ -10,7 +10,6 @@ import { PartialSnapshot, readSnapshot, type Snapshot } from '../storage/snapsho
 import type { PacketOf, ReplicaPacketBody } from '../wire/packets.ts';
 
 interface ReceivingReplica {
-  /** `base` is the last entry that the replica's own snapshot covers. */
   readonly log: Pick<Log, 'base'>;
   send(to: NodeId, packet: ReplicaPacketBody): void;
   /** Replaces state and log by a snapshot whose file is durable. */

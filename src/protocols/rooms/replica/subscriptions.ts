@@ -1,7 +1,4 @@
-/**
- * Gateways (the servers that clients connect to) that follow a shard. The leader sends them the effects of committed
- * entries (their changes to rooms), in log order.
- */
+/** Gateways that follow a shard. The leader sends them the effects of committed entries, in log order. */
 import type { NodeId } from '../../../contract/index.ts';
 import type { PacketOf } from '../wire/packets.ts';
 import type { ReplicaState } from './replica-state.ts';

@@ -1,6 +1,6 @@
 /**
- * Log entries of a shard, the effects (changes to rooms) that are sent to gateways (the servers that clients connect
- * to), and their binary formats. Two entries with the same index and term are identical (Raft, section 5.3).
+ * Log entries of a shard, the effects that are sent to gateways, and their binary formats. Two entries with the same
+ * index and term are identical (Raft, section 5.3).
  */
 import {
   byteString,
@@ -27,12 +27,12 @@ const requests = { message: { room: text, bytes: byteView }, join: joinOrLeave, 
 export type Request = VariantsOf<typeof requests>;
 export const requestFormat = variants(requests);
 
-/** The client process that sent a request, and the request's sequence number in its session of the room. */
+/** The client process that sent a request, and the request's number in its session. */
 export interface Sender {
   readonly client: NodeId;
-  /** Names the client's process. Random, below 2^31. */
+  /** Random, below 2^31. */
   readonly nonce: number;
-  /** The number of the session in its room. A session numbers a process's requests, so that each is applied once. */
+  /** The number of the session in its room. */
   readonly session: number;
   /** Counts the session's requests, from 1. */
   readonly number: number;
@@ -67,9 +67,7 @@ export const configurationFields = { sets: list(list(u32)), targetVoters: list(u
  */
 const migrationBodies = {
   startMigration: { room: text, epoch: u53, targetShard: u32 },
-  /** `image` is the room's serialized state without its messages. */
   receiveRoom: { room: text, epoch: u53, image: byteView },
-  /** The message at `position`, its sequence number in the room. */
   receiveMessage: { room: text, epoch: u53, position: u53, sender: senderFormat, bytes: byteView },
   finishMigration: { room: text, epoch: u53 },
 };

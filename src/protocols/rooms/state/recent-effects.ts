@@ -1,7 +1,6 @@
 /**
- * The newest effects of a shard's log: what committed entries changed in rooms. Replicas keep them for gateways (the
- * servers that clients connect to) that are slightly behind. Gateways keep them for clients that connect while more
- * effects arrive.
+ * The newest effects of a shard's log. Replicas keep them for gateways that are slightly behind. Gateways keep them for
+ * clients that connect while more effects arrive.
  */
 import type { Effect } from './entry.ts';
 

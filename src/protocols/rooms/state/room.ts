@@ -1,18 +1,14 @@
 /**
- * One room's state: message positions, members and client sessions. A *position* is the sequence number of a message in
- * its room, from 1. Messages themselves stay in the Raft log; a room only knows their log indexes. A session numbers
- * the requests of one client process, so that duplicates are recognised (Raft, section 8; Ongaro's thesis, section
- * 6.3).
+ * One room's state: message positions, members and client sessions. Messages themselves stay in the Raft log; a room
+ * only knows their log indexes. A session numbers the requests of one client process, so that duplicates are recognised
+ * (Raft, section 8; Ongaro's thesis, section 6.3).
  */
 
 import { ByteWriter, continueCrc32c } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { type Member, type Request, requestFormat } from './entry.ts';
 
-/**
- * The membership of a client that is in the room from the start: it sent no join `request`, so it has no `joinNumber`,
- * and it gets all messages after position `since`.
- */
+/** The membership of a client that is in the room from the start. */
 export const initialMember: Member = { joinNumber: 0, since: 0, request: '' };
 
 export interface RoomOptions {

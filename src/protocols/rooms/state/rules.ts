@@ -1,17 +1,14 @@
 /**
  * The decisions that safety depends on, as pure functions. The rest of the code takes them as an argument, so a mutant
- * (a variant with a known bug) is the same code with one rule replaced. "Raft" is the paper by Ongaro and Ousterhout
- * (2014); "thesis" is Ongaro's dissertation (2014).
+ * is the same code with one rule replaced. "Raft" is the paper by Ongaro and Ousterhout (2014); "thesis" is Ongaro's
+ * dissertation (2014).
  */
 
 import type { DiskError, NodeId } from '../../../contract/index.ts';
 import type { ConfigurationHistory, VoterSets } from './configuration.ts';
 import type { Effect } from './entry.ts';
 
-/**
- * Rules for sessions (which number a client's requests, so that each is applied once) and for delivery to clients. A
- * position here is the sequence number of a message in its room.
- */
+/** Rules for sessions and for delivery to clients. */
 export interface DeliveryRules {
   /** Whether to apply request `number` after request `last`: each once, in order (thesis, section 6.3). */
   isNext(number: number, last: number): boolean;
@@ -34,16 +31,12 @@ export interface DeliveryRules {
   /** The session that follows an expired one; 0 to request a new one. */
   sessionAfter(expired: number): number;
   /**
-   * The effects (changes to rooms, such as new messages) that a gateway (the client's server) applies after it has
-   * looked up the client's rooms: all that arrived during the lookup.
+   * The effects that a gateway applies after it has looked up the client's rooms: all that arrived during the lookup.
    */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
   resumeCursor(delivered: number, newest: number): number;
-  /**
-   * The client's position after a page (a packet of consecutive messages). The page may end before `head`, the room's
-   * newest position.
-   */
+  /** The client's position after a page. The page may end before `head`. */
   cursorAfterPage(lastOfPage: number, head: number): number;
   /** The position after which a gateway continues when the client's flow-control window is full. It skips nothing. */
   resumePoint(acknowledged: number, head: number): number;

@@ -1,9 +1,8 @@
-/** The settings of the protocol, and the placement of rooms on shards. Clients connect to servers called gateways. */
+/** The settings of the protocol, and the placement of rooms on shards. */
 
 import { ByteWriter, digest } from '../../../contract/bytes/index.ts';
 import { InvalidTopologyError, type RoomId, type Setting, type Topology } from '../../../contract/index.ts';
 
-/** `chaos` gives narrower bounds, within which `chaos: everything` picks a random value for each seed. */
 export const settingDefinitions = {
   heartbeatUs: {
     summary: 'Interval between heartbeats of a leader.',

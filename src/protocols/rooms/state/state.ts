@@ -1,10 +1,6 @@
 /**
  * The replicated state machine: the rooms of one shard, and what each log entry does to them. Duplicate requests are
- * recognised here and nowhere else, so all replicas agree on them. A client process (`client` and a random `nonce`)
- * numbers its requests to a room within a session. A room's `epoch` counts its moves between shards.
- * `observe.sometimes` marks rare paths, to measure test coverage. A *position* numbers the messages of a room from 1;
- * `head` is the newest, and `oldest` the first that is kept. In a session, `last` is the number of the last applied
- * request, and `digest` is the hash of all requests up to it.
+ * recognised here and nowhere else, so all replicas agree on them.
  */
 import { list, optional, pair, record, text, u32, u53, type ValueOf } from '../../../contract/bytes/format.ts';
 import { ByteReader, ByteWriter, messageOf } from '../../../contract/bytes/index.ts';
@@ -25,7 +21,6 @@ import type { Rules } from './rules.ts';
 export type InitialMembers = ReadonlyMap<RoomId, readonly NodeId[]>;
 
 export interface StateOptions extends RoomOptions {
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: Rules;
 }
 
@@ -71,10 +66,7 @@ export class State {
     return rooms.flatMap(({ messageIndexes }) => messageIndexes).sort((a, b) => a - b);
   }
 
-  /**
-   * Applies the next entry, and reports it to `observe`. Returns its change to a room (its effect), for the gateways:
-   * the servers that clients connect to.
-   */
+  /** Applies the next entry, reports it to `observe`, and returns its effect. */
   apply({ index, body }: Entry, observe: Observer): Effect | undefined {
     if (index !== this.#applied + 1)
       throw new Error(`the next entry must have index ${this.#applied + 1}, not ${index}`);
@@ -104,7 +96,6 @@ export class State {
 
   #deleteRoom(index: number, name: RoomId, observe: Observer): Effect | undefined {
     const room = this.rooms.get(name);
-    // A room with a `targetShard` is moving there, and accepts no changes here.
     if (room === undefined || room.targetShard !== undefined) return undefined;
     this.rooms.delete(name);
     this.deletedRooms.set(name, room.sessions);
@@ -116,7 +107,6 @@ export class State {
     const { room: name, client, nonce, previousSession } = body;
     const room = this.rooms.get(name);
     if (room === undefined || room.targetShard !== undefined) return undefined;
-    // `floor` is the room's newest position when the session opened.
     const { number: session, last: number, digest, floor } = room.sessions.open(body, previousSession, room.head);
     const sender = { client, nonce, session, number, digest };
     return { index, room: name, sender, change: { kind: 'sessionOpened', floor } };
@@ -159,7 +149,6 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
     return { kind: 'message', position, bytes };
   }
   if (request.kind === 'join') {
-    // `joinNumber` identifies the membership, which begins after position `since`.
     const { joinNumber, since } = members.get(client) ?? { joinNumber: ++room.joinCount, since: head };
     // `request.request` is the id of this join request.
     const member = { joinNumber, since, request: request.request };
@@ -212,9 +201,7 @@ function roomData({ epoch, head, joinCount, members, messageIndexes, oldest, ses
   return { members: [...members], sessions: sessionsData(sessions), ...data };
 }
 
-/**
- * `restoreLast` maps the stored number of a session's last request to the restored one. Only buggy variants change it.
- */
+/** `restoreLast` maps the stored number of a session's last request to the restored one. Only mutants change it. */
 function sessionsFrom(
   options: RoomOptions,
   data: ValueOf<typeof sessionsFormat>,
@@ -326,7 +313,6 @@ class RoomMigrations {
         };
       case 'receiveRoom': {
         if (this.movingIn.get(name)?.room.epoch === epoch || this.epochOf(name) >= epoch) return undefined;
-        // `image` is the result of `writeMigratingRoom`.
         const movingRoom = this.#readRoom(body.image, epoch);
         if (movingRoom !== undefined) this.movingIn.set(name, movingRoom);
         return this.#completeMigration(index, name, observe);

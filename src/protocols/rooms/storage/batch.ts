@@ -1,8 +1,7 @@
 /**
- * The log on disk: batches of entries, one frame (length, checksum and payload) each, appended to segment files. A
- * batch is never changed. A batch that starts at or below the log's last index replaces all entries from there on, so
- * truncating and appending happen in one atomic write. A batch is written after the one before it is durable; so only
- * the last one can be torn.
+ * The log on disk: batches of entries, one frame each, appended to segment files. A batch is never changed. A batch
+ * that starts at or below the log's last index replaces all entries from there on, so truncating and appending happen
+ * in one atomic write. A batch is written after the one before it is durable; so only the last one can be torn.
  *
  * Each header holds the batch's own segment and offset, so a misdirected write is detected; the checksum of the batch
  * before it; and the term of the entry before it. If that term matches, the log is complete up to the batch (Raft,

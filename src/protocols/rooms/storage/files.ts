@@ -7,7 +7,6 @@ import type { Rules } from '../state/rules.ts';
 
 export interface DiskOptions {
   readonly disk: Disk;
-  /** The protocol's safety logic, as functions that a test can replace with buggy ones. */
   readonly rules: Rules;
   /** Called when an operation fails. The process then stops. */
   readonly onFailure: () => void;

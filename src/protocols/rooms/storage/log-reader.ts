@@ -2,7 +2,7 @@
  * Rebuilds a log from its segment files, which hold batches of entries; used by recovery and by the checker. Bad bytes
  * at the end of the last segment are a torn write, and nobody relied on them. Bad bytes before a valid batch are
  * damage: entries or a truncation are lost. A batch after damage joins the log only if the log has the entry before it,
- * in the term that its header names. Otherwise its entries are *detached*: they stay outside the log, and only show how
+ * in the term that its header names. Otherwise its entries are detached: they stay outside the log, and only show how
  * far the log once reached.
  */
 
@@ -17,7 +17,7 @@ export interface LogReaderOptions<Item> {
   readonly add: (entry: Entry, segment: number, from: number) => Item;
   /** The log's last entry was truncated. */
   readonly remove?: (item: Item) => void;
-  /** An option so that tests can pass a buggy rule. Its argument says whether a valid batch follows the bad bytes. */
+  /** An option so that a mutant can replace the rule. Its argument says whether a valid batch follows the bad bytes. */
   readonly isTornTail?: Rules['isTornTail'];
 }
 
@@ -88,7 +88,7 @@ export class LogReader<Item extends { readonly term: number }> {
         (this.#expectedChecksum !== undefined && batch.previousChecksum !== this.#expectedChecksum)
       ) {
         batch = findBatch(bytes, segment, this.#end);
-        // A valid batch follows the bad bytes, so they are no torn write. Only a deliberately buggy variant stops here.
+        // A valid batch follows the bad bytes, so they are no torn write. Only a mutant stops here.
         if (batch === undefined || isTornTail(true)) break;
       }
       this.#addBatch(batch);

@@ -1,7 +1,7 @@
 /**
  * The log of one replica: a snapshot, and the entries after it. Recent entries are in memory; older
  * ones are read from disk. One batch is written at a time, and entries that arrive meanwhile form
- * the next. `rules` holds the safety decisions, as functions that a test can replace with buggy ones.
+ * the next.
  */
 
 import { storedChecksum } from '../../../contract/bytes/index.ts';

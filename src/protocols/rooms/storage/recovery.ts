@@ -1,8 +1,7 @@
 /**
  * Crash recovery. At boot a replica reads term, vote, snapshot and log, removes a torn write at the log's end, and
- * makes the rest durable. It writes the last batch (the entries of one write) again, because the previous process may
- * have failed to sync it. Without a valid term and vote, or without its files, a replica never takes part again: it
- * might vote twice.
+ * makes the rest durable. It writes the last batch again, because the previous process may have failed to sync it.
+ * Without a valid term and vote, or without its files, a replica never takes part again: it might vote twice.
  *
  * Damage (corruption before the log's end) is repaired from other replicas (Alagappan et al. 2018, Protocol-Aware
  * Recovery). The replica keeps the entries before the damage and remembers `damagedThrough`, the end of its log before
@@ -11,9 +10,9 @@
  * needs of a voter.
  *
  * The damaged entries may never have been committed, and may exist nowhere else. With two voters, the undamaged one
- * could then never be elected. So a damaged replica also votes for a candidate that provably has every committed
- * entry. The proof is the candidate's votes so far, its own included: if those voters intersect every majority, one of
- * them has each committed entry, and found the candidate's log at least as up to date as its own.
+ * could then never be elected. So a damaged replica also votes for a candidate that provably has every committed entry.
+ * The proof is the candidate's votes so far, its own included: if those voters intersect every majority, one of them
+ * has each committed entry, and found the candidate's log at least as up to date as its own.
  */
 
 import { initialChecksum } from './batch.ts';
@@ -50,7 +49,6 @@ export function initialFiles(): ReadonlyMap<string, Uint8Array> {
   ]);
 }
 
-/** `DiskOptions.rules` holds the safety decisions, as functions that a test can replace with buggy ones. */
 export type RecoveryOptions = DiskOptions & Pick<LogOptions, 'segmentBytes' | 'cache' | 'voters'>;
 
 export interface RecoveredReplica {
@@ -121,7 +119,6 @@ class Recovery {
     const segments = new Map(numbers.map((number) => [number, segmentFile(number)]));
     const snapshot = this.#snapshot === undefined ? noSnapshot : storedSnapshotOf(this.#snapshot);
     const logReader = new LogReader<StoredEntry>({
-      // The last entry that the snapshot covers.
       base: snapshot.base,
       isTornTail: this.#options.rules.isTornTail,
       add: (entry, segment, from) => {

@@ -1,8 +1,7 @@
 /**
  * Takes snapshots while the replica keeps working. A snapshot is due when the log after the previous one is larger than
  * both `snapshotBytes` and that previous snapshot. Each snapshot copies all messages that rooms retain; the second
- * condition keeps that cost proportional to the log. The `base` of a snapshot, and of the log that follows it, is the
- * last entry that the snapshot covers.
+ * condition keeps that cost proportional to the log.
  */
 import { ByteWriter } from '../../../contract/bytes/index.ts';
 import { type State, writeState } from '../state/state.ts';

@@ -3,12 +3,11 @@ import type { ClientRights } from '../../../contract/index.ts';
 import type { Packet } from './packets.ts';
 
 export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights): boolean {
-  // Replicas key state by client * 2^31 + nonce (random, per process). A larger nonce would give another client's key.
+  // Replicas key state by client * 2^31 + nonce. A larger nonce would give another client's key.
   if ('nonce' in packet && packet.nonce >= 2 ** 31) return false;
   switch (packet.kind) {
     case 'disconnect':
       return true;
-    // A keep-alive, with the client's position in each of its rooms.
     case 'hello': {
       const rooms = packet.cursors.map(({ room }) => room);
       return rooms.every(mayUseRoom) && new Set(rooms).size === rooms.length;

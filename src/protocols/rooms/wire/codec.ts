@@ -8,9 +8,7 @@ import { type Packet, packetFormat } from './packets.ts';
 
 export const codec: Codec<Packet> = { ...framed(packetFormat), key: packetKey };
 
-/**
- * Distinguishes a packet from others of its kind, so that a replay applies a recorded loss or delay to the same packet.
- */
+/** Distinguishes a packet from others of its kind. */
 function packetKey(packet: Packet): string | undefined {
   switch (packet.kind) {
     case 'requestVote':
@@ -22,16 +20,13 @@ function packetKey(packet: Packet): string | undefined {
       return `${packet.term}/${packet.index}`;
     case 'snapshotChunk':
       return `${packet.index}@${packet.from}`;
-    // The changes to rooms that this range of log entries makes.
     case 'effects':
       return `${packet.after}-${packet.through}`;
-    // Consecutive messages of a room, from the sequence number `from`. A `fetch` asks a replica for them.
     case 'page':
       return `${packet.page.room}#${packet.page.from}`;
     case 'fetch':
     case 'fetchResponse':
       return `${packet.room}#${packet.from}`;
-    // A client's requests, numbered from `first`.
     case 'submit':
       return `${packet.client}/${packet.room}/${packet.first}+${packet.requests.length}`;
     case 'read':

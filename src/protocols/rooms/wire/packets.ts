@@ -1,10 +1,8 @@
 /**
  * All packets of the protocol, with the binary format of their fields. Any of them may be lost, duplicated, delayed by
- * minutes or reordered. These fields recur: `nonce` names a client's process (random, below 2^31, because JavaScript
- * engines box larger numbers); `connectionNumber` counts its connections, so that packets of earlier ones are
- * recognised; `session` is the process's session in a room, which numbers its requests so that each is applied once. A
- * `position` numbers the messages of a room, from 1. A *gateway* is a server between clients and the replicas of a
- * shard. "Thesis" is Ongaro's dissertation on Raft (2014).
+ * minutes or reordered. A `nonce` is below 2^31, because JavaScript engines box larger numbers. `connectionNumber`
+ * counts a process's connections, so that packets of earlier ones are recognised. "Thesis" is Ongaro's dissertation on
+ * Raft (2014).
  */
 import {
   byteString,
@@ -174,10 +172,7 @@ const directPackets = {
   ...signalPackets,
 
   // Between gateways and replicas.
-  /**
-   * Gateway to leader: subscribes to the effects (changes to rooms) of entries after `after`; undefined if it has none
-   * yet.
-   */
+  /** Gateway to leader: subscribes to the effects of entries after `after`; undefined if it has none yet. */
   subscribe: { after: optional(u53) },
   /** Replica to gateway: the current leader as far as known; otherwise 0. */
   leaderHint: { leader: u32 },

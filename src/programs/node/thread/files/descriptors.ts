@@ -13,7 +13,7 @@ const firstDescriptor = 17;
 /** RLIMIT_NOFILE. */
 const maxDescriptors = 65_536;
 
-/** A file of the user's project (the source tree) that the run has not changed. It is read without a system call. */
+/** A file of the source tree that the run has not changed. It is read without a system call. */
 interface SourceFile {
   readonly node: SourceNode;
   position: number;

@@ -1,7 +1,4 @@
-/**
- * The functions of Node's bindings `fs` and `fs_dir` that read and change directories. Each is a coroutine that yields
- * while it waits for the disk, so the same code serves the synchronous, callback and promise APIs.
- */
+/** The functions of Node's bindings `fs` and `fs_dir` that read and change directories. */
 import { posix } from 'node:path';
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry } from '../../../machine/files/calls.ts';

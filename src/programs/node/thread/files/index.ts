@@ -39,7 +39,7 @@ const byDescriptor: Operations = {
 };
 
 const { FSReqCallback, StatWatcher } = binding('fs');
-/** A *pool job* reads, writes or copies whole files in one task of Node's thread pool. */
+/** A pool job reads, writes or copies whole files in one task of Node's thread pool. */
 const classes: Readonly<Record<string, unknown>> = { FSReqCallback, StatWatcher, FileHandle, ...poolJobClasses };
 
 function replacementOf(name: string): unknown {

@@ -1,8 +1,4 @@
-/**
- * The functions of the `fs` binding that read and set the attributes of files. The
- * simulated machine has its own ids for open files (`machineFile`). The functions return generators
- * (`FsCoroutine`) that yield while they wait for the disk, so one body serves synchronous and asynchronous calls.
- */
+/** The functions of the `fs` binding that read and set the attributes of files. */
 
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';

@@ -1,7 +1,6 @@
 /**
  * Reads unchanged project files within the thread. A program loads thousands of files, and a round trip to the
- * simulator for each would be slow. The results are the same. The source tree is the read-only view of the user's
- * project that every machine starts with.
+ * simulator for each would be slow. The results are the same.
  */
 
 import { type Failure, isFailure } from '../../../machine/failure.ts';

@@ -1,7 +1,4 @@
-/**
- * The functions of the `fs` binding that move bytes. Each is an `FsCoroutine`: a generator that yields while it waits
- * for the simulated disk.
- */
+/** The functions of the `fs` binding that move bytes. */
 
 import { isFailure } from '../../../machine/failure.ts';
 import { openFlags } from '../../../machine/files/calls.ts';
@@ -33,7 +30,6 @@ function* sync(fd: number, syscall: string): FsCoroutine {
   orThrow(yield* awaitDisk(simulator.files.fsync(machineFile(fd))), syscall);
 }
 
-/** The first argument of each function is a file descriptor. */
 export const readWriteOperations = {
   read: (fd: number, view: ArrayBufferView, offset: number, length: number, position: unknown) =>
     readBuffers(fd, [partOf(view, offset, length)], position),

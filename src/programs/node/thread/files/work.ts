@@ -6,11 +6,7 @@ import { keepAlive, queueWork, subscribe, withAsyncContext } from '../event-loop
 import { binding, internal, type NodeInternal } from '../system.ts';
 import { blockUntil } from '../time.ts';
 
-/**
- * Yields the system calls that wait for the disk, and gets their results. A system call's `Answer` is a value, a
- * `Failure` with an errno, or `Pending`: then a `file-answer` event with the same id (`pending`) brings the result
- * later.
- */
+/** Yields the system calls that wait for the disk, and gets their results. */
 export type FsCoroutine<Value = void> = Generator<Pending, Value, unknown>;
 
 export type Path = string | Uint8Array;

@@ -1,7 +1,7 @@
 /**
  * The built-in modules and native bindings that a program may use: they do no I/O, or they are simulated. Any other,
- * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks. To
- * *refuse* a call is to report it as a failure of the run, and to throw.
+ * such as one that a later Node adds, loads as usual and refuses every call. This stops accidents, not attacks. A
+ * refused call fails the run, and throws.
  */
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
 import {
@@ -51,7 +51,6 @@ const remedies: Readonly<Record<string, string>> = {
 
 function adviceFor(moduleName: string): string {
   const remedy = remedies[moduleName] ?? 'turn this feature off in tests';
-  // `execAdvice` suggests running the program as a Linux process (`exec:`). Those have no UDP either.
   return moduleName === 'dgram' ? remedy : `${remedy}; ${execAdvice()}`;
 }
 
@@ -108,7 +107,6 @@ export function restrictBindings(): void {
 export function restrictModules(): void {
   // In a worker thread `trace_events` would throw when it loads.
   const asMainThread = (id: string) => (id === 'internal/worker' ? { ownsProcessState: true } : internal(id));
-  // The next import evaluates the module again, with `asMainThread` as its `require`.
   resetBuiltin('trace_events', { require: asMainThread, binding });
   for (const id of BuiltinModule.map.keys()) {
     const moduleName = id.startsWith('_') ? id.split('_')[1] : id.split('/')[0];

@@ -6,8 +6,6 @@ import { type NodeInternal, replace } from '../system.ts';
 
 type Global = typeof globalThis;
 
-// `NodeInternal` is `any`. Here it also covers the overloads of `Intl`, `Date` and `Temporal`.
-
 /** `en-US` is also the fallback for locales that ICU does not know. */
 const withDefault = (locales: NodeInternal) =>
   locales === undefined ? 'en-US' : [...Intl.getCanonicalLocales(locales), 'en-US'];

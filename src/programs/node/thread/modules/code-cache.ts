@@ -1,6 +1,6 @@
 /**
  * Compiles modules with V8's code cache from earlier processes of the same program, and leaves a cache for later ones.
- * A process is a worker thread here. The simulator's thread keeps the caches.
+ * The simulator's thread keeps the caches.
  */
 import type { CachedCode } from '../../modules/calls.ts';
 import { beforeEachWaitForEvent, binding, internal, type NodeInternal, simulator, simulatorOneWay } from '../system.ts';
@@ -11,12 +11,11 @@ const { ModuleWrap, setImportModuleDynamicallyCallback } = binding('module_wrap'
 const { crc32 } = binding('zlib');
 const { vm_dynamic_import_default_internal: defaultImport } = binding('symbols');
 const { makeContextifyScript, runScriptInThisContext } = internal('internal/vm');
-// The bundle is tutti's own code in this thread, and `bundleCode` is its code cache.
 const { script: bundle, code: bundleCode } = internal('worker_threads').workerData;
 
 /**
- * A process saves its code cache after it has handled these numbers of events (packets, timers, …), unless another
- * process already has. A cache records that number as `events`: V8 compiles lazily, so a later save covers more code.
+ * A process saves its code cache after it has handled these numbers of events, unless another process already has. V8
+ * compiles lazily, so a later save covers more code.
  */
 const savePoints = [1, 16, 128];
 

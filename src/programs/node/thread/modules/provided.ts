@@ -12,7 +12,6 @@ interface ProvidedModule {
 /** By specifier, and by path. */
 export const providedModules = new Map<string, ProvidedModule>();
 
-// `tutti/user` is the API by which a program talks to the simulator.
 // `thread-stream` replaces the npm package that loggers use, so that they write without a worker thread.
 for (const [specifier, exports] of Object.entries({ 'tutti/user': { ...user }, 'thread-stream': ThreadStream })) {
   const path = `/usr/lib/node_modules/${specifier}.cjs`;

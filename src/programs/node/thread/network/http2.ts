@@ -7,10 +7,7 @@ import { binding, type NodeInternal, replace } from '../system.ts';
 import { monotonicUs } from '../time.ts';
 import { isWritePending, readResult, StreamHandle, writeRequest } from './stream-handle.ts';
 
-/**
- * One turn (iteration) of the real event loop sends the frames, and the next one frees the streams that they have
- * closed.
- */
+/** One turn of the real event loop sends the frames, and the next one frees the streams that they have closed. */
 const turnsToFlush = 2;
 
 export function installHttp2(): void {

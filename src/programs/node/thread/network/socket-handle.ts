@@ -1,7 +1,4 @@
-/**
- * libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine.
- * `simulatorOneWay` makes system calls without waiting for their results.
- */
+/** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
