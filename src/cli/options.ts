@@ -1,7 +1,7 @@
 /**
- * Commands and their options as data. Each command lists its options in a table, from which commander
- * gets the flags, `--help` its text, and the command's code the types of the values: reading an
- * option that no table declares does not compile. Options that several commands share are defined here.
+ * Commands and their options as data. Each command lists its options in a table, from which commander gets the flags,
+ * `--help` its text, and the command's code the types of the values: reading an option that no table declares does not
+ * compile. Options that several commands share are defined here.
  */
 
 import { type Command, Option } from 'commander';

@@ -110,9 +110,8 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
 }
 
 /**
- * Names each event of a run by its kind, its node and a count: `c1 observes accepted #3`, `r2
- * receives append from r1 #7`. Each kind has its own count, so a name survives code changes that do
- * not concern it.
+ * Names each event of a run by its kind, its node and a count: `c1 observes accepted #3`,
+ * `r2 receives append from r1 #7`. Each kind has its own count, so a name survives code changes that do not concern it.
  */
 export class EventNames {
   /** The name of the latest event. */

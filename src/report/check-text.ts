@@ -1,7 +1,4 @@
-/**
- * The result of `tutti check` as text. The verdict is `held` (no violation), `violated` or `vacuous` (nothing was
- * delivered).
- */
+/** The result of `tutti check` as text. */
 
 import type { CheckResult, HistoryViolation } from '../checker/logs/check.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';

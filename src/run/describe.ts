@@ -183,7 +183,7 @@ function describeOperation(operation: Operation): string {
   }
 }
 
-/** The arguments of a report that a node makes to the checker. */
+/** The arguments of an observation. */
 function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
   const kinds = observations[name as ObservationName].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';

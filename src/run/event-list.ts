@@ -44,8 +44,8 @@ export interface EventList {
 }
 
 /**
- * Executes the run and lists its events up to the first violation, in words. `violating` is the
- * number of the violating event, if known.
+ * Executes the run and lists its events up to the first violation, in words. `violating` is the number of the violating
+ * event, if known.
  */
 export function eventListOf(
   options: RunOptions,

@@ -217,8 +217,7 @@ export function callUserCodeOrThrow<Value>(code: () => Value, timeLimitMs: numbe
 }
 
 /**
- * The nodes of each region. A region has the nodes that it names, and those of its roles that no
- * region names.
+ * The nodes of each region. A region has the nodes that it names, and those of its roles that no region names.
  *
  * @throws SetupError for an unknown name, or a node in two regions.
  */
@@ -295,8 +294,8 @@ export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario[
 }
 
 /**
- * The protocol or its mutant, instantiated again for each execution. Otherwise, variables of
- * modules and layouts would carry state from run to run and from node to node.
+ * The protocol or its mutant, instantiated again for each execution. Otherwise, variables of modules and layouts would
+ * carry state from run to run and from node to node.
  */
 export interface ProtocolUnderTest {
   readonly protocol: SystemUnderTest;

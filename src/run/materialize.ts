@@ -3,14 +3,14 @@ import type { Schedule, ScheduledOperation } from '../simulator/random/index.ts'
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
 /**
- * Decisions about when faults happen, and about the workload. A schedule that lists faults
- * and operations does not need them.
+ * Decisions about when faults happen, and about the workload. A schedule that lists faults and operations does not need
+ * them.
  */
 const replacedDecisions = [/^fault .* #\d+ (gap|delay|happens)$/, /^(broadcast|read|membership) #\d+ /] as const;
 
 /**
- * A schedule for the same run that needs no seed. It lists every fault and operation with its time,
- * and every other decision that differs from its default.
+ * A schedule for the same run that needs no seed. It lists every fault and operation with its time, and every other
+ * decision that differs from its default.
  */
 export function materialize(options: RunOptions): Schedule {
   return materializeExecution(execute(options, { recordDecisions: true }));

@@ -120,9 +120,9 @@ export interface DivergenceView {
 const maxTracedEvents = 4096;
 
 /**
- * Finds the first difference between two runs by bisecting the checkpoints of their digests. Then
- * it executes both again, and traces the events around the difference. Undefined if the runs are
- * equal, or the difference does not show again.
+ * Finds the first difference between two runs by bisecting the checkpoints of their digests. Then it executes both
+ * again, and traces the events around the difference. Undefined if the runs are equal, or the difference does not show
+ * again.
  */
 export function firstDivergence(one: Execute, other: Execute): DivergenceView | undefined {
   const both = (trace: (run: Execute) => WindowTrace) => [trace(one), trace(other)] as const;

@@ -12,7 +12,7 @@ import type { Timers } from './nodes/timers.ts';
 const windowUs = 100_000;
 /**
  * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
- * report of a process to the checker. A run that exceeds the budget is flooded.
+ * observation. A run that exceeds the budget is flooded.
  */
 const [baseEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
 const eventsBetweenChecks = 10_000;

@@ -1,6 +1,6 @@
 /**
- * A frame: u32 length of the payload, u32 CRC-32C of length and payload, payload. The checksum
- * covers the length, so that neither a wrong length nor a run of zeros is a valid frame.
+ * A frame: u32 length of the payload, u32 CRC-32C of length and payload, payload. The checksum covers the length, so
+ * that neither a wrong length nor a run of zeros is a valid frame.
  */
 import { continueCrc32c, crc32c } from './checksum.ts';
 import { newBytes } from './slab.ts';

@@ -196,9 +196,8 @@ class TargetResolver {
    * `leader` draws a replica of the shard. If no gateway is known, `gateway-of` draws a gateway, or a replica if there
    * are none.
    *
-   * Decision IDs: `decisionId` for one node (default 0: the leader, or the first node), `… 2` for
-   * the second node of a minority or majority, `… shard`, and `… client` for the client of
-   * `gateway-of`.
+   * Decision IDs: `decisionId` for one node (default 0: the leader, or the first node), `… 2` for the second node of a
+   * minority or majority, `… shard`, and `… client` for the client of `gateway-of`.
    *
    * @throws Error if the target names an unknown node.
    */
@@ -243,8 +242,8 @@ class TargetResolver {
   }
 
   /**
-   * Whether the target includes this node right now. If leaders or connections are not reported,
-   * that is every node that `resolve` may draw.
+   * Whether the target includes this node right now. If leaders or connections are not reported, that is every node
+   * that `resolve` may draw.
    */
   matchesTarget(target: Target, id: NodeId): boolean {
     const { leaderOf, gatewayOf } = this.#cluster;

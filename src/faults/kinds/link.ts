@@ -51,9 +51,8 @@ export class LinkInjector {
   }
 
   /**
-   * Swizzle-clogging, as in FoundationDB.
-   * Each node of the target is clogged in both directions, or left alone. Clogs begin one by one in
-   * the first third of the time, and end one by one in the last third. `onInjected` is called with
+   * Swizzle-clogging, as in FoundationDB. Each node of the target is clogged in both directions, or left alone. Clogs
+   * begin one by one in the first third of the time, and end one by one in the last third. `onInjected` is called with
    * the first clog. Returns false if no node is to be clogged.
    *
    * Decision IDs: `clogs NODE` (default 0), `begins NODE`, `ends NODE`.

@@ -356,10 +356,7 @@ function acceptsStaleConnection(boot: Boot): Boot {
   };
 }
 
-/**
- * A gateway that sends every second page to a client's former connection, and never
- * repeats one.
- */
+/** A gateway that sends every second page to a client's former connection, and never repeats one. */
 function mixesConnections(boot: Boot): Boot {
   return (host) => {
     const connections = new Map<number, { former: number; newest: number; pageCount: number }>();

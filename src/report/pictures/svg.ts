@@ -46,10 +46,7 @@ export function svgOf(timeline: DiagramData): Markup {
 ${shapes}</svg>\n`;
 }
 
-/**
- * A row is one line of the diagram. Selects rows group by group in order of importance, latest rows first, until the
- * picture is full.
- */
+/** Selects rows group by group in order of importance, latest rows first, until the picture is full. */
 export function mainRows(timeline: DiagramData): number[] {
   const { rows } = timeline;
   const causes = rows.filter(({ rank }) => rank === 'cause');

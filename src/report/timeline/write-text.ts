@@ -1,7 +1,6 @@
 /**
- * The content of a request or response, short enough for one line. A cursor (where a client resumes reading) can be in
- * the path, a header or the body of an HTTP message, so all three are shown. For other traffic, shows the summary of
- * the last write's first TCP segment.
+ * The content of a request or response, short enough for one line. A cursor can be in the path, a header or the body of
+ * an HTTP message, so all three are shown. For other traffic, shows the summary of the last write's first TCP segment.
  */
 import type { Message } from '../../contract/index.ts';
 import { printable } from '../../run/describe.ts';

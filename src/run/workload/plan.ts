@@ -39,8 +39,7 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and
- * leaves, typing, presence.
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves, typing, presence.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
  * that the scenario lists have `c3-s1` and `c3-join-s2`.

@@ -8,8 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 const flags = [
   // A run spreads its time over a thousand functions. With the default of 920, compiling takes a quarter of the time.
   '--max-inlined-bytecode-size-cumulative=200',
-  // Delayed packets live long. V8 then allocates all packets in the old generation, in later runs
-  // too.
+  // Delayed packets live long. V8 then allocates all packets in the old generation, in later runs too.
   '--no-allocation-site-pretenuring',
   // Each full collection drops the compiled code of closures. The limit of the heap still holds.
   '--heap-growing-percent=500',

@@ -47,8 +47,8 @@ export class TimingWheel {
   readonly #overflowRotations: number[] = [];
 
   /**
-   * Adds an event. `timeUs` is an integer from `nowUs` to 2^53 - 1; `a` and `b` are signed 32-bit
-   * words that `pop` gives back.
+   * Adds an event. `timeUs` is an integer from `nowUs` to 2^53 - 1; `a` and `b` are signed 32-bit words that `pop`
+   * gives back.
    */
   push(timeUs: number, a: number, b: number): void {
     const offset = timeUs - this.#baseUs;

@@ -1,7 +1,6 @@
 /**
- * Timers of processes. A timer that is armed again keeps its event in the queue and moves its
- * deadline, because protocols re-arm far more often than they let a timer fire. Only an earlier
- * deadline needs a new event.
+ * Timers of processes. A timer that is armed again keeps its event in the queue and moves its deadline, because
+ * protocols re-arm far more often than they let a timer fire. Only an earlier deadline needs a new event.
  */
 import type { NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';

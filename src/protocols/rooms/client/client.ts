@@ -84,6 +84,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
 
   connected(): void {
     this.#retries = 0;
+    // A session may have expired during the outage.
     this.#outboxes?.forEach((outbox) => {
       outbox.renewSession();
     });

@@ -191,7 +191,7 @@ export class GatewayRoom {
       const inFlight = from - 1 - Math.max(subscriber.acknowledged, this.#oldest - 1);
       const limit = Math.min(pageSize, window - inFlight, this.#head + 1 - from);
       if (limit <= 0) {
-        // The window is full. A correct `resumePoint` keeps the cursor; a test's buggy one skips messages.
+        // The window is full. A correct `resumePoint` keeps the cursor; a mutant's skips messages.
         advanceCursor(subscriber, rules.resumePoint(subscriber.acknowledged, this.#head));
         return;
       }

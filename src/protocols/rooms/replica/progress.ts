@@ -1,7 +1,7 @@
 /**
- * A leader's view of its followers (`nextIndex` and `matchIndex` in Raft, figure 2), and what it
- * sends them. Entries are pipelined, a few packets ahead of the acknowledgements. After a rejection
- * the leader probes with empty appends until the logs match, then continues from there.
+ * A leader's view of its followers (`nextIndex` and `matchIndex` in Raft, figure 2), and what it sends them. Entries
+ * are pipelined, a few packets ahead of the acknowledgements. After a rejection the leader probes with empty appends
+ * until the logs match, then continues from there.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import type { Entry } from '../state/entry.ts';

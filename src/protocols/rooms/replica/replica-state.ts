@@ -1,7 +1,6 @@
 /**
- * The state that a replica keeps in every role: log, term, vote and state machine. Entries are
- * applied as soon as they are known to be committed; so the commit index is the index of the last
- * applied entry.
+ * The state that a replica keeps in every role: log, term, vote and state machine. Entries are applied as soon as they
+ * are known to be committed; so the commit index is the index of the last applied entry.
  */
 import type { Host, NodeId } from '../../../contract/index.ts';
 import type { VoterSets } from '../state/configuration.ts';

@@ -1,7 +1,7 @@
 /**
- * A replica of a shard: it recovers from its disk, then switches between follower, candidate and
- * leader. Terms and votes are handled here, in every role (Raft, section 5.1 and figure 2). After a
- * disk error the replica stops until it is restarted. As a vote or a leader, node 0 means nobody.
+ * A replica of a shard: it recovers from its disk, then switches between follower, candidate and leader. Terms and
+ * votes are handled here, in every role (Raft, section 5.1 and figure 2). After a disk error the replica stops until it
+ * is restarted. As a vote or a leader, node 0 means nobody.
  */
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
@@ -32,7 +32,6 @@ export function bootReplica(host: Host<Packet>, options: ReplicaOptions): Proces
   });
   return {
     receive: (from, packet) => replica?.receive(from, packet),
-    // A spare is a standby replica that does not vote.
     failure: () =>
       isStopped ? 'its vote or log is damaged beyond repair; let a spare replace this replica' : undefined,
     perform: (operation) => {

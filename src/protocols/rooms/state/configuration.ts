@@ -1,7 +1,7 @@
 /**
- * Cluster membership (Raft, section 6). A configuration is a log entry. A replica uses the newest
- * one in its log, committed or not; if that entry is truncated, the configuration before it applies
- * again. The entry holds the whole state of a change, so that a new leader can finish it.
+ * Cluster membership (Raft, section 6). A configuration is a log entry. A replica uses the newest one in its log,
+ * committed or not; if that entry is truncated, the configuration before it applies again. The entry holds the whole
+ * state of a change, so that a new leader can finish it.
  */
 import type { NodeId } from '../../../contract/index.ts';
 

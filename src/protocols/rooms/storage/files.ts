@@ -1,6 +1,6 @@
 /**
- * How a replica accesses its disk, and how it names its files. After the first failed operation it
- * does nothing more until a restart.
+ * How a replica accesses its disk, and how it names its files. After the first failed operation it does nothing more
+ * until a restart.
  */
 import type { Disk, DiskError } from '../../../contract/index.ts';
 import type { Rules } from '../state/rules.ts';

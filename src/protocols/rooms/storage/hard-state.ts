@@ -1,8 +1,7 @@
 /**
- * Term and vote of a replica (Raft, figure 2), called hard state as in etcd. Both are written
- * together, to two files, each with two slots that are used in turn. A torn write therefore leaves
- * the previous value, and a damaged file has a copy in the other. Messages that depend on a change
- * wait until it is durable.
+ * Term and vote of a replica (Raft, figure 2), called hard state as in etcd. Both are written together, to two files,
+ * each with two slots that are used in turn. A torn write therefore leaves the previous value, and a damaged file has a
+ * copy in the other. Messages that depend on a change wait until it is durable.
  */
 import { ByteReader, ByteWriter, frameOverheadBytes, readFrame, writeFrame } from '../../../contract/bytes/index.ts';
 import type { TermAndVote } from '../state/rules.ts';

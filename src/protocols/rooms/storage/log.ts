@@ -1,7 +1,6 @@
 /**
- * The log of one replica: a snapshot, and the entries after it. Recent entries are in memory; older
- * ones are read from disk. One batch is written at a time, and entries that arrive meanwhile form
- * the next.
+ * The log of one replica: a snapshot, and the entries after it. Recent entries are in memory; older ones are read from
+ * disk. One batch is written at a time, and entries that arrive meanwhile form the next.
  */
 
 import { storedChecksum } from '../../../contract/bytes/index.ts';
