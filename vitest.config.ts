@@ -20,16 +20,15 @@ const isolated = 'test/**/*.isolated.test.ts';
 
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
-  const setupFiles = mode === 'build' ? [] : ['test/support/require-source.ts'];
-  if (process.env.NODE_V8_COVERAGE) setupFiles.push('test/support/save-coverage.ts');
+  const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
   return {
     // Protocols in test/fixtures import the package by its name.
     resolve: {
       alias: [
-        { find: /^tutti$/, replacement: source('index.ts') },
+        { find: /^tutti$/, replacement: source('api/index.ts') },
         { find: /^tutti\/contract$/, replacement: source('contract/index.ts') },
         { find: /^tutti\/bytes$/, replacement: source('contract/bytes/index.ts') },
-        { find: /^tutti\/(.+)$/, replacement: source('$1.ts') },
+        { find: /^tutti\/(.+)$/, replacement: source('api/$1.ts') },
       ],
     },
     test: {

@@ -1,15 +1,55 @@
-/** The library interface: load, simulate, explore, replay and shrink, from a program or a test. */
+/**
+ * The entry point `tutti`: load, simulate, explore, replay and shrink, from a program or a test. Protocols import
+ * `tutti/contract` and `tutti/bytes` instead.
+ */
 
+export type { AnomalyCounts, MessageCounts, Persistence } from '../checker/messages/events.ts';
+export type { ChangedScenario } from '../failures/changed-scenario.ts';
+export type {
+  Counterexample,
+  CounterexampleElement,
+  EncodedRunHashes,
+  Failure,
+  FailureAsFound,
+  FailureViolation,
+  NodeCounts,
+} from '../failures/failure.ts';
+export type { Replay, ReplayDivergence, ReplayOutcome } from '../failures/replay.ts';
+export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
+export type { Colors } from '../report/format.ts';
+export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
+export type { Batch, BatchDimension, BatchProblem } from '../run/batch.ts';
+export type {
+  CopiesBeforeLoss,
+  Percentiles,
+  ReplicaCopy,
+  RunResult,
+  RunViolation,
+  Stuck,
+  StuckCause,
+  TimelineStep,
+  UnmetExpectation,
+  Verdict,
+} from '../run/result.ts';
+export type { DescribedEvent, EventWindow, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
+export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
+export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
+export type {
+  FaultTime,
+  Override,
+  Schedule,
+  ScheduledFault,
+  ScheduledOperation,
+} from '../simulator/random/index.ts';
 export { type Exploration, type ExploreOptions, explore } from './explore.ts';
-export { type FailureOptions, loadFailure, replay, shrink, writeFailureFile } from './failures.ts';
+export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';
 export {
   InputError,
-  LoadedScenario,
+  type LoadedScenario,
   type LoadOptions,
   loadProtocol,
   loadScenario,
   type ProtocolSource,
-  resolveProtocol,
   type ScenarioData,
   type ScenarioSource,
 } from './inputs.ts';

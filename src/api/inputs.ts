@@ -43,7 +43,7 @@ export interface LoadOptions {
 
 /** A valid scenario. */
 export class LoadedScenario {
-  /** With all defaults. Times are microseconds, fractions are parts per million. */
+  /** @internal */
   readonly scenario: Scenario;
   /** @internal */
   readonly input: ScenarioInput;
@@ -67,7 +67,7 @@ export class LoadedScenario {
  * @throws InputError with every mistake in the scenario, by file, line and column.
  * @example
  * const lossy = loadScenario('tutti.yaml', { set: ['network.loss=5%'] });
- * lossy.scenario.network['client-server'].lossPpm; // 50_000
+ * simulate(lossy, { seed: 7 });
  */
 export function loadScenario(scenario: ScenarioSource, options: LoadOptions = {}): LoadedScenario {
   rejectUnknownOptions('loadScenario', options, { protocol: true, set: true });

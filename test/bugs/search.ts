@@ -1,11 +1,12 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
 import { dirname, resolve } from 'node:path';
+import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { type RunResult, type ScenarioData, scheduleOfSeed, simulate } from '../../src/index.ts';
 import { runPrepared } from '../../src/scenario/loader/prepare.ts';
 import { testCaseOf, unsharded } from '../../src/search/results.ts';
 import { runsToLearnFrom, SeedOrder } from '../../src/search/seed-order.ts';
 import { rowOf } from '../../src/search/survival.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 export interface Attempt {
   readonly seed: number;

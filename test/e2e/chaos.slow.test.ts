@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { replay, type SimulateOptions, shrink, simulate } from '../../src/api/index.ts';
 import { protocolTemplate } from '../../src/cli/commands/init.ts';
-import { replay, type SimulateOptions, shrink, simulate } from '../../src/index.ts';
 import { signatureOf } from '../../src/run/index.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 

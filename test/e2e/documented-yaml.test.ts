@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { registry } from '../../src/index.ts';
 import { knownNamesOf } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
 import { readConfig } from '../../src/server/config.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 

@@ -6,9 +6,9 @@ import { Recording } from '../../src/checker/logs/recording.ts';
 import { messageChecks } from '../../src/checker/messages/anomalies.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../src/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { mutants, pinnedRun } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 

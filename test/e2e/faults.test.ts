@@ -4,8 +4,9 @@
  */
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/faults/index.ts';
-import { registry, scheduleOfSeed } from '../../src/index.ts';
 import { recordedDecisions } from '../../src/run/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
 
 const decisionOf: ReadonlyMap<string, RegExp> = new Map([

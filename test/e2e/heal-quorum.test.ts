@@ -1,8 +1,8 @@
 /** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 import { expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../src/index.ts';
 import { rooms } from '../../src/protocols/rooms/index.ts';
 import { run, signatureOf } from '../../src/run/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
 
 /** The faults hit the first leader, last beyond heal, and stay with it. */

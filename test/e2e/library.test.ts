@@ -1,8 +1,8 @@
 /** Programs of somebody who has tutti installed, where worker threads are to be had. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { explore } from '../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../src/cli/commands/init.ts';
-import { explore } from '../../src/index.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { project, runProgram } from '../support/user-project.ts';
 

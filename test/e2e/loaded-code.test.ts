@@ -2,8 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { project, runProgram } from '../support/user-project.ts';
 
 /** The files that Node loads for these arguments, from the root of the checkout. Node lists them for coverage. */
 function loadedFiles(folder: string, ...words: readonly string[]): readonly string[] {
@@ -37,4 +38,57 @@ it.each([
   const files = loadedFiles(temporaryFolder(), ...words);
   expect(files).toContain('dist/run/run.js');
   expect(files.filter((file) => /^dist\/search\/(?!batch|chaos)/.test(file))).toEqual([]);
+});
+
+/** Prints the paths of the properties that an import adds, removes or replaces, three levels deep. */
+const changesByImport = `
+import { builtinModules, createRequire } from 'node:module';
+const [entry, peer] = process.argv.slice(1);
+const require = createRequire(process.cwd() + '/');
+const modules = builtinModules.filter((name) => !/^_|wasi|domain|sys|punycode|repl|^node:/.test(name));
+const roots = [['globalThis', globalThis], ...modules.map((name) => [name, require(name)])];
+function snapshot() {
+  const found = new Map();
+  const visit = (path, owner, depth) => {
+    for (const key of Reflect.ownKeys(owner)) {
+      const { value, get } = Reflect.getOwnPropertyDescriptor(owner, key);
+      const name = path + '.' + String(key);
+      if (depth === 0 || typeof (get ?? value) === 'function') found.set(name, get ?? value);
+      if (depth < 2 && Object(value) === value && key !== '_cache') visit(name, value, depth + 1);
+    }
+  };
+  for (const [name, root] of roots) visit(name, root, 0);
+  return found;
+}
+if (peer) await import(peer);
+// Node replaces the getters of some globals when they are first read.
+for (const [, root] of roots) for (const key of Reflect.ownKeys(root)) try { root[key]; } catch {}
+const before = snapshot();
+await import(entry);
+const after = snapshot();
+const names = new Set([...before.keys(), ...after.keys()]);
+console.log(JSON.stringify([...names].filter((name) => !Object.is(before.get(name), after.get(name)))));
+`;
+
+it.each([
+  ['tutti', ''],
+  ['tutti/fast-check', 'fast-check'],
+  ['tutti/vitest', 'vitest'],
+])('importing %s changes no global and no module of Node', (entry, peer) => {
+  const words = ['--no-warnings', '--input-type=module', '--eval', changesByImport, entry, peer];
+  const changed: string[] = JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' }));
+  // zod and vitest keep their own state in globals, and the matcher is part of that.
+  expect(changed.filter((path) => !/\.__zod_|\.toHold$/.test(path))).toEqual([]);
+});
+
+it('traps a nondeterministic call in a protocol that was imported before tutti ran anything', () => {
+  const program = `
+    import { simulate } from 'tutti';
+    import { randomBytes } from 'node:crypto';
+    const boot = () => ({ receive() {}, perform: () => void randomBytes(1) });
+    const layout = () => [{ name: 'c1', role: 'client', boot }];
+    const scenario = { protocol: 'lucky', topology: { clients: 1 }, workload: { broadcasts: 1 } };
+    console.log(simulate(scenario, { protocol: { name: 'lucky', summary: 'Draws lots.', layout } }).violations[0].description);`;
+  const folder = project({ 'lucky.mjs': program }, onTestFinished);
+  return expect(runProgram(folder, 'lucky.mjs')).resolves.toContain('crypto.randomBytes()');
 });

@@ -3,8 +3,9 @@
  * random decisions still fails. A fixed protocol does not, and the replay names the first event that differs.
  */
 import { describe, expect, it } from 'vitest';
+import { type Failure, replay } from '../../src/api/index.ts';
+import type { AnyPacket, Boot, NodeId, Protocol } from '../../src/contract/index.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
-import { type AnyPacket, type Boot, type Failure, type NodeId, type Protocol, replay } from '../../src/index.ts';
 import {
   ackBeforeSync,
   failing,

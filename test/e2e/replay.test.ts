@@ -31,7 +31,7 @@ const cases: readonly (readonly [scenario: string, seed: string, tried?: Prepare
 
 const program = `
 import { readdirSync } from 'node:fs';
-import { replay } from '${resolve('dist/index.js')}';
+import { replay } from '${resolve('dist/api/index.js')}';
 const replayed = readdirSync('.').filter((name) => name.endsWith('.json')).sort().map((file) => replay(file));
 console.log(JSON.stringify(replayed.map(({ outcome, result, violation }) => [outcome, result.digest, violation])));
 `;

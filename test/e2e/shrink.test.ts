@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { Protocol } from '../../src/contract/index.ts';
 import { isLivenessProbe } from '../../src/contract/index.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
-import type { Protocol } from '../../src/index.ts';
 import { type PreparedScenario, prepare, prepareWith } from '../../src/scenario/loader/prepare.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';

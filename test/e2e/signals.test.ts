@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { loadFailure } from '../../src/index.ts';
+import { loadFailure } from '../../src/api/index.ts';
 import { reportSchema } from '../../src/report/index.ts';
 import { startTutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { simulate } from '../../src/api/index.ts';
 import { findContradiction, guaranteeValues } from '../../src/contract/guarantees.ts';
-import { simulate } from '../../src/index.ts';
 
 /** `to: one` is not weaker than atomic broadcast: it forbids a second receiver. */
 const combinations = guaranteeValues.delivery

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/index.ts';
+import { simulate } from '../../src/api/index.ts';
 import { portableFiles, shippedFiles } from '../support/shipped.ts';
 import { describeLinux } from './compare.ts';
 

@@ -3,7 +3,7 @@
  * `tutti shrink scenarios/linux/redis/redis-everysec.yaml --out test/fixtures/failures/redis-everysec.json`.
  */
 import { expect, it } from 'vitest';
-import { replay } from '../../src/index.ts';
+import { replay } from '../../src/api/index.ts';
 import { describeLinux } from './compare.ts';
 
 const file = 'test/fixtures/failures/redis-everysec.json';

@@ -1,7 +1,7 @@
 /** Real servers under crashes and power losses. For many seeds, run `tutti explore test/linux/systems`. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/index.ts';
+import { simulate } from '../../src/api/index.ts';
 import { describeLinux } from './compare.ts';
 
 const systems = [

@@ -1,15 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { faultPlans, scenarios } from '../../src/fast-check.ts';
-import {
-  InputError,
-  InvalidTopologyError,
-  loadScenario,
-  type Protocol,
-  registry,
-  type ScenarioData,
-  simulate,
-} from '../../src/index.ts';
+import { faultPlans, scenarios } from '../../src/api/fast-check.ts';
+import { InputError, loadScenario, type ScenarioData, simulate } from '../../src/api/index.ts';
+import { InvalidTopologyError, type Protocol } from '../../src/contract/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
 import soundRelay from '../fixtures/protocols/sound-relay.ts';
 import { runs } from './runs.ts';
 

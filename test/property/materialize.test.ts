@@ -3,8 +3,10 @@
  * by decision, without its seed and without its fault plan's timings, it is the same run.
  */
 import { describe, expect, it } from 'vitest';
-import { registry, type Schedule, scheduleOfSeed } from '../../src/index.ts';
+import type { Schedule } from '../../src/api/index.ts';
 import { materialize, type RunOptions, run } from '../../src/run/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { prepareText } from '../support/failures.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 import { isThorough } from './runs.ts';

@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { registry, type Schedule, scheduleOfSeed } from '../../src/index.ts';
+import type { Schedule } from '../../src/api/index.ts';
 import { type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
 import type { RecordedDecision } from '../../src/simulator/random/index.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
 import { runs } from './runs.ts';
 

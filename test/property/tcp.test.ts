@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/index.ts';
+import { simulate } from '../../src/api/index.ts';
 import { isFailure } from '../../src/programs/machine/failure.ts';
 import type { SocketCalls, SocketEvent } from '../../src/programs/machine/network/calls.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';

@@ -47,14 +47,14 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['faults', ['contract', 'simulator', 'types of scenario']],
   ['checker', ['contract']],
   ['checker/logs', ['contract', 'checker', 'scenario']],
-  ['programs', ['contract', 'simulator', 'scenario', 'user.ts']],
+  ['programs', ['contract', 'simulator', 'scenario', 'api/user.ts']],
   ['run', [...beforeRun, 'report/timeline']],
   ['report/timeline', [...beforeRun, 'run']],
   ['search/chaos', [...beforeRun, 'run']],
   ['scenario/loader', [...beforeRun, 'run', 'search/chaos', 'scenario/files', 'programs']],
   ['failures', [...beforeSearch, 'search/chaos', 'report/timeline']],
   ['search', [...beforeSearch, 'search/chaos', 'programs']],
-  ['api', [...beforeSearch, 'search']],
+  ['api', [...beforeSearch, 'search', 'report']],
   [
     'report',
     [
@@ -68,7 +68,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ],
   ['report/pictures', ['contract', 'simulator', 'run', 'report', 'types of failures', 'types of search']],
   ['server', ['contract', 'protocols', 'scenario', 'scenario/files']],
-  ['cli', [...beforeSearch, 'checker/logs', 'search', 'api', 'report', 'report/pictures', 'server', 'index.ts']],
+  ['cli', [...beforeSearch, 'checker/logs', 'search', 'api', 'report', 'report/pictures', 'server']],
 ]);
 
 /** Package → where it may be imported: folders, or single files. */
@@ -93,8 +93,6 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['jiti', ['scenario/loader']],
   ['@swc', ['programs']],
   ['get-tsconfig', ['programs']],
-  // The package itself, for protocol files that import it.
-  ['tutti', ['scenario/loader/load.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [
@@ -117,8 +115,8 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['node:path', ['simulator/sandbox/stack-trace.ts']],
   ['node:url', ['simulator/sandbox/stack-trace.ts']],
   ['node:buffer', ['simulator/digest/seal.ts']],
-  ['vitest', ['vitest.ts']],
-  ['fast-check', ['fast-check.ts']],
+  ['vitest', ['api/vitest.ts']],
+  ['fast-check', ['api/fast-check.ts']],
 ]);
 
 /** Folders in which a second scheduler, a clock or an order of keys would make a run depend on more than its seed. */
@@ -198,13 +196,13 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
     if (/^[\s*]*(?:See|As in) [^.]*\.?[\s*]*$/.test(value)) report('comments', start, 'only points elsewhere');
   }
   const place = posix.relative('src', path);
-  const folder = place.includes('/') ? folderOf(place) : undefined;
-  if (folder !== undefined && !folders.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
+  const folder = folderOf(place);
+  if (!folders.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
   checkImports(program, place, report);
   checkFunctions(program, text, report);
   checkSpreads(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
-  if (folder !== undefined && pureFolders.has(folder)) checkBans(program, report);
+  if (pureFolders.has(folder)) checkBans(program, report);
   return breaches;
 }
 
@@ -269,7 +267,6 @@ function checkImports(program: Program, place: string, report: Report): void {
 
 /** Whether the file `place` may import the file `target`, both from `src`. */
 function mayImport(place: string, target: string, typesOnly: boolean): boolean {
-  if (!place.includes('/')) return true; // the public entries
   // A machine serves every kind of guest.
   if (place.startsWith('programs/machine/') && /^programs\/(?!machine\/)[^/]+\//.test(target)) return false;
   // No protocol imports another.

@@ -5,13 +5,13 @@
  */
 
 import type { AnyPacket } from '../../src/contract/index.ts';
-import { registry, scheduleOfSeed } from '../../src/index.ts';
 import { execute } from '../../src/run/execution.ts';
 import type { RunOptions } from '../../src/run/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
 import type { TraceEntry } from '../../src/simulator/engine/events.ts';
 import { packetId } from '../../src/simulator/random/decision-id.ts';
-import { hashText, uniformBelow } from '../../src/simulator/random/index.ts';
+import { hashText, scheduleOfSeed, uniformBelow } from '../../src/simulator/random/index.ts';
 import { shipped } from './shipped.ts';
 
 /** What remains of the faults of one run. */

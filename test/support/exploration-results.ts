@@ -1,6 +1,6 @@
 /** Results of explorations, for tests of summaries and reports. */
 
-import type { RunResult } from '../../src/index.ts';
+import type { RunResult } from '../../src/api/index.ts';
 import type { RecordedFailure, RunRecord } from '../../src/search/batch/records.ts';
 import type { ExplorationResults, TestCase } from '../../src/search/results.ts';
 import { resultWith, violationOf } from './results.ts';

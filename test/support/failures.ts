@@ -1,13 +1,14 @@
 /** Failures for tests, found by running a shipped scenario with a seed that is known to fail. */
 import { readFileSync } from 'node:fs';
+import type { Protocol } from '../../src/contract/index.ts';
 import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
-import { type Protocol, registry } from '../../src/index.ts';
 import {
   type ChosenProtocol,
   type PreparedScenario,
   prepare,
   type ScenarioInput,
 } from '../../src/scenario/loader/prepare.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
 import { shippedFile } from './shipped.ts';
 
 export interface PrepareOptions {

@@ -1,6 +1,6 @@
 /** Scenarios for `test/fixtures/programs/chat`. Its traits select guarantees and planted bugs. */
 import { join, resolve } from 'node:path';
-import { simulate } from '../../src/index.ts';
+import { simulate } from '../../src/api/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../src/index.ts';
+import type { Protocol } from '../../src/contract/index.ts';
 import type { PreparedScenario } from '../../src/scenario/loader/prepare.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
+import type { Schedule } from '../../src/api/index.ts';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
-import type { Schedule } from '../../src/index.ts';
 import { run } from '../../src/run/index.ts';
 import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { failing, prepareText } from './failures.ts';

@@ -1,5 +1,8 @@
 /** All mutants, where each is caught and by what. */
-import { type Protocol, registry, type Scenario, scheduleOfSeed } from '../../src/index.ts';
+import type { Protocol } from '../../src/contract/index.ts';
+import type { Scenario } from '../../src/scenario/index.ts';
+import { registry } from '../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from './shipped.ts';
 
 /** Where a mutant is caught, and by what. A run that is stuck objects by what it leaves open. */

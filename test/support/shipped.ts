@@ -1,8 +1,9 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { type Scenario, scheduleOfSeed } from '../../src/index.ts';
+import type { Scenario } from '../../src/scenario/index.ts';
 import { scenarioForSchedule } from '../../src/scenario/loader/prepare.ts';
 import { linuxExamplesFolder, shippedScenarios } from '../../src/scenario/loader/shipped-scenarios.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */
 export const shippedFiles: ReadonlyMap<string, string> = new Map(

@@ -35,7 +35,7 @@ expect: held
 `;
 
 export const protocolTemplate = `// One server numbers each message and sends it to everyone once. To watch it fail, write "loss: 1%" in tutti.yaml.
-import type { Host, Message, Process, Protocol } from 'tutti';
+import type { Host, Message, Process, Protocol } from 'tutti/contract';
 
 type Packet = { kind: 'say' | 'said'; room: string; message: Message; position: number };
 

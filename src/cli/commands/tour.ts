@@ -1,6 +1,6 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Run, simulate } from '../../api/index.ts';
+import { type Run, simulate } from '../../api/simulate.ts';
 import { formatCount, pluralize, shortDuration, violationLines } from '../../report/index.ts';
 import { signatureOf } from '../../run/index.ts';
 import { createFolder, writeAtomically } from '../../scenario/files/write.ts';

@@ -65,10 +65,13 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
 const requireModule = createRequire(import.meta.url);
 
 /** The modules of this package that protocol files may import, even if it is not installed beside them. */
-function tuttiModules(): Readonly<Record<string, object>> {
-  // Loaded on demand, because it imports this file.
-  return { tutti: requireModule('tutti'), 'tutti/contract': contract, 'tutti/bytes': bytes };
-}
+const tuttiModules = {
+  'tutti/contract': contract,
+  'tutti/bytes': bytes,
+  get tutti(): never {
+    throw new Error("a protocol imports 'tutti/contract' and 'tutti/bytes', not 'tutti'");
+  },
+};
 
 function readSource(path: string, displayPath: string): string {
   if (!/^\.[cm]?[jt]s$/.test(extname(path))) {
@@ -126,7 +129,6 @@ const jitiOptions = {
   tryNative: false,
   interopDefault: true,
   debug: false,
-  nativeModules: ['tutti'],
 };
 
 /** Loaded on demand, because it is large. */
@@ -158,7 +160,7 @@ function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
     cache.set(request.filename ?? '', { source: request.source, result });
     return result;
   };
-  const jiti = createJiti(path, { ...jitiOptions, transform, virtualModules: tuttiModules() });
+  const jiti = createJiti(path, { ...jitiOptions, transform, virtualModules: tuttiModules });
   // Loads the compiler now, so that this does not count towards the time limit of module code.
   compiler.transform({ source: '', filename: path });
   return {

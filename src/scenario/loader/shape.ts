@@ -92,7 +92,7 @@ export function validateProtocol(value: unknown, file: string): Protocol {
   throw new ProtocolFileError(
     file,
     `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
-    `correct \`${member}\`; the type Protocol of 'tutti' says what each member means`,
+    `correct \`${member}\`; the type Protocol of 'tutti/contract' says what each member means`,
   );
 }
 

@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { type Scenario, scheduleOfSeed, simulate } from '../../../src/index.ts';
-import { targetsOf } from '../../../src/scenario/index.ts';
+import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
 import { runPrepared, scenarioForSchedule } from '../../../src/scenario/loader/prepare.ts';
 import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/search/chaos/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {

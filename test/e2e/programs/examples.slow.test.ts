@@ -2,8 +2,8 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
-import { loadFailure, replay, simulate } from '../../../src/index.ts';
-import '../../../src/vitest.ts';
+import { loadFailure, replay, simulate } from '../../../src/api/index.ts';
+import '../../../src/api/vitest.ts';
 import { portableFiles, shipped } from '../../support/shipped.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

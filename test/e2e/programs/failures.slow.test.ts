@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { writeFailureFile } from '../../../src/api/failures.ts';
-import { type Failure, replay, shrink, simulate } from '../../../src/index.ts';
-import '../../../src/vitest.ts';
+import { type Failure, replay, shrink, simulate } from '../../../src/api/index.ts';
+import '../../../src/api/vitest.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const sources = {

@@ -1,6 +1,6 @@
 /** The scenario's keys for the network of programs, from the file to the verdict. */
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/index.ts';
+import { simulate } from '../../../src/api/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

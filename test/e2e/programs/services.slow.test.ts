@@ -1,7 +1,7 @@
 /** Services as their users write them, with real frameworks. Each has a bug that the variable BUG turns on. */
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/index.ts';
+import { simulate } from '../../../src/api/index.ts';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
 import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
-import { simulate } from '../../../src/index.ts';
 import { colorsAt, violationLines } from '../../../src/report/index.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { chatProgram, lateCrash, runChat } from '../../support/fixture-chat.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explore, InputError, simulate } from '../../../src/index.ts';
+import { explore, InputError, simulate } from '../../../src/api/index.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, powerLoss, twoPeople } from '../../support/failures.ts';

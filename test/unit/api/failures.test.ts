@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { writeFailureFile } from '../../../src/api/index.ts';
+import { writeFailureFile } from '../../../src/api/failures.ts';
 import {
   counterexampleText,
   loadFailure,
@@ -9,7 +9,7 @@ import {
   replay,
   shrink,
   simulate,
-} from '../../../src/index.ts';
+} from '../../../src/api/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

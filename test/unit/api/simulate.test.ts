@@ -1,18 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { InputError, loadProtocol, loadScenario, replay, shrink, simulate } from '../../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
-import {
-  InputError,
-  loadProtocol,
-  loadScenario,
-  registry,
-  replay,
-  scheduleOfSeed,
-  shrink,
-  simulate,
-} from '../../../src/index.ts';
 import { materialize, run } from '../../../src/run/index.ts';
+import { registry } from '../../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

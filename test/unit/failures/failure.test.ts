@@ -8,9 +8,9 @@ import {
   firstDifference,
 } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { materialize } from '../../../src/run/index.ts';
 import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { failing, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
 
 describe('a failure', () => {

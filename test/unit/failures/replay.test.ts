@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { AnyPacket, Protocol } from '../../../src/contract/index.ts';
 import { type Failure, failureOf } from '../../../src/failures/failure.ts';
 import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
-import type { AnyPacket, Protocol } from '../../../src/index.ts';
 import { materialize, recordedDecisions } from '../../../src/run/index.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../src/scenario/loader/prepare.ts';

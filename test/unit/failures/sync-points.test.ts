@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { formatSyncPoint, parseSyncPoint, syncPointsOf, withPowerLossAt } from '../../../src/failures/sync-points.ts';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
 import { runOptionsOf } from '../../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { preparedOf, twoPeople } from '../../support/failures.ts';
 
 describe('sync points', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { evaluateBatch } from '../../../src/run/batch.ts';
 import { run } from '../../../src/run/index.ts';
 import type { UnmetExpectation } from '../../../src/run/result.ts';
 import { describeNonDeterminism } from '../../../src/run/self-check.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, scenarioWith, violationOf } from '../../support/results.ts';
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+import type { Protocol } from '../../../src/contract/index.ts';
 import { failureOfSeed } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
-import { type Protocol, simulate } from '../../../src/index.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 function replayed(keys: string, seed = '1') {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { execute, type RunOptions } from '../../../src/run/execution.ts';
 import { type Execute, firstDivergence } from '../../../src/run/self-check.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 // A run of more than 4096 events has a checkpoint for each second event, or fewer.

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { Topology } from '../../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 /** The latest time limit. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { eventListOf } from '../../../src/run/event-list.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
 const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };

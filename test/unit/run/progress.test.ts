@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const away = (node: string) => `faults: [{ at: 10ms, crash: ${node}, restart: 6s }]`;

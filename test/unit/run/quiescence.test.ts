@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../src/contract/index.ts';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 /** Starts some work at boot, and may return a handler for packets. */

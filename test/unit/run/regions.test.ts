@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { registry, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { networkOf, topologyOf } from '../../../src/run/config.ts';
 import { knownNamesOf, run } from '../../../src/run/index.ts';
 import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/layout.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 function scenario(network: string) {
   const head = 'summary: s\nprotocol: rooms\ntopology: { clients: 4 }\nworkload: { broadcasts: 3 }\n';

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { registry, scheduleOfSeed } from '../../../src/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { knownNamesOf, run } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
+import { registry } from '../../../src/scenario/loader/registry.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 
 /** The probes of a run with a new room, given more lines of its scenario. */
 function probesOf(more: string) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { causesOf, runWithDetails } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 

@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type AnyPacket, type NodeSpec, type Protocol, scheduleOfSeed } from '../../../src/index.ts';
+import type { AnyPacket, NodeSpec, Protocol } from '../../../src/contract/index.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { run } from '../../../src/run/index.ts';
 import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const few = 'topology: { clients: 3 }, workload: { broadcasts: 8, every: 20ms }';

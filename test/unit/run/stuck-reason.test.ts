@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type AnyPacket, type Host, type Operation, type Protocol, scheduleOfSeed } from '../../../src/index.ts';
+import type { AnyPacket, Host, Operation, Protocol } from '../../../src/contract/index.ts';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../src/protocols/rooms/index.ts';
 import { correctRules } from '../../../src/protocols/rooms/state/rules.ts';
 import { run } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { type Packet, relay } from '../../fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadScenario } from '../../../src/index.ts';
+import { loadScenario } from '../../../src/api/index.ts';
 import { describeUnmet, unmetByOneRun, unmetExpectations } from '../../../src/run/verdict.ts';
 import { scenarioWith } from '../../support/results.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runText, simulate } from '../../../src/index.ts';
+import { runText, simulate } from '../../../src/api/index.ts';
 import { topologyOf } from '../../../src/run/config.ts';
 import { buildNodeLayout } from '../../../src/run/layout.ts';
 import { notesOnUnusedSettings } from '../../../src/run/unused-notes.ts';

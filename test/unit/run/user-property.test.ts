@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type Property, type PropertyFactory, scheduleOfSeed } from '../../../src/index.ts';
+import type { Property, PropertyFactory } from '../../../src/contract/index.ts';
 import { run, SetupError } from '../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const { scenario, protocol } = inlineScenario(

@@ -1,8 +1,8 @@
 /** A fault that hits no node makes a run vacuous. */
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
 import type { FaultAction, FaultRule, Target } from '../../../src/scenario/types.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 const nobody: Target = { kind: 'one', role: 'gateway' };

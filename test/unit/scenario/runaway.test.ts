@@ -1,8 +1,8 @@
 /** Inputs that grow without bound. Each ends with a sentence that names the cause. */
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../src/index.ts';
 import { run } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { head, names } from './known-names.ts';
 

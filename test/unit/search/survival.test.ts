@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../src/api/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import type { RunResult } from '../../../src/index.ts';
 import { colorsAt, survivalText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
 import { classesOfSeed } from '../../../src/search/chaos/index.ts';

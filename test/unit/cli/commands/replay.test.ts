@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { simulate } from '../../../../src/index.ts';
 import { materialize } from '../../../../src/run/index.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';

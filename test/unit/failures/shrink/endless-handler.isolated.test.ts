@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
 import { failureOf } from '../../../../src/failures/failure.ts';
 import { shrink } from '../../../../src/failures/shrink/index.ts';
-import { scheduleOfSeed } from '../../../../src/index.ts';
 import { loadProtocol } from '../../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
 /** Time limits that ended a handler, in milliseconds. The test waits for a tenth of each. */
 const limitsMs = vi.hoisted((): number[] => []);

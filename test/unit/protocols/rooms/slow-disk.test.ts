@@ -1,8 +1,8 @@
 /** A replica keeps what it has acknowledged, however slow or damaged its disk is. */
 import { describe, expect, it } from 'vitest';
-import { scheduleOfSeed } from '../../../../src/index.ts';
 import type { EntryBody } from '../../../../src/protocols/rooms/state/entry.ts';
 import { run } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 import { entries, gateway, heartbeatUs, ReplicaUnderTest } from '../raft-paper/replica-under-test.ts';
 import { said } from './entries.ts';

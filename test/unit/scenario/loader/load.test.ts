@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { InvalidTopologyError, type Topology } from '../../../../src/index.ts';
+import { InvalidTopologyError, type Topology } from '../../../../src/contract/index.ts';
 import { loadProtocol, ProtocolFileError } from '../../../../src/scenario/loader/load.ts';
 import { guard } from '../../../../src/simulator/sandbox/guard.ts';
 import { callSite } from '../../../../src/simulator/sandbox/stack-trace.ts';
@@ -213,4 +213,11 @@ describe('an invalid protocol file', () => {
     const file = write('imports-broken.ts', "import { a } from './parts/broken.ts';", 'a;', sound);
     expect(failure(file).message).toBe(`${imported}:1:17: syntax error: Unexpected token`);
   });
+});
+
+it('says which entry points a protocol may import', () => {
+  const { message } = failure(
+    write('imports-tutti.ts', "import { makeMessage } from 'tutti';", "makeMessage('a', 'b');"),
+  );
+  expect(message).toMatch(/imports-tutti\.ts:1:\d+: .*a protocol imports 'tutti\/contract'/);
 });

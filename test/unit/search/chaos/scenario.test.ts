@@ -1,10 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
-import { InvalidTopologyError, type Protocol, type Scenario, scheduleOfSeed } from '../../../../src/index.ts';
+import { InvalidTopologyError, type Protocol } from '../../../../src/contract/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../../src/protocols/rooms/index.ts';
+import type { Scenario } from '../../../../src/scenario/index.ts';
 import { scenarioForSchedule } from '../../../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
 function drawn(count: number, stated: object = {}, protocol: Protocol = rooms): Scenario[] {
   const prepared = prepareScenario({ protocol: protocol.name, chaos: 'everything', ...stated }, { protocol });

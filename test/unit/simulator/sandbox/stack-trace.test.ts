@@ -106,7 +106,7 @@ describe('isCalledByUser', () => {
 
 describe('shownPath', () => {
   it('is relative inside the current folder, and absolute elsewhere', () => {
-    expect(displayPath(resolve('src/index.ts'))).toBe('src/index.ts');
+    expect(displayPath(resolve('src/api/index.ts'))).toBe('src/api/index.ts');
     expect(displayPath('/elsewhere/chat.ts')).toBe('/elsewhere/chat.ts');
     expect(displayPath(resolve('..x.ts'))).toBe('..x.ts');
   });

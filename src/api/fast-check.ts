@@ -3,12 +3,18 @@
  * towards fewer and simpler faults in smaller clusters. A run does not fail because a generated fault never happened.
  */
 import * as fc from 'fast-check';
-import { InputError, loadScenario, type ProtocolSource, resolveProtocol, type ScenarioData } from './api/index.ts';
-import { rejectUnknownOptions } from './api/inputs.ts';
-import { InvalidTopologyError, type Role } from './contract/index.ts';
-import { buildNodeLayout, SetupError, topologyOf } from './run/index.ts';
-import { keywordIssue } from './scenario/fields.ts';
-import { formatDuration } from './scenario/index.ts';
+import { InvalidTopologyError, type Role } from '../contract/index.ts';
+import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
+import { keywordIssue } from '../scenario/fields.ts';
+import { formatDuration } from '../scenario/index.ts';
+import {
+  InputError,
+  loadScenario,
+  type ProtocolSource,
+  rejectUnknownOptions,
+  resolveProtocol,
+  type ScenarioData,
+} from './inputs.ts';
 
 export interface PlanConstraints {
   /** Its nodes are the targets of the faults. */

@@ -4,11 +4,13 @@
  * and the matcher stop before the timeout of the test, and print what they have found.
  */
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
-import { type Exploration, type Run, replay, shrink, writeFailureFile } from './api/index.ts';
-import { rejectUnknownOptions } from './api/inputs.ts';
-import { currentTimeLimit, exploreFractionOfTimeout, provideTimeLimit, type TimeLimit } from './api/time-limit.ts';
-import { checkedText, counterexampleText, passText, runText } from './report/index.ts';
-import type { RunResult } from './run/index.ts';
+import { checkedText, counterexampleText, passText, runText } from '../report/index.ts';
+import type { RunResult } from '../run/index.ts';
+import type { Exploration } from './explore.ts';
+import { replay, shrink, writeFailureFile } from './failures.ts';
+import { rejectUnknownOptions } from './inputs.ts';
+import type { Run } from './simulate.ts';
+import { currentTimeLimit, exploreFractionOfTimeout, provideTimeLimit, type TimeLimit } from './time-limit.ts';
 
 export interface HoldOptions {
   /** The most runs for shrinking a failure. Default: 300; 0 does not shrink. */

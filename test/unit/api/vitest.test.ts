@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { explore, loadFailure, replay, simulate } from '../../src/index.ts';
-import '../../src/vitest.ts';
-import countsRuns from '../fixtures/protocols/counts-runs.ts';
-import { forgets, twoPeople } from '../support/failures.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
+import '../../../src/api/vitest.ts';
+import countsRuns from '../../fixtures/protocols/counts-runs.ts';
+import { forgets, twoPeople } from '../../support/failures.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the expectation fails with. */
 function complaintOf(expectation: () => void): string {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Node, type Program, parseSync, Visitor } from 'oxc-parser';
 import { expect, it } from 'vitest';
-import { getOrCreate } from '../../src/contract/maps.ts';
+import { getOrCreate } from '../../../src/contract/maps.ts';
 
 interface Declaration {
   readonly path: string;
@@ -108,4 +108,13 @@ it('exports each type that a public function or type names', () => {
   for (const declaration of reached) for (const type of typesIn(declaration)) reached.add(type);
   const hidden = [...reached].filter((type) => !exported.has(type));
   expect(hidden.map(({ path, name }) => `${path}: ${name}`)).toEqual([]);
+});
+
+it('exports ten values from tutti, and only the types that these name', () => {
+  const all = exportsOf('src/api/index.ts');
+  const values = all.filter(([name, { node }]) => node.type === 'FunctionDeclaration' || name === 'InputError');
+  const reached = new Set(values.map(([, declaration]) => declaration));
+  for (const declaration of reached) for (const type of typesIn(declaration)) reached.add(type);
+  expect(values).toHaveLength(10);
+  expect(all.filter(([, declaration]) => !reached.has(declaration)).map(([name]) => name)).toEqual([]);
 });
