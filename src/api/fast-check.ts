@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { InvalidTopologyError, type Role } from '../contract/index.ts';
-import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
+import { buildNodeLayout, protocolSystem, SetupError, topologyOf } from '../run/index.ts';
 import { keywordIssue } from '../scenario/fields.ts';
 import { formatDuration } from '../scenario/index.ts';
 import {
@@ -119,7 +119,7 @@ function smallClusters(source: ProtocolSource): readonly SmallCluster[] {
     };
     const { scenario } = loadScenario(scenarioData, { protocol: source });
     try {
-      const { nodes } = buildNodeLayout(protocol, topologyOf(scenario, protocol));
+      const { nodes } = buildNodeLayout(protocolSystem(protocol), topologyOf(scenario, protocol));
       return [{ topology, roles: new Set(nodes.map(({ role }) => role)) }];
     } catch (error) {
       if (error instanceof SetupError) return [];

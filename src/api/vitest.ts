@@ -170,7 +170,7 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
   if (failureFolder === false) return counterexampleText(replayed);
   try {
-    const { name } = run.prepared.protocol;
+    const { name } = run.prepared.system;
     // The file is named after the original failure, not the shrunk one.
     return counterexampleText(replayed, {
       file: writeFailureFile(failure, { folder: failureFolder, protocol: name, as: failureFound }),

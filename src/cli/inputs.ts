@@ -267,7 +267,7 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
   const output = new OutputFolder(defaultFolder, (problem) => {
     throw new InputError([problem]);
   });
-  const name = failureFileName(failure, prepared.protocol.name, fileNamePartsOf(prepared));
+  const name = failureFileName(failure, prepared.system.name, fileNamePartsOf(prepared));
   return output.pathOf(saveFailure(output, name, failure));
 }
 

@@ -56,9 +56,9 @@ export class MainThreadWorker implements SeedWorkers {
     const trace = isRun ? this.#context.trace : undefined;
     const run = runs[task.seedIndex] as PlannedRun;
     const prepared = scenarioOf(this.#planned.prepared, run);
-    const { scenario, protocol, mutant } = prepared;
+    const { scenario, system, mutant } = prepared;
     const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
-    const tracer = trace?.begin({ scenario, protocol, schedule, mutant, seed: run.seed });
+    const tracer = trace?.begin({ scenario, system, schedule, mutant, seed: run.seed });
     let status = isRun ? `${task.seedIndex + 1} of ${runs.length}` : 'recording the failure';
     let resultSoFar: RunResult | undefined;
     const progress = new RunProgress(

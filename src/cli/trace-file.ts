@@ -15,7 +15,7 @@ export function traceFiles({ trace }: { readonly trace?: string | undefined }): 
 /** Characters to collect before writing. */
 const maxPendingCharacters = 1 << 18;
 
-export interface TracedRun extends Pick<RunOptions, 'scenario' | 'protocol' | 'schedule'> {
+export interface TracedRun extends Pick<RunOptions, 'scenario' | 'system' | 'schedule'> {
   readonly mutant: string | undefined;
   readonly seed: string;
 }
@@ -61,13 +61,13 @@ export function openTrace(path: string): TraceFile {
   };
   return {
     begin({ mutant = null, seed, ...run }) {
-      const { scenario, protocol } = run;
+      const { scenario, system } = run;
       const nodes = nodeNamesOf(run);
       const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
       const header = {
         toolVersion: nameAndVersion,
         scenario: scenario.name,
-        protocol: protocol.name,
+        protocol: system.name,
         mutant,
         seed,
         nodes,

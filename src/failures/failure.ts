@@ -155,10 +155,9 @@ function failureOfRun(
   };
 }
 
-function nodeCountsOf({ nodes }: Simulator): NodeCounts {
+function nodeCountsOf({ participants }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
-  for (const node of nodes)
-    if (node !== undefined && !node.spec.isOnlyForFinalRead) counts[node.spec.role] = (counts[node.spec.role] ?? 0) + 1;
+  for (const { spec } of participants) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
   return counts;
 }
 

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { NodeId } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
-import type { ProgramNodeSpec, SystemUnderTest } from '../simulator/index.ts';
+import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
@@ -25,47 +25,52 @@ interface Copy {
   readonly id: NodeId;
   readonly name: string;
   readonly program: Program;
-  readonly isOnlyForFinalRead: boolean;
+  readonly isFinalReader: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
 }
+
+/** A run takes about a second, and `limits.events` could take days. `tutti shrink` goes further than a search does. */
+const cost: RunCost = { timeoutMs: 300_000, shrinkRuns: { total: 90, min: 12, max: 30 }, needsCodeCache: true };
 
 /** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
 export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: string): SystemUnderTest {
   const programs = plans.map((plan) => ({ ...plan, paths: locate(plan, scenarioFolder) }));
   const saved = new Map(copiesOf(programs, Infinity).map((copy) => [copy.name, filesAfterSetup(copy)]));
-  return {
+  const system: SystemUnderTest = {
     name: 'programs',
-    summary: 'The programs of a scenario, as they are.',
+    cost,
     topologyOptions: [],
     codec,
-    hasDynamicCoveragePoints: true,
-    // Services poll and write logs, so they never become idle.
-    neverQuiescent: true,
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
-    // Positions may have gaps, as database ids do.
+    // Database ids have gaps.
     positions: 'sparse',
+    enforcesHandlerLimit: true,
+    // Each process has its own thread, so none shares a variable.
+    instantiate: () => system,
     layout({ clients }) {
       const copies = copiesOf(programs, clients);
       const names = copies.map(({ name }) => name);
       const hosts = new Hosts(names, programs);
-      return copies.map((copy) => nodeOf({ ...copy, saved: saved.get(copy.name) }, copies, hosts));
+      return {
+        nodes: copies.map((copy) => nodeOf({ ...copy, saved: saved.get(copy.name) }, copies, hosts)),
+        finalReaders: copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id),
+      };
     },
   };
+  return system;
 }
 
 /** The servers, the first `clientCount` clients, and one final reader per client program. */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
-  const all = programs.flatMap((program) =>
-    program.nodes.map((name) => ({ name, program, isOnlyForFinalRead: false })),
-  );
+  const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
   const servers = all.filter(({ program }) => program.role === 'server');
   const clients = all.filter(({ program }) => program.role === 'client');
   const active = clients.slice(0, clientCount);
   const finalReaders = [...new Set(active.map(({ program }) => program))].map((program, index) => ({
     name: `c${clients.length + index + 1}`,
     program,
-    isOnlyForFinalRead: true,
+    isFinalReader: true,
   }));
   return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
 }
@@ -121,7 +126,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
 }
 
 function nodeOf(
-  { id, name, program, isOnlyForFinalRead, saved }: Copy,
+  { id, name, program, isFinalReader, saved }: Copy,
   copies: readonly Copy[],
   hosts: Hosts,
 ): ProgramNodeSpec<Packet> {
@@ -133,20 +138,19 @@ function nodeOf(
     diskImage: { ...diskImageOf(program, processSpec), saved },
     hosts,
     diagnostics,
-    user: new UserAdapter(diagnostics, isOnlyForFinalRead),
+    user: new UserAdapter(diagnostics, isFinalReader),
     restartUs,
-    mayExit: isOnlyForFinalRead,
+    mayExit: isFinalReader,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);
   return {
     name,
     role,
-    isOnlyForFinalRead,
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
     program: diagnostics,
-    after: isOnlyForFinalRead ? [] : after.map(idsOf),
+    after: isFinalReader ? [] : after.map(idsOf),
     powerOn: (host) => new ProgramMachine(host, options),
   };
 }

@@ -2,7 +2,7 @@
 
 import type { NodeId, Topology } from '../contract/index.ts';
 import type { LinkPlan, Scenario } from '../scenario/index.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
+import type { Declarations } from '../simulator/index.ts';
 import {
   type LinkModel,
   latencyDistribution,
@@ -12,12 +12,9 @@ import {
 } from '../simulator/index.ts';
 
 /** The scenario's topology, with all settings of the protocol. */
-export function topologyOf(scenario: Scenario, protocol: SystemUnderTest): Topology {
+export function topologyOf(scenario: Scenario, system: Declarations): Topology {
   const settings = Object.fromEntries(
-    Object.entries(protocol.settings ?? {}).map(([name, setting]) => [
-      name,
-      scenario.settings[name] ?? setting.default,
-    ]),
+    Object.entries(system.settings ?? {}).map(([name, setting]) => [name, scenario.settings[name] ?? setting.default]),
   );
   return { ...scenario.topology, settings };
 }

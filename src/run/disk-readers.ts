@@ -9,9 +9,8 @@ import type {
   RoomId,
 } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, type Simulator } from '../simulator/index.ts';
-import { callUserCode, diskReaderOf, type Layout, UserCodeError } from './layout.ts';
+import { callUserCode, type Layout, UserCodeError } from './layout.ts';
 
 /**
  * Protects a run from a user's disk reader. If the reader throws, that is reported as a contract violation, and the
@@ -86,7 +85,6 @@ export class SafeDiskReader implements DiskReader {
 }
 
 export interface DiskReaderCheckOptions {
-  readonly protocol: SystemUnderTest;
   readonly layout: Layout;
   readonly simulator: Simulator;
   /** By node id; they got every durable change during the run. */
@@ -107,7 +105,7 @@ export interface DiskReaderCheckOptions {
  */
 export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
   let areCorrect = true;
-  const { protocol, layout, simulator, diskReaders, messages, timeLimitMs } = options;
+  const { layout, simulator, diskReaders, messages, timeLimitMs } = options;
   for (const [index, spec] of layout.nodes.entries()) {
     const id = index + 1;
     const incremental = diskReaders[id];
@@ -119,7 +117,7 @@ export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
     };
     try {
       const { value, contractViolations } = callUserCode(() => {
-        const made = diskReaderOf(protocol, spec);
+        const made = layout.newDiskReader(id);
         if (made === undefined) return 'exists at the start of the run, but not at its end';
         const rebuilt = new SafeDiskReader(made, report);
         for (const [file, bytes] of simulator.node(id).disk.durable()) rebuilt.changed(file, 0, bytes.length, bytes);

@@ -4,7 +4,7 @@
  */
 
 import type { ClusterStatus } from '../checker/index.ts';
-import type { ContractViolation, FindingKind } from '../contract/index.ts';
+import type { FindingKind } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -29,13 +29,7 @@ import { diskOf, networkOf } from './config.ts';
 import { checkDiskReaders } from './disk-readers.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
-import {
-  callUserCodeOrThrow,
-  instantiatePerProcess,
-  type ProtocolUnderTest,
-  SetupError,
-  UserCodeError,
-} from './layout.ts';
+import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 import { recordPersistence } from './persistence.ts';
 import { planRun, type RunPlan } from './plan.ts';
 import { Requests } from './requests.ts';
@@ -53,7 +47,9 @@ export interface Progress {
   readonly lastOutput?: () => Stuck['output'];
 }
 
-export interface RunOptions extends ProtocolUnderTest {
+export interface RunOptions {
+  readonly system: SystemUnderTest;
+  readonly mutant?: string | undefined;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
   /** Goes on after a violation and collects all of them. Default: true if a violation is expected. */
@@ -77,8 +73,6 @@ export interface RunOptions extends ProtocolUnderTest {
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
-  /** Contract violations by the protocol's module while it was loaded. */
-  readonly contractViolations?: readonly ContractViolation[];
   /** Makes the checker. Default: all built-in properties, and the protocol's own. */
   readonly createChecker?: (options: CheckerOptions) => CheckerWithReaders;
 }
@@ -96,7 +90,7 @@ export interface Execution {
   readonly statistics: Statistics;
   readonly reconnectTimes: ReconnectTimes;
   readonly budget: FaultBudgetTracker;
-  readonly protocol: SystemUnderTest;
+  readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   /** All planned operations, whether or not the run got to them. */
   readonly operations: readonly TimedOperation[];
@@ -119,9 +113,6 @@ export interface ExecutionOptions {
   /** Evaluates the protocol's code again for every process, unless there are too many. */
   readonly isolateProcesses?: boolean;
 }
-
-/** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */
-const maxIsolatedNodes = 64;
 
 /** The time of a run, for the parts that exist before its simulator. Reads 0 until the simulator exists. */
 class RunClock {
@@ -175,10 +166,10 @@ function executeOnce(
   finalReadToRepeat?: FinalReadPlan,
 ): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
-  const { recordDecisions = false, tracer } = executionOptions;
+  const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
   const clock = new RunClock();
-  const plan = planRun(options, { ...executionOptions, nowUs: clock.nowUs });
-  const { protocol, scenario, layout, operations, chaosEndUs } = plan;
+  const plan = planRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
+  const { system, scenario, layout, operations, chaosEndUs } = plan;
   const checking = checkerFor(options, plan, clock);
   const { checker, status, budget, diskReaders } = checking;
   const statistics = new Statistics(clock.nowUs);
@@ -210,14 +201,14 @@ function executeOnce(
     operations,
     chaosEndUs,
     budget,
-    protocol,
+    protocol: system,
     requests,
     probing: plan.probing,
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
     finalReadToRepeat,
-    reportsReads: observationsOf(protocol).has('readReturned'),
+    reportsReads: observationsOf(system).has('readReturned'),
   });
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
   phases.start();
@@ -242,7 +233,7 @@ function executeOnce(
     statistics,
     reconnectTimes,
     budget,
-    protocol,
+    system,
     scenario,
     operations,
     chaosEndUs,
@@ -264,9 +255,9 @@ function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
 }
 
 function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): CheckerWithReaders {
-  const { protocol, layout, topology, scenario } = plan;
+  const { system, layout, topology, scenario } = plan;
   return (options.createChecker ?? createChecker)({
-    protocol,
+    protocol: system,
     layout,
     topology,
     deadlines: scenario.deadlines,
@@ -280,7 +271,7 @@ function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): Checke
 /** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */
 function createSimulator(
   options: RunOptions,
-  { checkpoints, hashesStates, isolateProcesses = false }: ExecutionOptions,
+  { checkpoints, hashesStates }: ExecutionOptions,
   parts: {
     readonly plan: RunPlan;
     readonly checking: CheckerWithReaders;
@@ -290,18 +281,19 @@ function createSimulator(
   },
 ): Simulator {
   const { plan, checking, tracer, keepGoing } = parts;
-  const { protocol, scenario, layout } = plan;
+  const { system, scenario, layout } = plan;
   const { checker, diskReaders, budget } = checking;
-  const isIsolated = isolateProcesses && layout.nodes.length <= maxIsolatedNodes;
   const { onProgress, setupMs = options.scenario.limits.handlerMs } = options;
   const create = () =>
     new Simulator({
-      layout: isIsolated ? instantiatePerProcess(layout.nodes, options, plan.topology) : layout.nodes,
+      layout: layout.nodes,
+      standbyNodes: layout.finalReaders,
+      enforcesHandlerLimit: system.enforcesHandlerLimit,
       initialFiles: layout.initialFiles,
-      codec: protocol.codec,
-      positions: protocol.positions,
-      observes: observationsOf(protocol),
-      sometimes: protocol.hasDynamicCoveragePoints === true ? undefined : (protocol.sometimes ?? []),
+      codec: system.codec,
+      positions: system.positions,
+      observes: observationsOf(system),
+      sometimes: system.sometimes,
       decisions: plan.decisions,
       encodesPackets: scenario.network.wire === 'encoded',
       network: networkOf(scenario, plan.nodesByRegion),
@@ -326,7 +318,7 @@ function createSimulator(
     return callUserCodeOrThrow(create, setupMs);
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
-    throw SetupError.of(`a disk reader of ${protocol.name} fails on the initial files`, error);
+    throw SetupError.of(`a disk reader of ${system.name} fails on the initial files`, error);
   }
 }
 
@@ -343,8 +335,8 @@ function createNemesis(
   },
 ): Nemesis {
   const { plan, status, budget, simulator, requests, needsEventNames } = parts;
-  const { scenario, protocol } = plan;
-  const observes = observationsOf(protocol);
+  const { scenario, system } = plan;
+  const observes = observationsOf(system);
   return new Nemesis({
     simulator,
     rules: scenario.faults,
@@ -373,13 +365,12 @@ function finishChecks(parts: {
   readonly phases: RunPhases;
 }): void {
   const { plan, checking, simulator, phases } = parts;
-  const { protocol, layout, scenario } = plan;
+  const { layout, scenario } = plan;
   const { checker, diskReaders } = checking;
   const sentMessages = phases.performedOperations.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.id }] : [],
   );
   const areCorrect = checkDiskReaders({
-    protocol,
     layout,
     simulator,
     diskReaders,

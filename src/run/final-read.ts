@@ -78,7 +78,7 @@ export class FinalRead implements Property {
     const { simulator } = this.#context;
     this.plan = { atUs: simulator.nowUs, readers };
     this.#isStuck = isStuck;
-    const finalReader = readers.find(({ node }) => simulator.node(node).spec.isOnlyForFinalRead)?.node;
+    const finalReader = readers.find(({ node }) => simulator.standbyNodes.includes(simulator.node(node)))?.node;
     if (finalReader === undefined) {
       this.#read(readers);
       return;
@@ -175,9 +175,8 @@ export class FinalRead implements Property {
 
   /** Prefers a program whose other copies have delivered messages. */
   #chooseFinalReader(): NodeId | undefined {
-    const { nodes } = this.#context.simulator;
+    const { nodes, standbyNodes: finalReaders } = this.#context.simulator;
     const receiving = nodes.find((node) => node?.spec.program?.deliveredIds.size)?.spec.program?.name;
-    const finalReaders = nodes.filter((node) => node?.spec.isOnlyForFinalRead);
     return (finalReaders.find((node) => node?.spec.program?.name === receiving) ?? finalReaders[0])?.id;
   }
 

@@ -14,6 +14,7 @@ export type { Execution, Progress, RunOptions } from './execution.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
 export { materialize, materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
+export { protocolSystem } from './protocol-system.ts';
 export {
   type CopiesBeforeLoss,
   type FailureReport,

@@ -1,6 +1,4 @@
-/**
- * Before a run, instantiates the protocol, lists its nodes, and checks the node names in the scenario and the schedule.
- */
+/** Lists the nodes of a system before a run, and checks the node names in the scenario and the schedule. */
 
 import {
   type ContractViolation,
@@ -8,13 +6,12 @@ import {
   type DiskReader,
   InvalidTopologyError,
   type NodeId,
-  type Protocol,
   roles,
   type Topology,
 } from '../contract/index.ts';
 import { ruleLabels, ScheduledFaults } from '../faults/index.ts';
 import { type Scenario, targetsOf, triggerTargetsOf } from '../scenario/index.ts';
-import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
+import type { SystemLayout, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, runUserCode, type UserCodeResult } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 
@@ -39,59 +36,56 @@ export class SetupError extends Error {
   }
 }
 
-/** The nodes of a protocol for one topology, checked. */
-export interface Layout {
-  readonly nodes: readonly SimNodeSpec[];
-  /** By node: the initial files and the disk reader, if the protocol has them. */
+/** The nodes of a system for one topology, checked. */
+export interface Layout extends Required<SystemLayout> {
+  /** By node: the initial files and the parser of the node's files (its disk reader), if the system has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
-  /** In order of client numbers. Excludes final readers. */
+  /** In order of client numbers, without final readers. */
   readonly clients: readonly NodeId[];
   nodeId(name: string): NodeId | undefined;
-  /** Contract violations while the protocol's module loaded, or while it listed its nodes. */
+  /** Contract violations while the system's code loaded, or while it listed its nodes. */
   readonly contractViolations: readonly ContractViolation[];
 }
 
-const emptyLayout = { nodes: [], initialFiles: [], readers: [] };
+const emptyLayout: Omit<Layout, 'contractViolations'> = {
+  nodes: [],
+  finalReaders: [],
+  newDiskReader: () => undefined,
+  initialFiles: [],
+  readers: [],
+  clients: [],
+  nodeId: () => undefined,
+};
 
 /**
- * If the protocol broke its contract, the layout has no nodes. `violationsAtLoad` are those of its module code,
- * `timeLimitMs` is the limit of processor time.
+ * If the system broke its contract, the layout has no nodes. `timeLimitMs` is the limit of processor time.
  *
- * @throws SetupError when the protocol rejects the topology, or the layout is invalid.
+ * @throws SetupError when the system rejects the topology, or the layout is invalid.
  */
-export function buildNodeLayout(
-  protocol: SystemUnderTest,
-  topology: Topology,
-  {
-    violationsAtLoad = [],
-    timeLimitMs = 10_000,
-  }: { readonly violationsAtLoad?: readonly ContractViolation[]; readonly timeLimitMs?: number } = {},
-): Layout {
-  const raw =
-    violationsAtLoad.length > 0
-      ? { ...emptyLayout, contractViolations: violationsAtLoad }
-      : callLayout(protocol, topology, timeLimitMs);
-  const { nodes, contractViolations } = raw;
-  if (contractViolations.length > 0)
-    return { ...emptyLayout, clients: [], nodeId: () => undefined, contractViolations };
+export function buildNodeLayout(system: SystemUnderTest, topology: Topology, timeLimitMs = 10_000): Layout {
+  const { violationsAtLoad = [] } = system;
+  if (violationsAtLoad.length > 0) return { ...emptyLayout, contractViolations: violationsAtLoad };
+  const { value, contractViolations } = callLayout(system, topology, timeLimitMs);
+  if (contractViolations.length > 0) return { ...emptyLayout, contractViolations };
+  const layout = { ...emptyLayout, ...value, contractViolations };
   const ids = new Map<string, NodeId>();
   const clients: NodeId[] = [];
-  for (const [index, node] of nodes.entries()) {
-    if (ids.has(node.name)) throw new SetupError(`${protocol.name} lays out two nodes named "${node.name}"`);
+  for (const [index, node] of layout.nodes.entries()) {
+    if (ids.has(node.name)) throw new SetupError(`${system.name} lays out two nodes named "${node.name}"`);
     ids.set(node.name, index + 1);
-    if (node.role !== 'client' || node.isOnlyForFinalRead) continue;
+    if (node.role !== 'client' || layout.finalReaders.includes(index + 1)) continue;
     clients.push(index + 1);
     if (node.name !== `c${clients.length}`) {
       throw new SetupError(
-        `${protocol.name} calls client ${clients.length} "${node.name}"; it must be "c${clients.length}"`,
+        `${system.name} calls client ${clients.length} "${node.name}"; it must be "c${clients.length}"`,
       );
     }
   }
   if (clients.length !== topology.clients) {
-    throw new SetupError(`${protocol.name} lays out ${clients.length} clients instead of ${topology.clients}`);
+    throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
   }
-  return { ...raw, clients, nodeId: (name) => ids.get(name) };
+  return { ...layout, clients, nodeId: (name) => ids.get(name) };
 }
 
 /**
@@ -132,49 +126,26 @@ export function checkCommands({ operations }: Scenario, layout: Layout, { comman
 function requireNode(layout: Layout, name: string, path: readonly (string | number)[]): NodeId {
   const id = layout.nodeId(name);
   if (id !== undefined) return id;
-  const known = layout.nodes.filter(({ isOnlyForFinalRead }) => !isOnlyForFinalRead).map((node) => node.name);
+  const known = layout.nodes.filter((_, index) => !layout.finalReaders.includes(index + 1)).map((node) => node.name);
   const listed = known.length > 12 ? `${known.slice(0, 12).join(', ')}, …` : known.join(', ');
   throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
 }
 
-type RawLayout = Pick<Layout, 'nodes' | 'initialFiles' | 'readers' | 'contractViolations'>;
-
-/** Calls the protocol for its nodes, their initial files and their disk readers. */
-function callLayout(protocol: SystemUnderTest, topology: Topology, timeLimitMs: number): RawLayout {
+/** Asks the system for its nodes, their initial files and their disk readers. */
+function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number) {
   try {
-    const { value, contractViolations } = callUserCode(() => {
-      const nodes = protocol.layout(topology);
-      if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
-      for (const node of nodes) checkNode(node);
-      const initialFiles = nodes.map((node) => node.initialFiles?.());
-      return { nodes, initialFiles, readers: nodes.map((node) => diskReaderOf(protocol, node)) };
+    return callUserCode(() => {
+      const layout = system.layout(topology);
+      const initialFiles = layout.nodes.map((node) => node.initialFiles?.());
+      return { ...layout, initialFiles, readers: layout.nodes.map((_, index) => layout.newDiskReader?.(index + 1)) };
     }, timeLimitMs);
-    return { ...(value ?? emptyLayout), contractViolations };
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
     const { cause } = error;
-    if (cause instanceof InvalidTopologyError) throw new SetupError(`${protocol.name}: ${cause.message}`, ['topology']);
-    if (cause instanceof SetupError) throw new SetupError(`${protocol.name} ${cause.message}`);
-    throw SetupError.of(`${protocol.name} cannot be laid out`, error);
+    if (cause instanceof InvalidTopologyError) throw new SetupError(`${system.name}: ${cause.message}`, ['topology']);
+    if (cause instanceof SetupError) throw new SetupError(`${system.name} ${cause.message}`);
+    throw SetupError.of(`${system.name} cannot be laid out`, error);
   }
-}
-
-export function diskReaderOf(system: SystemUnderTest, node: SimNodeSpec): DiskReader | undefined {
-  return node.program === undefined ? system.diskReader?.(node) : undefined;
-}
-
-/** Protocols written in JavaScript are not type-checked. */
-function checkNode(node: SimNodeSpec): void {
-  if (typeof node?.name !== 'string' || !/^[A-Za-z][A-Za-z0-9-]*$/.test(node.name)) {
-    throw new SetupError(`names a node ${JSON.stringify(node?.name)}; names are letters, digits and -`);
-  }
-  if (node.program !== undefined) return;
-  if (!roles.includes(node.role)) {
-    throw new SetupError(
-      `gives ${node.name} the role ${JSON.stringify(node.role)}; roles are client, gateway and replica`,
-    );
-  }
-  if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);
 }
 
 /** User code failed. The message describes how. */
@@ -291,67 +262,4 @@ export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario[
   const rulesAre = labels.length === 0 ? 'it has none' : `its rules are ${labels.join(', ')}`;
   const message = `fault "${faults[unknown]?.fault}" of the schedule names no rule of the fault plan; ${rulesAre}`;
   throw new ScheduleError(message, ['faults', unknown, 'fault']);
-}
-
-/**
- * The protocol or its mutant, instantiated again for each execution. Otherwise, variables of modules and layouts would
- * carry state from run to run and from node to node.
- */
-export interface ProtocolUnderTest {
-  readonly protocol: SystemUnderTest;
-  /** Evaluates the protocol's modules again. Without it their variables keep their values. */
-  readonly reloadProtocol?: (() => SystemUnderTest) | undefined;
-  readonly mutant?: string | undefined;
-}
-
-/** Milliseconds of processor time for instantiating a protocol. */
-const timeLimitMs = 10_000;
-
-/** @throws SetupError when the protocol cannot be instantiated. */
-export function instantiateProtocol(underTest: ProtocolUnderTest): SystemUnderTest {
-  const { protocol, reloadProtocol, mutant } = underTest;
-  if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
-    throw new Error(`${protocol.name} has no mutant "${mutant}"`);
-  }
-  if (mutant === undefined && reloadProtocol === undefined) return protocol;
-  const what =
-    mutant === undefined
-      ? `${protocol.name} cannot be evaluated again`
-      : `${protocol.name}'s mutant "${mutant}" cannot be made`;
-  try {
-    return callUserCodeOrThrow(() => instantiate(underTest), timeLimitMs);
-  } catch (error) {
-    throw error instanceof UserCodeError ? SetupError.of(what, error) : error;
-  }
-}
-
-/**
- * Each process evaluates the protocol's modules and layout again when it boots. This changes a run only if its
- * processes share state through variables.
- */
-export function instantiatePerProcess(
-  nodes: readonly SimNodeSpec[],
-  underTest: ProtocolUnderTest,
-  topology: Topology,
-): readonly SimNodeSpec[] {
-  return nodes.map(
-    (node, index): SimNodeSpec =>
-      node.program !== undefined
-        ? node
-        : {
-            ...node,
-            boot: (host) => {
-              const ownNode = instantiate(underTest).layout(topology)[index];
-              if (ownNode?.name !== node.name || ownNode.program !== undefined)
-                throw new Error(`layout returns different nodes than before: ${ownNode?.name} instead of ${node.name}`);
-              return ownNode.boot(host);
-            },
-          },
-  );
-}
-
-function instantiate({ protocol, reloadProtocol, mutant }: ProtocolUnderTest): SystemUnderTest {
-  const instance = reloadProtocol?.() ?? protocol;
-  // A scenario's `programs` have no mutants, so the cast is safe.
-  return mutant === undefined ? instance : (instance.mutants?.[mutant]?.apply(instance as Protocol) ?? instance);
 }

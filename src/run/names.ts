@@ -2,13 +2,15 @@
 import { commonProperties } from '../checker/index.ts';
 import { faultCounterNames } from '../faults/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
+import type { Declarations, SystemUnderTest } from '../simulator/index.ts';
 import { topologyOf } from './config.ts';
 import type { RunOptions } from './execution.ts';
 import { buildNodeLayout } from './layout.ts';
 
+type Names = Declarations & Pick<SystemUnderTest, 'sometimes'>;
+
 /** The names that a scenario may use with these protocols. */
-export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
+export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
   const known = [...protocols];
   const properties = [...commonProperties, ...known.flatMap((protocol) => protocol.properties ?? [])];
   return {
@@ -18,7 +20,7 @@ export function knownNamesOf(protocols: Iterable<SystemUnderTest>): KnownNames {
   };
 }
 
-function protocolNamesOf(protocol: SystemUnderTest): ProtocolNames {
+function protocolNamesOf(protocol: Names): ProtocolNames {
   const { commands, sometimes = [], settings = {}, mutants = {} } = protocol;
   return {
     commands,
@@ -29,6 +31,6 @@ function protocolNamesOf(protocol: SystemUnderTest): ProtocolNames {
 }
 
 /** The names of a run's nodes, from id 1. */
-export function nodeNamesOf({ scenario, protocol }: Pick<RunOptions, 'scenario' | 'protocol'>): readonly string[] {
-  return buildNodeLayout(protocol, topologyOf(scenario, protocol)).nodes.map(({ name }) => name);
+export function nodeNamesOf({ scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): readonly string[] {
+  return buildNodeLayout(system, topologyOf(scenario, system)).nodes.map(({ name }) => name);
 }

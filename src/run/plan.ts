@@ -1,7 +1,7 @@
 /** Decides what precedes the first event of a run: its layout, its operations, and the end of its chaos phase. */
-import type { ContractViolation, NodeId, Topology } from '../contract/index.ts';
+import type { NodeId, Topology } from '../contract/index.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
+import type { InstanceOptions, SystemUnderTest } from '../simulator/index.ts';
 import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../simulator/random/index.ts';
 import { topologyOf } from './config.ts';
 import {
@@ -9,10 +9,8 @@ import {
   checkCommands,
   checkNodeNames,
   checkScheduledFaults,
-  instantiateProtocol,
   type Layout,
   nodesByRegionOf,
-  type ProtocolUnderTest,
   resolveOperations,
   SetupError,
 } from './layout.ts';
@@ -21,7 +19,7 @@ import { planWorkload } from './workload/index.ts';
 
 /** Everything that is decided before the first event. */
 export interface RunPlan {
-  readonly protocol: SystemUnderTest;
+  readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   readonly topology: Topology;
   readonly layout: Layout;
@@ -35,11 +33,11 @@ export interface RunPlan {
   readonly chaosEndUs: number;
 }
 
-interface PlanOptions extends ProtocolUnderTest {
+interface PlanOptions extends InstanceOptions {
+  readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
   readonly setupMs?: number | undefined;
-  readonly contractViolations?: readonly ContractViolation[];
 }
 
 interface DecisionOptions {
@@ -60,18 +58,17 @@ export function planRun(
       'chaos',
     ]);
   }
-  const protocol = instantiateProtocol(options);
-  const topology = topologyOf(scenario, protocol);
-  const violationsAtLoad = options.contractViolations ?? [];
-  const layout = buildNodeLayout(protocol, topology, { violationsAtLoad, timeLimitMs: setupMs });
+  const system = options.system.instantiate(options);
+  const topology = topologyOf(scenario, system);
+  const layout = buildNodeLayout(system, topology, setupMs);
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const translate = translateAt && ((id: string) => translateAt(id, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
   checkNodeNames(scenario, layout);
-  checkCommands(scenario, layout, protocol);
+  checkCommands(scenario, layout, system);
   const nodesByRegion = nodesByRegionOf(scenario, layout);
-  if (scenario.network.wire === 'encoded' && protocol.codec === undefined) {
-    throw new SetupError(`\`wire: encoded\` needs a codec, and ${protocol.name} has none`, ['network', 'wire']);
+  if (scenario.network.wire === 'encoded' && system.codec === undefined) {
+    throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
   }
   checkScheduledFaults(schedule, scenario.faults);
   const probing = { rooms: topology.rooms, clients: layout.clients, decisions };
@@ -89,7 +86,7 @@ export function planRun(
   checkFaultCounts(scenario.faults, endUs);
   const operations = planned.filter(({ atUs }) => atUs <= endUs);
   return {
-    protocol,
+    system,
     scenario,
     topology,
     layout,

@@ -45,7 +45,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   readonly finalReadToRepeat?: FinalReadPlan | undefined;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
-  readonly protocol: Pick<SystemUnderTest, 'heartbeats' | 'neverQuiescent'>;
+  readonly protocol: Pick<SystemUnderTest, 'quiescence'>;
 }
 
 /**
@@ -129,10 +129,9 @@ export class RunPhases {
   }
 
   #bootNewNodes(): void {
-    const { nodes, nodeControl } = this.#options.simulator;
+    const { participants, nodeControl } = this.#options.simulator;
     // Incarnation 0 has never booted.
-    for (const node of nodes)
-      if (node?.incarnation === 0 && !node.spec.isOnlyForFinalRead) nodeControl.restart(node.id);
+    for (const node of participants) if (node.incarnation === 0) nodeControl.restart(node.id);
   }
 
   #afterStartup(then: () => void): void {
@@ -361,7 +360,7 @@ export class RunPhases {
     const { simulator, checker, status, budget, heal, protocol } = this.#options;
     this.stuck ??= this.#stranded;
     const isBroken = checker.hasViolation || budget.isExceeded || simulator.nodes.some((node) => node?.retired);
-    if (isBroken || this.stuck !== undefined || protocol.neverQuiescent === true) {
+    if (isBroken || this.stuck !== undefined || protocol.quiescence === undefined) {
       simulator.stop();
       return;
     }
@@ -370,7 +369,7 @@ export class RunPhases {
       new QuiescenceWatch({
         simulator,
         // A request to a room that does not exist may cause packets for ever, so any kind of packet is allowed.
-        heartbeats: status.isAbsentRoomRequested ? undefined : protocol.heartbeats,
+        heartbeats: status.isAbsentRoomRequested ? undefined : protocol.quiescence.heartbeats,
         maxQuietPeriodUs: heal.withinUs,
         logLengthOf: (node) => status.logLengthOf(node),
       }),

@@ -69,8 +69,7 @@ export function recordedDecisions(options: RunOptions): readonly RecordedDecisio
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
-  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, budget, protocol, scenario } =
-    execution;
+  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, budget, system, scenario } = execution;
   const { broadcasts, deliveries, outcomes, latenciesUs, sometimesCounts } = statistics;
   const faults = simulator.counters.all;
   const { violations, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
@@ -91,7 +90,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
-    protocol: options.protocol.name,
+    protocol: options.system.name,
     mutant: mutant ?? null,
     seed: describeSeed(schedule),
     ...decided,
@@ -118,7 +117,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     outcomes,
     faults,
     sometimes: sometimesCounts,
-    unreachedCoveragePoints: (protocol.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
+    unreachedCoveragePoints: (system.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: end === 'violation' || end === 'event-timeout',
     beyondBudget: budget.exceededBy,
@@ -128,7 +127,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     // The caller fills this in if the scenario was generated at random.
     generatedScenario: null,
     notes: [
-      ...notesOnUnusedSettings(scenario, options.protocol, simulator.nodes),
+      ...notesOnUnusedSettings(scenario, options.system, simulator.nodes),
       ...deadline.notes,
       ...unexplainedNotes(violations),
     ],
@@ -145,10 +144,10 @@ function clientProgramsOf({ nodes }: Simulator): RunResult['clientPrograms'] {
 }
 
 /** The limit that the scenario states for deliveries, or a note on why it was not checked. */
-function statedDeadlineOf({ scenario: { deadlines }, checker, protocol }: Execution) {
+function statedDeadlineOf({ scenario: { deadlines }, checker, system }: Execution) {
   if (!deadlines.hasDeliveryDeadline) return { checkedUs: null, notes: [] };
   if (!checker.incompleteProperties.has(boundedLatency)) return { checkedUs: deadlines.deliveryUs, notes: [] };
-  const note = `${protocol.name} does not report connected and disconnected, so deadlines.delivery is not checked`;
+  const note = `${system.name} does not report connected and disconnected, so deadlines.delivery is not checked`;
   return { checkedUs: null, notes: [note] };
 }
 

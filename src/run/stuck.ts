@@ -199,10 +199,8 @@ function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
   return [...new Set(descriptions)];
 }
 
-/** Leaves out final readers. */
-function programNodesOf({ nodes }: Simulator): readonly ProgramNode[] {
-  return nodes.flatMap((node) => {
-    if (node?.spec.program === undefined || node.spec.isOnlyForFinalRead) return [];
-    return [{ id: node.id, name: node.name, isClient: node.spec.role === 'client', status: node.spec.program }];
-  });
+function programNodesOf({ participants }: Simulator): readonly ProgramNode[] {
+  return participants.flatMap(({ id, name, spec: { role, program: status } }) =>
+    status === undefined ? [] : [{ id, name, isClient: role === 'client', status }],
+  );
 }

@@ -9,11 +9,11 @@ import { observationsOf } from './checker.ts';
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];
 
 /** One note for the report about each such part. */
-export function notesOnUnusedSettings(scenario: Scenario, protocol: SystemUnderTest, nodes: Nodes): readonly string[] {
+export function notesOnUnusedSettings(scenario: Scenario, system: SystemUnderTest, nodes: Nodes): readonly string[] {
   return [
-    ...unusedTopology(scenario, protocol),
-    ...missingLinks(scenario, protocol, nodes),
-    ...unreportedEvents(scenario, protocol),
+    ...unusedTopology(scenario, system),
+    ...missingLinks(scenario, system, nodes),
+    ...unreportedEvents(scenario, system),
   ];
 }
 
@@ -56,9 +56,9 @@ function hasLinks(link: RolePair, nodes: Nodes): boolean {
 }
 
 /** Faults that wait for an observation or a coverage point that the protocol never reports. */
-function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): readonly string[] {
-  const reported: ReadonlySet<string> = observationsOf(protocol);
-  const { sometimes = [] } = protocol;
+function unreportedEvents({ faults }: Scenario, system: SystemUnderTest): readonly string[] {
+  const reported: ReadonlySet<string> = observationsOf(system);
+  const { sometimes = [] } = system;
   const unreported = new Set<string>();
   for (const rule of faults) {
     for (const [event] of triggerEventsOf(rule)) {
@@ -66,5 +66,5 @@ function unreportedEvents({ faults }: Scenario, protocol: SystemUnderTest): read
       if (event.kind === 'sometimes' && !sometimes.includes(event.name)) unreported.add(event.name);
     }
   }
-  return Array.from(unreported, (name) => `${protocol.name} does not report ${name}, but faults wait for it`);
+  return Array.from(unreported, (name) => `${system.name} does not report ${name}, but faults wait for it`);
 }

@@ -32,8 +32,8 @@ export interface PlannedMutationCheck {
 
 /** One for each protocol: its first mutant with `failsIn`. */
 export function planMutationChecks(explored: readonly ExploredScenario[]): readonly PlannedMutationCheck[] {
-  const protocols = new Map(explored.map(({ prepared, source }) => [prepared.protocol.name, { prepared, source }]));
-  return [...protocols.values()].map(({ prepared, source }) => planMutationCheck(prepared.protocol, source, explored));
+  const protocols = new Map(explored.map(({ prepared, source }) => [prepared.system.name, { prepared, source }]));
+  return [...protocols.values()].map(({ prepared, source }) => planMutationCheck(prepared.system, source, explored));
 }
 
 function planMutationCheck(

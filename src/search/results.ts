@@ -31,11 +31,11 @@ export interface TestCase extends BatchTestCase {
 
 /** `sets` are the values of `--set`. */
 export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]): TestCase {
-  const { file, data, scenario, protocol, mutant, protocolSpecifier } = prepared;
+  const { file, data, scenario, system, mutant, protocolSpecifier } = prepared;
   return {
     file,
     name: scenario.name,
-    protocol: protocol.name,
+    protocol: system.name,
     mutant: mutant ?? null,
     protocolSpecifier: protocolSpecifier ?? null,
     sets,
@@ -44,7 +44,7 @@ export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]):
     expect: scenario.expect,
     seed: scenario.seed,
     sometimes: scenario.sometimes,
-    reachable: protocol.sometimes ?? [],
+    reachable: system.sometimes ?? [],
     faultClasses:
       scenario.programs && scenario.chaos && scenario.expect.kind === 'held' ? allowedClasses(scenario.chaos) : null,
   };

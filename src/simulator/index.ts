@@ -24,4 +24,12 @@ export {
   Simulator,
   type SimulatorOptions,
 } from './simulator.ts';
-export type { ProgramNodeSpec, SimNodeSpec, SystemUnderTest } from './system.ts';
+export type {
+  Declarations,
+  InstanceOptions,
+  ProgramNodeSpec,
+  RunCost,
+  SimNodeSpec,
+  SystemLayout,
+  SystemUnderTest,
+} from './system.ts';

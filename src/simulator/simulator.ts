@@ -35,6 +35,10 @@ import type { SimNodeSpec } from './system.ts';
 
 export class Simulator {
   readonly nodes: SimNodes;
+  /** The nodes that take part from the start, in order. Only these are booted, healed and hit by faults. */
+  readonly participants: readonly SimNode[];
+  /** The other nodes. Each stays down until it is restarted by its id. */
+  readonly standbyNodes: readonly SimNode[];
   readonly decisions: Decisions;
   readonly nodeControl: NodeControl;
   readonly links: LinkControl;
@@ -88,7 +92,9 @@ export class Simulator {
     const dispatcher = new EventDispatcher({ queue, log, runner, nodes, transport, timers, completions, untilUs });
     const validator = new ObservationValidator(options);
     const services = { queue, log, runner, transport, timers, decisions, validator };
-    this.nodeControl = new NodeControl(nodes, dispatcher.serviceQueues, services);
+    this.standbyNodes = (options.standbyNodes ?? []).map((id) => nodeWithId(nodes, id));
+    this.participants = nodes.filter((node) => node !== undefined).filter((node) => !this.standbyNodes.includes(node));
+    this.nodeControl = new NodeControl(nodes, this.participants, dispatcher.serviceQueues, services);
     this.links = new LinkControl(log, network, transport);
     this.disks = new DiskControl(log, nodes);
     this.clocks = new ClockControl(queue, log, nodes);
@@ -187,12 +193,10 @@ export class Simulator {
   /** A batch is the events that are handled under one watchdog timer, which ends an endless handler. */
   #runBatches(): EndReason {
     this.#endReason = undefined;
-    const { limits, layout } = this.#options;
-    // A program's kernel enforces the CPU time limit itself.
-    const enforcesOwnLimit = layout[0]?.program !== undefined;
+    const { limits, enforcesHandlerLimit } = this.#options;
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {
-      if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesOwnLimit) === 'done') continue;
+      if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesHandlerLimit) === 'done') continue;
       this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'event-timeout';
     }
     return this.#endReason;
@@ -261,6 +265,9 @@ export interface Limits {
 export interface SimulatorOptions {
   /** The nodes, in the order of their ids. */
   readonly layout: readonly SimNodeSpec[];
+  readonly standbyNodes?: readonly NodeId[];
+  /** The handlers enforce `limits.handlerMs` themselves, on the threads that they wait for. */
+  readonly enforcesHandlerLimit?: boolean | undefined;
   /** Initial disks, in the order of the layout. */
   readonly initialFiles?: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly codec?: Codec<AnyPacket> | undefined;

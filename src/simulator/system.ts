@@ -1,29 +1,86 @@
-/** The system under test: the programs of a scenario, or a protocol. The type is internal; users write a `Protocol`. */
-import type { AnyPacket, NodeId, NodeSpec, Protocol, Topology } from '../contract/index.ts';
+/**
+ * Everything that the engine knows about the code that it runs. `protocolSystem` adapts a protocol to it, and
+ * `programSystem` the programs of a scenario. The type is internal.
+ */
+import type {
+  AnyPacket,
+  ContractViolation,
+  DiskReader,
+  NodeId,
+  NodeSpec,
+  Protocol,
+  Topology,
+} from '../contract/index.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 
-/** Every `Protocol` is a system under test. `programSystem` makes the other kind. */
-export interface SystemUnderTest extends Omit<Protocol, 'layout'> {
-  /** Lists the nodes. Each run calls this once, so the nodes may hold state of the run. */
-  layout(topology: Topology): readonly SimNodeSpec[];
-  /** The names of its coverage points are not known before the run. */
-  readonly hasDynamicCoveragePoints?: boolean;
+/** The names that a scenario may use, and the reports that the checker can expect. */
+export type Declarations = Pick<
+  Protocol,
+  | 'name'
+  | 'topologyOptions'
+  | 'settings'
+  | 'commands'
+  | 'mutants'
+  | 'codec'
+  | 'observes'
+  | 'positions'
+  | 'faultBudget'
+  | 'properties'
+>;
+
+export interface SystemUnderTest extends Declarations {
+  readonly cost: RunCost;
+  /** Its coverage points, if they are known before the run. Then any other name is a contract violation. */
+  readonly sometimes?: readonly string[];
+  /** Set if it must become quiescent after the workload. */
+  readonly quiescence?: { readonly heartbeats: Protocol['heartbeats'] } | undefined;
+  /** Contract violations while its code was loaded. A run reports them, and has no nodes. */
+  readonly violationsAtLoad?: readonly ContractViolation[];
+  /** Its handlers wait for other threads, and enforce the limit of processor time on those. */
+  readonly enforcesHandlerLimit?: boolean;
+  /** The system for one execution, without state from earlier ones. @throws SetupError */
+  instantiate(options: InstanceOptions): SystemUnderTest;
+  /** Each execution calls this once, so the result may hold state of the run. */
+  layout(topology: Topology): SystemLayout;
 }
 
-export type SimNodeSpec = ProtocolNodeSpec | ProgramNodeSpec;
-
-interface ProtocolNodeSpec extends NodeSpec {
-  readonly program?: undefined;
-  readonly isOnlyForFinalRead?: undefined;
-  readonly isReliable?: undefined;
+export interface InstanceOptions {
+  readonly mutant?: string | undefined;
+  /** No two processes share a variable. This changes a run only if the code is wrong. */
+  readonly isolateProcesses?: boolean | undefined;
 }
 
-export interface ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> extends Omit<NodeSpec, 'boot' | 'role'> {
-  readonly role: 'server' | 'client';
+/** The real cost of one run, as the limits that a search derives from it. */
+export interface RunCost {
+  /** A search gives up a run after this long. Undefined if `limits.events` ends every run within minutes. */
+  readonly timeoutMs: number | undefined;
+  /**
+   * A search spends `total` runs on shrinking all its failures, and between `min` and `max` on each. Undefined if runs
+   * are cheap enough to shrink every failure fully.
+   */
+  readonly shrinkRuns: { readonly total: number; readonly min: number; readonly max: number } | undefined;
+  /** A run starts threads from Node's code cache. Any V8 flag invalidates that cache. */
+  readonly needsCodeCache: boolean;
+}
+
+export interface SystemLayout {
+  /** In the order of their ids, from 1. */
+  readonly nodes: readonly SimNodeSpec[];
+  /** The nodes that stand by until the final read. */
+  readonly finalReaders?: readonly NodeId[];
+  /** Undefined for a node whose files cannot be parsed. */
+  newDiskReader?(node: NodeId): DiskReader | undefined;
+}
+
+/** A node runs a process directly, or a kernel that runs the process. */
+export type SimNodeSpec = (NodeSpec & Partial<Record<keyof MachineParts, undefined>>) | ProgramNodeSpec;
+
+export type ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> = Omit<NodeSpec, 'boot' | 'role'> &
+  MachineParts<Packet> & { readonly role: 'server' | 'client' };
+
+interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
-  /** Boots only for the final read. Faults and workload skip it. */
-  readonly isOnlyForFinalRead: boolean;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
   /** The copies of each program that must be ready before this one starts. */

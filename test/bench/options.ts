@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { knownNamesOf, type RunOptions } from '../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, type RunOptions } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
@@ -20,5 +20,5 @@ export function optionsOf(file: string, set: readonly string[]): RunOptions {
   const { scenario } = parsed;
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`no protocol ${scenario.protocol}`);
-  return { scenario, protocol, schedule: scheduleOfSeed('1') };
+  return { scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') };
 }

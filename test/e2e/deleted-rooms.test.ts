@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../src/contract/index.ts';
-import { knownNamesOf, run } from '../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
@@ -39,7 +39,7 @@ function outcomeOf(laziness: Laziness = {}, text = scenario) {
   };
   const result = run({
     scenario: parsed.scenario,
-    protocol,
+    system: protocolSystem(protocol),
     schedule: scheduleOfSeed('1'),
     keepGoing: true,
     tracer: { record },

@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/faults/index.ts';
-import { recordedDecisions } from '../../src/run/index.ts';
+import { protocolSystem, recordedDecisions } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
@@ -22,7 +22,7 @@ function decisionsIn(name: string) {
   const scenario = shipped(name, ['workload.broadcasts=100']);
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`${name} names an unknown protocol`);
-  return recordedDecisions({ scenario, protocol, schedule: scheduleOfSeed(scenario.seed) });
+  return recordedDecisions({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed(scenario.seed) });
 }
 
 const uncounted = catalogue.filter(({ isCounted, name }) => !isCounted && name !== 'region');

@@ -1,7 +1,7 @@
 /** With `heal.mode: quorum`, a replica that stays broken may still be the leader. */
 import { expect, it } from 'vitest';
 import { rooms } from '../../src/protocols/rooms/index.ts';
-import { run, signatureOf } from '../../src/run/index.ts';
+import { protocolSystem, run, signatureOf } from '../../src/run/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
 
@@ -18,7 +18,7 @@ function failureWith(...acts: readonly string[]): string | undefined {
     `faults=[${faults.join(', ')}]`,
   ]);
   const schedule = { ...scheduleOfSeed('1'), overrides: [{ decision: 'heal quorum of 1 without', value: 's1r1' }] };
-  const result = run({ scenario, protocol: rooms, schedule });
+  const result = run({ scenario, system: protocolSystem(rooms), schedule });
   expect(result.unmet).toEqual([]);
   return signatureOf(result);
 }
@@ -44,5 +44,5 @@ it('spare replicas are no quorum, also before the first entry is on a disk', () 
     { decision: 'heal quorum of 1 without 2', value: 's1r3' },
   ];
   const schedule = { base: 'defaults', overrides, healAtUs: 0 } as const;
-  expect(signatureOf(run({ scenario, protocol: rooms, schedule }))).toBeUndefined();
+  expect(signatureOf(run({ scenario, system: protocolSystem(rooms), schedule }))).toBeUndefined();
 });

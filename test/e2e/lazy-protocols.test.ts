@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../src/contract/index.ts';
-import { knownNamesOf, run } from '../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, run } from '../../src/run/index.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { chat, type Laziness } from '../fixtures/lazy/chat.ts';
@@ -26,7 +26,12 @@ function outcomeOf(laziness: Laziness) {
   const protocol: Protocol<AnyPacket> = chat('chat', laziness);
   const parsed = parseScenario(scenario, 'afternoon.yaml', knownNamesOf([protocol]));
   if ('errors' in parsed) throw new Error(parsed.errors.map(({ message }) => message).join('\n'));
-  return run({ scenario: parsed.scenario, protocol, schedule: scheduleOfSeed('1'), keepGoing: true });
+  return run({
+    scenario: parsed.scenario,
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+    keepGoing: true,
+  });
 }
 
 /** The checks that object, that which a stuck run leaves open among them. */

@@ -12,6 +12,7 @@ import {
   mutantAsProtocol,
   type PrepareOptions,
   powerLoss,
+  protocolOfScenario,
   resends,
 } from '../support/failures.ts';
 
@@ -73,8 +74,9 @@ function shrunkCaseOf([scenario, seed, tried]: Case): ShrunkCase {
   if (small === undefined) throw new Error(`${scenario} does not fail twice`);
   const { mutant, ...shrunk } = small;
   const { mutant: _, ...data } = shrunk.scenario;
-  const { protocol } = mutant === undefined ? prepared : mutantAsProtocol(prepared);
-  return { tried: protocol as Protocol, sound: prepared.protocol as Protocol, shrunk: { ...shrunk, scenario: data } };
+  const sound = protocolOfScenario(prepared);
+  const protocol = mutant === undefined ? sound : mutantAsProtocol(prepared);
+  return { tried: protocol, sound, shrunk: { ...shrunk, scenario: data } };
 }
 
 describe.each(cases.map((one) => ({ name: one[0], ...shrunkCaseOf(one) })))(

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
-import { materialize, type RunOptions, run } from '../../src/run/index.ts';
+import { materialize, protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { prepareText } from '../support/failures.ts';
@@ -27,7 +27,7 @@ function optionsOf(name: string, seed: string, set: readonly string[] = []): Run
   const scenario = shipped(name, set, seed);
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`no protocol ${scenario.protocol}`);
-  return { scenario, protocol, mutant: scenario.mutant, schedule: scheduleOfSeed(seed) };
+  return { scenario, system: protocolSystem(protocol), mutant: scenario.mutant, schedule: scheduleOfSeed(seed) };
 }
 
 describe('a materialized schedule', () => {
@@ -46,8 +46,8 @@ describe('a materialized schedule', () => {
   function planned(faults: string): RunOptions {
     const text = `{ name: together, summary: s, protocol: rooms, topology: { replicas: 3, clients: 4, rooms: 2 },
       workload: { broadcasts: 30, every: 2ms..8ms }, faults: [${faults}] }`;
-    const { scenario, protocol: tried } = prepareText({ file: 'together.yaml', text }).prepared;
-    return { scenario, protocol: tried, schedule: scheduleOfSeed('5'), keepGoing: true };
+    const { scenario, system } = prepareText({ file: 'together.yaml', text }).prepared;
+    return { scenario, system, schedule: scheduleOfSeed('5'), keepGoing: true };
   }
 
   it.each([

@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
-import { type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
@@ -36,7 +36,7 @@ const protocol = registry.get(scenario.protocol);
 
 function options(schedule: Schedule): RunOptions {
   if (protocol === undefined) throw new Error('there is no such protocol');
-  return { scenario, protocol, schedule };
+  return { scenario, system: protocolSystem(protocol), schedule };
 }
 
 function faultsOf(schedule: Schedule): ReadonlyMap<string, number | string> {

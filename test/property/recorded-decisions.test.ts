@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
-import { type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import type { RecordedDecision } from '../../src/simulator/random/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
@@ -24,7 +24,7 @@ const scenarios = [
 function optionsFor(scenario: RunOptions['scenario'], schedule: Schedule): RunOptions {
   const protocol = registry.get(scenario.protocol);
   if (protocol === undefined) throw new Error(`no protocol ${scenario.protocol}`);
-  return { scenario, protocol, schedule, keepGoing: true };
+  return { scenario, system: protocolSystem(protocol), schedule, keepGoing: true };
 }
 
 const cases = fc.record({ scenario: fc.constantFrom(...scenarios), seed: fc.nat(10_000).map(String) });

@@ -7,6 +7,7 @@
 import type { AnyPacket } from '../../src/contract/index.ts';
 import { execute } from '../../src/run/execution.ts';
 import type { RunOptions } from '../../src/run/index.ts';
+import { protocolSystem } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
 import type { TraceEntry } from '../../src/simulator/engine/events.ts';
@@ -44,7 +45,7 @@ const faultDecisionKinds = / (loss|duplicate|reorder|straggle|corrupt|failure|la
 export function remainsOf(runs: number): readonly Remains[] {
   return Array.from({ length: runs }, (_, nth) => {
     const scenario = shipped('everything', ['workload.broadcasts=60', 'network.loss=2%'], String(nth));
-    return remains({ scenario, protocol: registry.get(scenario.protocol)! }, String(nth));
+    return remains({ scenario, system: protocolSystem(registry.get(scenario.protocol)!) }, String(nth));
   });
 }
 
@@ -53,7 +54,7 @@ export function medianOf(shares: readonly number[]): number {
   return [...shares].sort((a, b) => a - b)[Math.floor(shares.length / 2)] as number;
 }
 
-function remains(subject: Pick<RunOptions, 'scenario' | 'protocol'>, seed: string): Remains {
+function remains(subject: Pick<RunOptions, 'scenario' | 'system'>, seed: string): Remains {
   const whole = faultsOf({ ...subject, schedule: scheduleOfSeed(seed) });
   const decisionIds = [...whole.faults.keys()];
   const taken = decisionIds[uniformBelow(hashText(`which of ${seed}`) >>> 0, decisionIds.length)] as string;
@@ -106,13 +107,13 @@ function isSent({ what, name, node, other }: TraceEntry): boolean {
 }
 
 /** Digests of packets, by their decision IDs. */
-function contentsOf(sent: readonly TraceEntry[], { protocol }: RunOptions, nameOf: (id: number) => string) {
+function contentsOf(sent: readonly TraceEntry[], { system }: RunOptions, nameOf: (id: number) => string) {
   const sealer = new Sealer();
   const occurrences = new Map<string, number>();
   const contents = new Map<string, number>();
   for (const { node, other, detail } of sent) {
     const packet = detail as AnyPacket;
-    const key = protocol.codec?.key?.(packet);
+    const key = system.codec?.key?.(packet);
     const like = packetId(nameOf(node), nameOf(other), packet.kind, key, 0);
     const occurrence = (occurrences.get(like) ?? 0) + 1;
     occurrences.set(like, occurrence);

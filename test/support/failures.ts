@@ -57,12 +57,16 @@ export function failing(
   return { prepared, failure };
 }
 
-/** The same with the mutant for its protocol, so that a test can change that further. */
-export function mutantAsProtocol(prepared: PreparedScenario): PreparedScenario {
-  const { protocol, mutant = '' } = prepared;
-  const applied = protocol.mutants?.[mutant]?.apply(protocol as Protocol);
-  if (applied === undefined) throw new Error(`${protocol.name} has no mutant "${mutant}"`);
-  return { ...prepared, protocol: applied, mutant: undefined };
+export function protocolOfScenario({ chosen, scenario }: PreparedScenario): Protocol {
+  return chosen?.protocol ?? registry.get(scenario.protocol)!;
+}
+
+/** The scenario's mutant as a protocol, so that a test can change it further. */
+export function mutantAsProtocol(prepared: PreparedScenario): Protocol {
+  const protocol = protocolOfScenario(prepared);
+  const applied = protocol.mutants?.[prepared.mutant ?? '']?.apply(protocol);
+  if (applied === undefined) throw new Error(`${protocol.name} has no mutant "${prepared.mutant}"`);
+  return applied;
 }
 
 function chosenOf(protocol: Protocol | undefined): ChosenProtocol {

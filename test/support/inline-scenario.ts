@@ -1,6 +1,6 @@
 import type { Protocol } from '../../src/contract/index.ts';
 import type { PreparedScenario } from '../../src/scenario/loader/prepare.ts';
-import { type PrepareOptions, prepareText } from './failures.ts';
+import { type PrepareOptions, prepareText, protocolOfScenario } from './failures.ts';
 
 /**
  * Prepares a scenario from the keys of a scenario file in one line, such as
@@ -9,9 +9,9 @@ import { type PrepareOptions, prepareText } from './failures.ts';
 export function inlineScenario(
   keys: string,
   tried?: PrepareOptions,
-): Omit<PreparedScenario, 'protocol'> & { readonly protocol: Protocol } {
+): PreparedScenario & { readonly protocol: Protocol } {
   const { prepared } = prepareText({ file: 'inline.yaml', text: `{ summary: A test., ${keys} }` }, tried);
-  return { ...prepared, protocol: prepared.protocol as Protocol };
+  return { ...prepared, protocol: protocolOfScenario(prepared) };
 }
 
 /** A chat server that acknowledges before it syncs, and loses power in between. It loses a message with seeds 1, 2 and 3. */

@@ -1,5 +1,7 @@
 /** All mutants, where each is caught and by what. */
+
 import type { Protocol } from '../../src/contract/index.ts';
+import { protocolSystem } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
@@ -310,5 +312,12 @@ export const mutants = [...registry.values()].flatMap((protocol) =>
 export function pinnedRun(protocol: Protocol, mutant: string) {
   const pin = pins[`${protocol.name} ${mutant}`];
   if (pin === undefined) throw new Error(`${protocol.name} ${mutant} has no pin`);
-  return { pin, options: { scenario: shipped(pin.in, pin.set), protocol, schedule: scheduleOfSeed(String(pin.seed)) } };
+  return {
+    pin,
+    options: {
+      scenario: shipped(pin.in, pin.set),
+      system: protocolSystem(protocol),
+      schedule: scheduleOfSeed(String(pin.seed)),
+    },
+  };
 }

@@ -33,7 +33,7 @@ export function simulatedProgram(
     isReliable: false,
   };
   const program: ProgramPlan = { ...defaults, run: basename(file), restartUs: undefined, ...plan };
-  const layout = programSystem([program], dirname(file)).layout(topology);
+  const layout = programSystem([program], dirname(file)).layout(topology).nodes;
   const initialFiles = layout.map((node) => node.initialFiles?.());
   const printed: string[] = [];
   const tracer = {
@@ -41,6 +41,12 @@ export function simulatedProgram(
       if (name === 'printed') printed.push(String((detail as readonly unknown[])[0]).trimEnd());
     },
   };
-  const made = testSimulator([() => ({ receive: () => undefined })], { layout, initialFiles, tracer, ...options });
+  const made = testSimulator([() => ({ receive: () => undefined })], {
+    layout,
+    initialFiles,
+    enforcesHandlerLimit: true,
+    tracer,
+    ...options,
+  });
   return { ...made, printed };
 }

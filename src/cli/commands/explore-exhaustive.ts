@@ -96,18 +96,18 @@ export async function exploreExhaustively(
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),
     });
     const wallMs = performance.now() - startedMs;
-    const { scenario, protocol, mutant = null } = prepared;
+    const { scenario, system, mutant = null } = prepared;
     const ignored = ignoredSections(prepared);
     const notes =
       ignored.length === 0 ? [] : [`--exhaustive ignores these parts of the scenario: ${ignored.join(', ')}`];
-    const labels = { scenario: scenario.name, protocol: protocol.name, mutant, notes };
+    const labels = { scenario: scenario.name, protocol: system.name, mutant, notes };
     const searched = {
       ...labels,
       result,
       deviations,
       workers,
       wallMs,
-      found: saveFailures(result, protocol.name, output),
+      found: saveFailures(result, system.name, output),
     };
     const exitCode = searchExitCode(searched, prepared, output);
     if (request.json) {

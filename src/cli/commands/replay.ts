@@ -85,11 +85,11 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 /** @throws InputError if the trace is incomplete. */
 function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
   if (path === undefined) return replay(failure, prepared);
-  const { scenario, protocol, mutant, schedule } = replayOptionsOf(failure, prepared);
+  const { scenario, system, mutant, schedule } = replayOptionsOf(failure, prepared);
   const seed = describeSeed(schedule);
   const trace = openTrace(path);
   try {
-    const replayed = replay(failure, prepared, trace.begin({ scenario, protocol, schedule, mutant, seed }));
+    const replayed = replay(failure, prepared, trace.begin({ scenario, system, schedule, mutant, seed }));
     trace.end(replayed.result);
     const problem = trace.close();
     if (problem !== undefined) throw new InputError([problem]);

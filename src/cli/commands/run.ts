@@ -194,7 +194,7 @@ async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interru
   const testCase = { expect, seed, isRegression: regression !== undefined };
   let saved: { readonly recorded: RecordedFailure; readonly name: string } | undefined;
   const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
-  const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.protocol.name, nameParts);
+  const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.system.name, nameParts);
   const loop = new SeedLoop([testCase], worker, {
     toolVersion,
     // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first run.
@@ -305,8 +305,8 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, ter
   const { colors } = terminal;
   const { verbose } = options;
   const widths = batchWidths(
-    planned.map(({ name, prepared: { protocol, mutant = null }, runs }) => {
-      return { scenario: name, protocol: protocol.name, mutant, seeds: runs.map(runLabel), unit: batchUnit(runs) };
+    planned.map(({ name, prepared: { system, mutant = null }, runs }) => {
+      return { scenario: name, protocol: system.name, mutant, seeds: runs.map(runLabel), unit: batchUnit(runs) };
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';

@@ -35,14 +35,12 @@ export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Executi
 }
 
 /** Whether an admin command lacks the one that must follow it, such as `create` after `delete`. */
-function hasUnfollowedCommand({ operations, protocol, simulator }: Execution): boolean {
+function hasUnfollowedCommand({ operations, system, simulator }: Execution): boolean {
   const awaited = new Set<string>();
   for (const { node, operation } of operations) {
     if (operation.kind !== 'command') continue;
     awaited.delete(`${node} ${operation.name}`);
-    const specs = Object.entries(protocol.commands ?? {}).find(
-      ([role]) => role === simulator.node(node).spec.role,
-    )?.[1];
+    const specs = Object.entries(system.commands ?? {}).find(([role]) => role === simulator.node(node).spec.role)?.[1];
     for (const spec of specs ?? []) {
       if (typeof spec !== 'string' && spec.name === operation.name && spec.followedBy !== undefined)
         awaited.add(`${node} ${spec.followedBy}`);

@@ -34,8 +34,8 @@ export function fewerMessages(prepared: PreparedScenario, broadcasts: number): P
 
 /** Multiplies all settings but times by `fraction`, so that fewer messages fill windows and logs. */
 export function smallerWindows(prepared: PreparedScenario, fraction: number): PreparedScenario | undefined {
-  const { protocol, scenario, data } = prepared;
-  const settings = Object.entries(protocol.settings ?? {}).flatMap(([name, { default: defaultValue, min }]) => {
+  const { system, scenario, data } = prepared;
+  const settings = Object.entries(system.settings ?? {}).flatMap(([name, { default: defaultValue, min }]) => {
     const value = scenario.settings[name] ?? defaultValue;
     const smaller = Math.max(min, Math.ceil(value * fraction));
     return isTime(name) || smaller >= value ? [] : [[name, smaller] as const];

@@ -119,7 +119,7 @@ export function anyNode(): boolean {
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
-  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'isOnlyForFinalRead' | 'program'>;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'program'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;
@@ -135,6 +135,8 @@ export interface SimulatorControl {
   readonly counters: Counters;
   /** By id. */
   readonly nodes: readonly (FaultTarget | undefined)[];
+  /** The nodes that faults may hit. */
+  readonly participants: readonly FaultTarget[];
   schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;
@@ -185,7 +187,7 @@ class TargetResolver {
   constructor(simulator: SimulatorControl, cluster: ClusterView) {
     this.#simulator = simulator;
     this.#cluster = cluster;
-    this.#nodes = simulator.nodes.filter((node) => node !== undefined).filter(({ spec }) => !spec.isOnlyForFinalRead);
+    this.#nodes = simulator.participants;
   }
 
   /**

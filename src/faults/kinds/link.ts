@@ -80,9 +80,7 @@ export class LinkInjector {
   #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
     const { simulator } = this.#context;
     const { name } = this.#context.node(id);
-    const others = simulator.nodes.flatMap((node) =>
-      node === undefined || node.id === id || node.spec.isOnlyForFinalRead ? [] : [node.id],
-    );
+    const others = simulator.participants.map((node) => node.id).filter((other) => other !== id);
     const within = { min: 0, max: thirdUs };
     const beginsUs = drawInRange(simulator, `${decisionId} begins ${name}`, within);
     const endsUs = 2 * thirdUs + drawInRange(simulator, `${decisionId} ends ${name}`, within);

@@ -22,9 +22,9 @@ export class UserAdapter {
   /** Set only for a final reader: its deliveries are the result of the final read. */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
-  constructor(diagnostics: Diagnostics, isOnlyForFinalRead: boolean) {
+  constructor(diagnostics: Diagnostics, isFinalReader: boolean) {
     this.#diagnostics = diagnostics;
-    this.#finalDeliveries = isOnlyForFinalRead ? new Map() : undefined;
+    this.#finalDeliveries = isFinalReader ? new Map() : undefined;
   }
 
   /** Returns the request for the program, unless the operation is already answered. */

@@ -74,13 +74,13 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
   const node: ProgramNodeSpec<Packet> = {
     name: processSpec.hostName,
     role: 'server',
-    isOnlyForFinalRead: false,
     program: diagnostics,
     after: [],
     powerOn: (host) => new ProgramMachine(host, options),
   };
   const simulator = new Simulator({
     layout: [node],
+    enforcesHandlerLimit: true,
     codec,
     limits,
     // Every random choice takes its default (no fault), so no seed is needed.

@@ -4,7 +4,7 @@
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
-import type { Simulator, TraceEntry } from '../../simulator/index.ts';
+import type { SimNode, Simulator, TraceEntry } from '../../simulator/index.ts';
 import { failureTitle, formatCount, pluralize } from '../index.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
@@ -101,11 +101,11 @@ class Recorder {
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
-    const candidates = simulator.nodes.flatMap((node) =>
-      node === undefined || (node.spec.isOnlyForFinalRead && !this.#involvedNodes.includes(node.name))
-        ? []
-        : { id: node.id, order: this.#involvedNodes.includes(node.name) ? 0 : ++counts[node.spec.role] },
-    );
+    const isInvolved = ({ name }: SimNode) => this.#involvedNodes.includes(name);
+    const candidates = [...simulator.participants, ...simulator.standbyNodes.filter(isInvolved)].map((node) => ({
+      id: node.id,
+      order: isInvolved(node) ? 0 : ++counts[node.spec.role],
+    }));
     const shown = candidates.sort((a, b) => a.order - b.order).slice(0, this.#limits.nodes);
     for (const [column, { id }] of shown.sort((a, b) => a.id - b.id).entries()) this.columns.set(id, column);
   }

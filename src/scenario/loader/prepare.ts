@@ -3,7 +3,14 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
 import { programSystem, SetupFailure } from '../../programs/index.ts';
-import { knownNamesOf, type RunOptions, type RunResult, run, type SetupError } from '../../run/index.ts';
+import {
+  knownNamesOf,
+  protocolSystem,
+  type RunOptions,
+  type RunResult,
+  run,
+  type SetupError,
+} from '../../run/index.ts';
 import { drawScenario } from '../../search/chaos/index.ts';
 import type { Checkpoints, SystemUnderTest } from '../../simulator/index.ts';
 import { type Schedule, seedOf } from '../../simulator/random/index.ts';
@@ -51,12 +58,9 @@ export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
   /** The base folder for paths of programs. */
   readonly folder: string;
-  /** The protocol, or the programs behind the same interface. */
-  readonly protocol: SystemUnderTest;
+  readonly system: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
-  readonly reloadProtocol: (() => Protocol) | undefined;
-  readonly contractViolations: readonly ContractViolation[];
   readonly mutant: string | undefined;
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
@@ -108,23 +112,25 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
   if ('errors' in parsed) return parsed;
   const { scenario } = parsed;
-  const system =
+  const loaded =
     scenario.programs === undefined
       ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
       : loadedPrograms(scenario.programs, { ...parsed, file, folder }, chosen);
-  if ('errors' in system) return system;
-  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, system.protocol);
+  if ('errors' in loaded) return loaded;
+  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
-  const { protocolSpecifier, reloadProtocol, contractViolations = [] } = chosen ?? {};
   const mutant = input.mutant ?? scenario.mutant;
-  return { ...parsed, ...system, file, folder, chosen, reloadProtocol, contractViolations, mutant, protocolSpecifier };
+  return { ...parsed, ...loaded, file, folder, chosen, mutant, protocolSpecifier: chosen?.protocolSpecifier };
 }
 
-type LoadedSystem = Pick<PreparedScenario, 'protocol' | 'fingerprint'>;
+type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint'>;
 type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'folder'>;
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
-  return { protocol, fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name) };
+  return {
+    system: protocolSystem(protocol, chosen),
+    fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name),
+  };
 }
 
 function loadedPrograms(
@@ -136,7 +142,7 @@ function loadedPrograms(
   if (errors.length > 0) return { errors };
   try {
     return {
-      protocol: programSystem(programs, source.folder),
+      system: programSystem(programs, source.folder),
       fingerprint: programsFingerprint(programs, source.folder),
     };
   } catch (error) {
@@ -182,29 +188,27 @@ export function scenarioForSchedule(
   schedule: Schedule,
   onProgress?: RunOptions['onProgress'],
 ): PreparedScenario {
-  const { scenario, protocol, reloadProtocol, contractViolations, data, file } = prepared;
+  const { scenario, system, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
   const seed = seedOf(schedule) ?? scenario.seed;
-  const namesAllowedInScenario = knownNamesOf([...registry.values(), protocol]);
+  const namesAllowedInScenario = knownNamesOf([...registry.values(), system]);
   const options = { protocol: prepared.chosen?.protocol.name };
   const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
   const parse = (changed: unknown) => {
     const parsed = read(changed);
     return 'errors' in parsed ? undefined : parsed.scenario;
   };
-  const drawn = read(
-    drawScenario({ scenario, protocol, reloadProtocol, contractViolations, data, parse, onProgress }, seed),
-  );
+  const drawn = read(drawScenario({ scenario, system, data, parse, onProgress }, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
   return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
 }
 
-/** Makes runs report this kind of violation first. A run of programs may have several; a saved failure names one. */
+/** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */
 export function withPreferredViolationKind(
   prepared: PreparedScenario,
   finding: { readonly kind?: FindingKind | undefined } = {},
 ): PreparedScenario {
-  return prepared.scenario.programs === undefined ? prepared : { ...prepared, leadingKind: finding.kind };
+  return { ...prepared, leadingKind: finding.kind };
 }
 
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */
@@ -217,23 +221,14 @@ export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario
 
 export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
   const prepared = scenarioForSchedule(given, schedule);
-  const {
-    scenario: original,
-    protocol,
-    reloadProtocol,
-    mutant,
-    contractViolations,
-    handlerMs = Number.POSITIVE_INFINITY,
-  } = prepared;
+  const { scenario: original, system, mutant, handlerMs = Number.POSITIVE_INFINITY } = prepared;
   const { limits } = original;
   const isShorter = handlerMs < limits.handlerMs;
   const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
   return {
     scenario,
-    protocol,
-    reloadProtocol,
+    system,
     mutant,
-    contractViolations,
     schedule,
     leadingKind: prepared.leadingKind,
   };
@@ -294,11 +289,11 @@ export function runPrepared(
   schedule: Schedule,
   extraOptions: ExtraRunOptions = {},
 ): RunResult {
-  // Generating a scenario for programs takes one fault-free run, which may be long.
-  const prepared = scenarioForSchedule(given, schedule, given.scenario.programs && extraOptions.onProgress);
-  const { ignored, protocol } = prepared;
+  // Generating a scenario takes a profiling run, which may be long.
+  const prepared = scenarioForSchedule(given, schedule, extraOptions.onProgress);
+  const { ignored, system } = prepared;
   const generatedScenario = prepared.isGenerated ? prepared.data : null;
-  const unused = ignored.map((name) => `${protocol.name} ignores ${name}`);
+  const unused = ignored.map((name) => `${system.name} ignores ${name}`);
   const withNotes = (result: RunResult) => ({ ...result, generatedScenario, notes: [...result.notes, ...unused] });
   const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
   return withNotes(

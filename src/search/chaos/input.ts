@@ -3,8 +3,7 @@ import type { RunOptions } from '../../run/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { ScenarioFragment } from './random-stream.ts';
 
-export interface ChaosInput
-  extends Pick<RunOptions, 'scenario' | 'protocol' | 'reloadProtocol' | 'contractViolations' | 'onProgress'> {
+export interface ChaosInput extends Pick<RunOptions, 'scenario' | 'system' | 'onProgress'> {
   /** The scenario file as data. */
   readonly data: ScenarioFragment;
   /** Undefined if the data is no valid scenario. */

@@ -24,6 +24,7 @@ type Ending = 'exit' | 'SIGKILL';
  */
 export class NodeControl {
   readonly #nodes: SimNodes;
+  readonly #participants: readonly SimNode[];
   readonly #serviceQueues: ServiceQueues;
   readonly #services: SimulatorServices;
   readonly #log: EventLog;
@@ -32,8 +33,14 @@ export class NodeControl {
   readonly #startsUs = new Map<NodeId, number>();
   readonly #backoff = new RestartBackoff();
 
-  constructor(nodes: SimNodes, serviceQueues: ServiceQueues, services: SimulatorServices) {
+  constructor(
+    nodes: SimNodes,
+    participants: readonly SimNode[],
+    serviceQueues: ServiceQueues,
+    services: SimulatorServices,
+  ) {
     this.#nodes = nodes;
+    this.#participants = participants;
     this.#serviceQueues = serviceQueues;
     this.#services = services;
     this.#log = services.log;
@@ -61,8 +68,8 @@ export class NodeControl {
   /** The nodes that a program still waits for. Its first start needs all copies of a dependency, a restart only one. */
   unmetDependenciesOf(id: NodeId): readonly NodeId[] {
     const { spec, state, retired, incarnation } = this.#node(id);
-    if (spec.program === undefined || state !== 'down' || retired) return [];
-    return spec.after.flatMap((copies) => {
+    if (state !== 'down' || retired) return [];
+    return (spec.after ?? []).flatMap((copies) => {
       const remaining = copies.filter((copy) => !this.#node(copy).retired);
       const unready = remaining.filter((copy) => !this.#node(copy).spec.program?.isReady);
       return incarnation === 0 || unready.length === remaining.length ? unready : [];
@@ -98,10 +105,7 @@ export class NodeControl {
         ),
     });
     node.host = host;
-    this.#runner.run(node, 'boot', '', () => {
-      node.machine = { kernel: spec.powerOn(host), runQueue };
-      node.process = node.machine.kernel;
-    });
+    this.#runner.powerOn(node, runQueue, () => spec.powerOn(host));
   }
 
   #bootProtocol(node: SimNode, spec: NodeSpec): void {
@@ -227,13 +231,13 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots nodes that are down, except retired ones and final readers. A process that got
-   * a disk error may stop serving, so it is restarted.
+   * Ends pauses and slowdowns, and boots participants that are down, except retired ones. A process that got a disk error may
+   * stop serving, so it is restarted.
    */
   heal(): void {
     this.#backoff.reset();
-    for (const node of this.#nodes) {
-      if (node === undefined || node.retired || node.spec.isOnlyForFinalRead) continue;
+    for (const node of this.#participants) {
+      if (node.retired) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);
       this.resume(node.id);
       if (node.hasDiskFailure) this.#crash(node);

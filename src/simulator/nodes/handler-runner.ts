@@ -9,7 +9,9 @@ import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
+import type { Machine } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
+import type { RunQueue } from './run-queue.ts';
 
 export class HandlerRunner {
   /** The host of the process whose handler runs; undefined between events. */
@@ -49,7 +51,7 @@ export class HandlerRunner {
     this.#handled = what;
     this.#name = name;
     this.runningHost = node.host;
-    guard.isGuarding = node.spec.program === undefined;
+    guard.isGuarding = node.machine === undefined;
     let returned: unknown;
     try {
       returned = handler();
@@ -134,6 +136,14 @@ export class HandlerRunner {
     for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
   }
 
+  /** Starts the kernel of a node. */
+  powerOn(node: SimNode, runQueue: RunQueue, createKernel: () => Machine): void {
+    this.runningHost = node.host;
+    node.machine = { kernel: createKernel(), runQueue };
+    node.process = node.machine.kernel;
+    this.run(node, 'boot', '', () => {});
+  }
+
   /** Ends the kernel of a node, if it has one. */
   powerOff(node: SimNode): void {
     const { machine } = node;
@@ -154,7 +164,7 @@ export class HandlerRunner {
   #recordThrown(thrown: unknown): void {
     guard.isGuarding = false;
     // The kernel is tutti's code, so its exception is not the program's fault.
-    if (this.#node?.spec.program !== undefined) throw thrown;
+    if (this.#node?.machine !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
     else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);

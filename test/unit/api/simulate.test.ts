@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError, loadProtocol, loadScenario, replay, shrink, simulate } from '../../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
-import { materialize, run } from '../../../src/run/index.ts';
+import { materialize, protocolSystem, run } from '../../../src/run/index.ts';
 import { registry } from '../../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
@@ -38,7 +38,7 @@ describe('simulate()', () => {
     if (protocol === undefined) throw new Error('there is a chat server');
     const { wallMs, timeline, notes, ...result } = run({
       scenario: preparedOf(twoPeople, small).scenario,
-      protocol,
+      system: protocolSystem(protocol),
       schedule: scheduleOfSeed('7'),
     });
     const simulated = simulate(twoPeople, { ...small, seed: 7 });
@@ -88,8 +88,8 @@ describe('simulate()', () => {
     const recorded = simulate(powerLoss, ackBeforeSync);
     expect(recorded.mutant).toBe('ack-before-sync');
     expect(recorded.verdict).toBe('violated');
-    const protocol = recorded.prepared.protocol;
-    const told = materialize({ scenario: recorded.prepared.scenario, protocol, schedule: scheduleOfSeed('1') });
+    const { system } = recorded.prepared;
+    const told = materialize({ scenario: recorded.prepared.scenario, system, schedule: scheduleOfSeed('1') });
     const again = simulate(powerLoss, { schedule: told });
     expect([again.seed, again.digest]).toEqual(['defaults', simulate(powerLoss).digest]);
   });

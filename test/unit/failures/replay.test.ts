@@ -2,14 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../../src/contract/index.ts';
 import { type Failure, failureOf } from '../../../src/failures/failure.ts';
 import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
-import { materialize, recordedDecisions } from '../../../src/run/index.ts';
+import { materialize, protocolSystem, recordedDecisions } from '../../../src/run/index.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../src/scenario/loader/prepare.ts';
 import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const { failure } = found;
-const prepared = mutantAsProtocol(found.prepared);
+const buggy = mutantAsProtocol(found.prepared);
+const prepared = { ...found.prepared, system: protocolSystem(buggy), mutant: undefined };
 
 /** The protocol, whose clients say one thing more to the server at `atUs`, who does not listen to it. */
 function chatty(protocol: Protocol, atUs: number): Protocol {
@@ -40,7 +41,7 @@ describe('a replay', () => {
   });
 
   it('reports a run that differs although the violation is the same, and the first different event', () => {
-    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000), fingerprint: '0' };
+    const changed = { ...prepared, system: protocolSystem(chatty(buggy, 15_000)), fingerprint: '0' };
     const replayed = replay(failure, changed);
     expect(replayed).toMatchObject({
       outcome: 'diverged',
@@ -133,7 +134,7 @@ describe('a replay', () => {
   });
 
   it('finds the difference only to within the checkpoints of the file', () => {
-    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000) };
+    const changed = { ...prepared, system: protocolSystem(chatty(buggy, 15_000)) };
     const exact = replay(failure, changed).divergence?.by ?? 0;
     const { checkpoints } = failure;
     const bytes = Buffer.from(checkpoints?.digests ?? '', 'base64');
@@ -156,7 +157,7 @@ describe('a replay', () => {
 
   it('reports no difference without checkpoints, or if they contradict the digest', () => {
     const { checkpoints: _, ...bare } = failure;
-    const changed = { ...prepared, protocol: chatty(prepared.protocol as Protocol, 15_000) };
+    const changed = { ...prepared, system: protocolSystem(chatty(buggy, 15_000)) };
     expect(replay(bare, changed)).toMatchObject({ outcome: 'diverged', divergence: undefined });
     expect(replay(bare, prepared).outcome).toBe('reproduced');
     expect(replay({ ...failure, digest: '0'.repeat(16) }, prepared)).toMatchObject({

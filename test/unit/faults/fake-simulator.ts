@@ -20,6 +20,7 @@ export class FakeSimulator implements SimulatorControl {
   readonly decisions: Decisions;
   readonly counters = new Counters(() => 0);
   readonly nodes: readonly (FakeNode | undefined)[];
+  readonly participants: readonly FakeNode[];
   readonly log: string[] = [];
   readonly #acts: { readonly atUs: number; readonly act: () => void }[] = [];
 
@@ -39,6 +40,7 @@ export class FakeSimulator implements SimulatorControl {
         return { id: index + 1, name, spec, state: 'up', incarnation: 1, retired: false };
       }),
     ];
+    this.participants = this.nodes.filter((node) => node !== undefined);
   }
 
   named(name: string): FakeNode {

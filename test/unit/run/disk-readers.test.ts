@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, DiskReader, DurableMessage, Protocol } from '../../../src/contract/index.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -24,7 +24,12 @@ function violationsWith(
     },
   };
   const scenario = { ...few, faults, limits: { ...few.limits, handlerMs } };
-  const { violations } = run({ scenario, protocol, schedule: scheduleOfSeed('1'), keepGoing: true });
+  const { violations } = run({
+    scenario,
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+    keepGoing: true,
+  });
   return violations.map(({ property, check, description }) => `${property}/${check}: ${description}`);
 }
 

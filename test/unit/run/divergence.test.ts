@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { execute, type RunOptions } from '../../../src/run/execution.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { type Execute, firstDivergence } from '../../../src/run/self-check.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
 // A run of more than 4096 events has a checkpoint for each second event, or fewer.
-const { scenario, protocol } = inlineScenario(
+const { scenario, system, protocol } = inlineScenario(
   'protocol: newsfeed, topology: { gateways: 1, clients: 12 }, network: { latency: lan }, workload: { broadcasts: 400 }',
 );
-const options: RunOptions = { scenario, protocol, schedule: scheduleOfSeed('1') };
+const options: RunOptions = { scenario, system, schedule: scheduleOfSeed('1') };
 
 /** When each event happens. */
 const times = new Map<number, number>();
@@ -22,7 +23,7 @@ const executed =
 
 /** The same run until its clock shows that time; then its first node does one thing more. */
 const laterTimer = (atUs: number): Partial<RunOptions> => ({
-  protocol: {
+  system: protocolSystem({
     ...protocol,
     layout: (topology) =>
       protocol.layout(topology).map((node, place) => ({
@@ -32,7 +33,7 @@ const laterTimer = (atUs: number): Partial<RunOptions> => ({
           return node.boot(host);
         },
       })),
-  },
+  }),
 });
 
 describe('two runs', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FaultBudgetTracker } from '../../../src/run/fault-budget.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -147,7 +147,7 @@ describe('a lone replica that falls silent because its disk rots', () => {
   );
   const judged = (badCopies: number) => {
     const other = { ...protocol, faultBudget: { badCopies, lostNodes: 0 } };
-    const { verdict, beyondBudget } = run({ scenario, protocol: other, schedule: scheduleOfSeed('2') });
+    const { verdict, beyondBudget } = run({ scenario, system: protocolSystem(other), schedule: scheduleOfSeed('2') });
     return { verdict, beyondBudget };
   };
 
@@ -162,7 +162,11 @@ describe('a run of rooms', () => {
     const { scenario, protocol } = inlineScenario(
       `protocol: rooms, heal: { within: 2s }, workload: { broadcasts: 40, every: 30ms, reads: 10 }, ${keys}`,
     );
-    const { verdict, beyondBudget } = run({ scenario, protocol, schedule: scheduleOfSeed('1') });
+    const { verdict, beyondBudget } = run({
+      scenario,
+      system: protocolSystem(protocol),
+      schedule: scheduleOfSeed('1'),
+    });
     return [verdict, ...beyondBudget];
   };
   const voters = (at: string, replicas: string) =>

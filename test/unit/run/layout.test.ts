@@ -7,8 +7,10 @@ import {
   type Protocol,
 } from '../../../src/contract/index.ts';
 import { SafeDiskReader } from '../../../src/run/disk-readers.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { buildNodeLayout, checkCommands, checkNodeNames, SetupError } from '../../../src/run/layout.ts';
 import type { FaultRule, Target } from '../../../src/scenario/index.ts';
+import type { SystemUnderTest } from '../../../src/simulator/index.ts';
 import { scenarioWith } from '../../support/results.ts';
 
 const topology = { shards: 1, replicas: 1, gateways: 0, clients: 1, rooms: [], retention: 1, settings: {} };
@@ -16,14 +18,14 @@ const boot = () => ({ receive: () => undefined });
 const server: NodeSpec = { name: 's1', role: 'replica', boot };
 const client: NodeSpec = { name: 'c1', role: 'client', boot };
 
-function protocolOf(nodes: () => readonly NodeSpec[], rest: Partial<Protocol> = {}): Protocol {
-  return { name: 'mine', summary: '', layout: nodes, ...rest };
+function systemOf(nodes: () => readonly NodeSpec[], rest: Partial<Protocol> = {}): SystemUnderTest {
+  return protocolSystem({ name: 'mine', summary: '', layout: nodes, ...rest });
 }
 
 describe('buildNodeLayout', () => {
   it('finds nodes by name, and lists clients in order', () => {
     const layout = buildNodeLayout(
-      protocolOf(() => [server, client]),
+      systemOf(() => [server, client]),
       topology,
     );
     expect([layout.nodeId('s1'), layout.nodeId('c1'), layout.nodeId('x')]).toEqual([1, 2, undefined]);
@@ -38,24 +40,24 @@ describe('buildNodeLayout', () => {
     ['a role that is none', () => [{ ...server, role: 'boss' as 'client' }], 'the role "boss"; roles are client'],
     ['no boot', () => [{ name: 's1', role: 'replica' } as unknown as NodeSpec], 'gives s1 no boot function'],
   ])('rejects %s', (_what, nodes, message) => {
-    expect(() => buildNodeLayout(protocolOf(nodes), topology)).toThrow(SetupError);
-    expect(() => buildNodeLayout(protocolOf(nodes), topology)).toThrow(message);
+    expect(() => buildNodeLayout(systemOf(nodes), topology)).toThrow(SetupError);
+    expect(() => buildNodeLayout(systemOf(nodes), topology)).toThrow(message);
   });
 
   it('reports why a protocol rejects a topology', () => {
     const wants = () => {
       throw new InvalidTopologyError('three replicas at least');
     };
-    expect(() => buildNodeLayout(protocolOf(wants), topology)).toThrow('mine: three replicas at least');
+    expect(() => buildNodeLayout(systemOf(wants), topology)).toThrow('mine: three replicas at least');
   });
 
   const fails = () => {
     throw new Error('no luck');
   };
-  it.each<[string, Protocol]>([
-    ['layout', protocolOf(fails)],
-    ['format', protocolOf(() => [{ ...server, initialFiles: fails }, client])],
-    ['diskReader', protocolOf(() => [server, client], { diskReader: fails })],
+  it.each<[string, SystemUnderTest]>([
+    ['layout', systemOf(fails)],
+    ['format', systemOf(() => [{ ...server, initialFiles: fails }, client])],
+    ['diskReader', systemOf(() => [server, client], { diskReader: fails })],
   ])('names the place where %s throws', (_what, protocol) => {
     expect(() => buildNodeLayout(protocol, topology)).toThrow(
       /^mine cannot be laid out: it throws Error: no luck \(.*layout.test.ts/,
@@ -66,9 +68,7 @@ describe('buildNodeLayout', () => {
     const spins = () => {
       for (;;);
     };
-    expect(() => buildNodeLayout(protocolOf(spins), topology, { timeLimitMs: 50 })).toThrow(
-      'it did not end within 50 ms',
-    );
+    expect(() => buildNodeLayout(systemOf(spins), topology, 50)).toThrow('it did not end within 50 ms');
   });
 
   it('returns no nodes after a banned call, even if its error was caught', () => {
@@ -79,7 +79,7 @@ describe('buildNodeLayout', () => {
       return new Map<string, Uint8Array>();
     };
     const { nodes, contractViolations } = buildNodeLayout(
-      protocolOf(() => [{ ...server, initialFiles }, client]),
+      systemOf(() => [{ ...server, initialFiles }, client]),
       topology,
     );
     expect(nodes).toEqual([]);
@@ -113,7 +113,7 @@ describe('SafeDiskReader', () => {
 
 describe('checkNodeNames', () => {
   const layout = buildNodeLayout(
-    protocolOf(() => [server, client]),
+    systemOf(() => [server, client]),
     topology,
   );
   const faulty = (fault: FaultRule) => () =>
@@ -136,7 +136,7 @@ describe('checkNodeNames', () => {
 
 describe('checkCommands', () => {
   const given = (name: string, commands?: Protocol['commands']) => () => {
-    const protocol = protocolOf(() => [server, client], commands && { commands });
+    const protocol = systemOf(() => [server, client], commands && { commands });
     const operation = { kind: 'command', name, arguments: {} } as const;
     const operations = [{ atUs: 1, node: 's1', operation }];
     checkCommands({ ...scenarioWith({ kind: 'held' }), operations }, buildNodeLayout(protocol, topology), protocol);

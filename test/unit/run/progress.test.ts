@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -20,7 +20,11 @@ it.each([
   const { scenario, protocol } = inlineScenario(`protocol: rooms, topology: { shards: 2, clients: 2, rooms: 1 },
     network: { latency: wan }, workload: { broadcasts: 100, every: 50ms, senders: [c1] },
     heal: { within: 3s }, deadlines: { response: 3s, delivery: 3s }, ${keys}`);
-  const { violations, reason, virtualUs } = run({ scenario, protocol, schedule: scheduleOfSeed('1') });
+  const { violations, reason, virtualUs } = run({
+    scenario,
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+  });
   expect({ violations, reason }).toEqual({ violations: [], reason: null });
   expect(virtualUs).toBeGreaterThan(10_000_000);
 });
@@ -29,5 +33,7 @@ it('repeats a probe that a client with a backlog refuses', () => {
   const { scenario, protocol } =
     inlineScenario(`protocol: rooms, topology: { clients: 1, rooms: 1 }, settings: { outbox: 1 },
     workload: { broadcasts: 1, every: 50ms }, faults: [{ at: 1ms, crash: replicas, restart: 1s }]`);
-  expect(run({ scenario, protocol, schedule: scheduleOfSeed('1') })).toMatchObject({ verdict: 'held' });
+  expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') })).toMatchObject({
+    verdict: 'held',
+  });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../src/contract/index.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -15,7 +15,7 @@ function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
   const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
   const { codec: _, ...plain } = protocol;
   const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
-  const { violations, reason } = run({ scenario, protocol: busy, schedule: scheduleOfSeed('1') });
+  const { violations, reason } = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
   return reason ?? violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
 }
 
@@ -63,5 +63,5 @@ it('a client of rooms stops asking for the messages of a deleted room', () => {
     inlineScenario(`protocol: rooms, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
     network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, refused: 100% },
     operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } }]`);
-  expect(run({ scenario, protocol, schedule: scheduleOfSeed('1') }).violations).toEqual([]);
+  expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).violations).toEqual([]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../src/protocols/rooms/index.ts';
 import { networkOf, topologyOf } from '../../../src/run/config.ts';
-import { knownNamesOf, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
 import { buildNodeLayout, nodesByRegionOf } from '../../../src/run/layout.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 import { registry } from '../../../src/scenario/loader/registry.ts';
@@ -17,7 +17,7 @@ function scenario(network: string) {
 
 function zones(regions: string) {
   const told = scenario(`{ regions: ${regions} }`);
-  const layout = buildNodeLayout(rooms, topologyOf(told, rooms));
+  const layout = buildNodeLayout(protocolSystem(rooms), topologyOf(told, rooms));
   const found = nodesByRegionOf(told, layout);
   const names = [...found].map(([region, ids]) => {
     return `${region}: ${ids.map((id) => layout.nodes[id - 1]?.name).join(' ')}`;
@@ -62,7 +62,7 @@ describe('an encoded wire', () => {
     const { codec, ...mute } = chatServer;
     expect(codec).toBeDefined();
     const told = { ...scenario('{ wire: encoded }'), protocol: 'chat-server' };
-    expect(() => run({ scenario: told, protocol: mute, schedule: scheduleOfSeed('1') })).toThrow(
+    expect(() => run({ scenario: told, system: protocolSystem(mute), schedule: scheduleOfSeed('1') })).toThrow(
       '`wire: encoded` needs a codec, and chat-server has none',
     );
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
-import { knownNamesOf, run } from '../../../src/run/index.ts';
+import { knownNamesOf, protocolSystem, run } from '../../../src/run/index.ts';
 import { parseScenario } from '../../../src/scenario/index.ts';
 import { registry } from '../../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -25,7 +25,7 @@ ${more}`;
   };
   const { violations } = run({
     scenario: parsed.scenario,
-    protocol: chatServer,
+    system: protocolSystem(chatServer),
     schedule: scheduleOfSeed('1'),
     tracer: { record },
   });

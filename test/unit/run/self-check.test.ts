@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AnyPacket, NodeSpec, Protocol } from '../../../src/contract/index.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -18,10 +18,10 @@ afterEach(() => {
   Reflect.deleteProperty(globalThis, 'told');
 });
 
-async function optionsFor(name: string): Promise<Omit<RunOptions, 'protocol'> & { protocol: Protocol }> {
+async function optionsFor(name: string): Promise<RunOptions & { protocol: Protocol }> {
   const { protocol, reloadProtocol } = loadProtocol(fixture(name));
   if (protocol === undefined) throw new Error(`${name} is sound when it is loaded`);
-  return { scenario, protocol, reloadProtocol, schedule: scheduleOfSeed('1') };
+  return { scenario, protocol, system: protocolSystem(protocol, { reloadProtocol }), schedule: scheduleOfSeed('1') };
 }
 
 describe('a self-check', () => {
@@ -76,7 +76,7 @@ describe('a self-check', () => {
     const crashing = inlineScenario(
       `protocol: chat-server, ${few}, faults: [{ at: 90ms, crash: replica, restart: 10ms }]`,
     );
-    const options = { ...crashing, protocol: forgetful, schedule: scheduleOfSeed('1') };
+    const options = { ...crashing, system: protocolSystem(forgetful), schedule: scheduleOfSeed('1') };
     const { divergence } = checkDeterminism(options, run(options));
     expect(divergence).toMatchObject({
       cause: 'shared',
@@ -101,7 +101,10 @@ describe('a self-check', () => {
     const { protocol, ...options } = await optionsFor('relay');
     const other: Protocol = { ...protocol, layout: (topology) => protocol.layout(topology).map(silenced) };
     let made = 0;
-    const once = { ...options, protocol, reloadProtocol: () => (made++ === 0 ? other : protocol) };
+    const once = {
+      ...options,
+      system: protocolSystem(protocol, { reloadProtocol: () => (made++ === 0 ? other : protocol) }),
+    };
     expect(checkDeterminism(once, run(once)).divergence).toEqual({ cause: 'unrepeatable', firstDifference: undefined });
   });
 });
@@ -116,8 +119,8 @@ describe('the protocol of a run', () => {
     const options = await optionsFor('counts-boots');
     const digests = [1, 2, 3].map(() => run(options).digest);
     expect(new Set(digests).size).toBe(1);
-    const { digest } = run({ ...options, reloadProtocol: undefined });
-    expect(run({ ...options, reloadProtocol: undefined }).digest).not.toBe(digest);
+    const { digest } = run({ ...options, system: protocolSystem(options.protocol) });
+    expect(run({ ...options, system: protocolSystem(options.protocol) }).digest).not.toBe(digest);
   });
 });
 

@@ -3,7 +3,7 @@ import type { AnyPacket, Host, Operation, Protocol } from '../../../src/contract
 import { chatServer } from '../../../src/protocols/chat-server/index.ts';
 import { rooms, roomsWith } from '../../../src/protocols/rooms/index.ts';
 import { correctRules } from '../../../src/protocols/rooms/state/rules.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { type Packet, relay } from '../../fixtures/protocols/relay.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
@@ -11,7 +11,11 @@ import { inlineScenario } from '../../support/inline-scenario.ts';
 const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';
 
 const outcome = (keys: string, protocol = rooms) =>
-  run({ ...inlineScenario(`protocol: rooms, ${few}, ${keys}`), protocol, schedule: scheduleOfSeed('1') });
+  run({
+    ...inlineScenario(`protocol: rooms, ${few}, ${keys}`),
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+  });
 
 const stuck = (...faults: readonly string[]) =>
   outcome(`heal: { within: 2s }, expect: stuck, faults: [${faults.join(', ')}]`);
@@ -71,7 +75,7 @@ describe('a stuck run without any failure', () => {
 
   const reasonOf = (protocol: Protocol) => {
     const { scenario } = inlineScenario('protocol: chat-server, topology: { clients: 3 }, heal: { within: 2s }');
-    return run({ scenario, protocol, schedule: scheduleOfSeed('1') }).reason;
+    return run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).reason;
   };
 
   it('names a delivered message without outcome, but none that was never sent', () => {

@@ -3,7 +3,7 @@ import type { AnyPacket, Process, Protocol } from '../../../src/contract/index.t
 import { failureOf } from '../../../src/failures/failure.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { shrink } from '../../../src/failures/shrink/index.ts';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { checkDeterminism } from '../../../src/run/self-check.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
@@ -42,8 +42,8 @@ function withDelay(protocol: Protocol, delay: (packet: number) => void): Protoco
 }
 
 const few = 'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5 }, limits: { handler: 100ms }';
-const { scenario, protocol } = inlineScenario(few);
-const options = { scenario, protocol, schedule: scheduleOfSeed('1') };
+const { scenario, system, protocol } = inlineScenario(few);
+const options = { scenario, system, schedule: scheduleOfSeed('1') };
 const undisturbed = run(options);
 
 /** Sleeps for longer than a handler may take, in the middle of the first execution. */
@@ -53,25 +53,25 @@ const sleepsOnce = (nth: number) => {
 
 describe('a run during which the machine sleeps', () => {
   it('has the same result', () => {
-    expect(run({ ...options, protocol: withDelay(protocol, sleepsOnce) })).toEqual(undisturbed);
+    expect(run({ ...options, system: protocolSystem(withDelay(protocol, sleepsOnce)) })).toEqual(undisturbed);
   });
 
   it('has the same result if the machine sleeps in every handler', () => {
     const dozes = withDelay(protocol, (nth) => sleep(nth % 40 === 0 ? 300 : 0));
-    expect(run({ ...options, protocol: dozes })).toEqual(undisturbed);
+    expect(run({ ...options, system: protocolSystem(dozes) })).toEqual(undisturbed);
   });
 
   it('has the same trace', () => {
     const traceOf = (under: Protocol) => {
       const entries: TraceEntry[] = [];
-      run({ ...options, protocol: under, tracer: { record: (entry) => entries.push(entry) } });
+      run({ ...options, system: protocolSystem(under), tracer: { record: (entry) => entries.push(entry) } });
       return entries;
     };
     expect(traceOf(withDelay(protocol, sleepsOnce))).toEqual(traceOf(protocol));
   });
 
   it('passes its self-check', () => {
-    const sleepy = { ...options, protocol: withDelay(protocol, sleepsOnce) };
+    const sleepy = { ...options, system: protocolSystem(withDelay(protocol, sleepsOnce)) };
     expect(checkDeterminism(sleepy, undisturbed)).toEqual({ seed: '1', divergence: undefined });
   });
 });
@@ -79,7 +79,7 @@ describe('a run during which the machine sleeps', () => {
 describe('a run with many slow handlers', () => {
   it('holds if each of them ends within the limit', () => {
     const slow = withDelay(protocol, (nth) => compute(nth < 20 ? 40 : 0));
-    expect(run({ ...options, protocol: slow })).toEqual(undisturbed);
+    expect(run({ ...options, system: protocolSystem(slow) })).toEqual(undisturbed);
   });
 });
 
@@ -87,13 +87,18 @@ describe('a failure, while the machine sleeps now and then', () => {
   const { mutant = '', ...given } = inlineScenario(`${forgetfulServer}, limits: { handler: 100ms }`);
   const forgetful = given.protocol.mutants?.[mutant]?.apply(given.protocol);
   if (forgetful === undefined) throw new Error(`there is no mutant "${mutant}"`);
-  const prepared = { ...given, mutant: undefined, protocol: forgetful, protocolSpecifier: './forgetful.ts' };
+  const prepared = {
+    ...given,
+    mutant: undefined,
+    system: protocolSystem(forgetful),
+    protocolSpecifier: './forgetful.ts',
+  };
   const failure = failureOf(prepared, scheduleOfSeed('1'), 'tutti 0');
   if (failure === undefined) throw new Error('seed 1 must fail');
   const sleepsOften = (nth: number) => {
     if (nth % 1000 === 7) sleep(200);
   };
-  const sleepy = { ...prepared, protocol: withDelay(forgetful, sleepsOften) };
+  const sleepy = { ...prepared, system: protocolSystem(withDelay(forgetful, sleepsOften)) };
 
   it('is reproduced', () => {
     expect(replay(failure, sleepy)).toEqual(replay(failure, prepared));

@@ -8,7 +8,7 @@ import { prepareText } from '../../support/failures.ts';
 /** `other` replaces the protocol of the scenario. */
 function notes(protocol: string, rest: string, other?: string): readonly string[] {
   const text = `{ summary: s, protocol: ${protocol}, topology: { replicas: 3, clients: 3 }, workload: { broadcasts: 3 }, ${rest} }`;
-  const { scenario, protocol: tried } = prepareText(
+  const { scenario, system: tried } = prepareText(
     { file: 'x.yaml', text },
     other === undefined ? {} : { protocol: other },
   ).prepared;

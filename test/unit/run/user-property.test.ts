@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Property, PropertyFactory } from '../../../src/contract/index.ts';
-import { run, SetupError } from '../../../src/run/index.ts';
+import { protocolSystem, run, SetupError } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -17,7 +17,11 @@ function runWith(given: Partial<PropertyFactory>): ReturnType<typeof run> {
     create: () => ({}),
     ...given,
   };
-  return run({ scenario, protocol: { ...protocol, properties: [factory] }, schedule: scheduleOfSeed('1') });
+  return run({
+    scenario,
+    system: protocolSystem({ ...protocol, properties: [factory] }),
+    schedule: scheduleOfSeed('1'),
+  });
 }
 
 function withProperty(property: Property): ReturnType<typeof run> {

@@ -1,6 +1,6 @@
 /** A fault that hits no node makes a run vacuous. */
 import { describe, expect, it } from 'vitest';
-import { run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import type { FaultAction, FaultRule, Target } from '../../../src/scenario/types.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
@@ -33,7 +33,11 @@ function under(act: FaultAction) {
     'protocol: chat-server, topology: { clients: 3 }, workload: { broadcasts: 20 }',
   );
   const rule: FaultRule = { timing: { kind: 'at', atUs: 100_000 }, atLeast: undefined, ...act };
-  return run({ scenario: { ...scenario, faults: [rule] }, protocol, schedule: scheduleOfSeed('1') });
+  return run({
+    scenario: { ...scenario, faults: [rule] },
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+  });
 }
 
 describe('a run whose fault hits no node is vacuous', () => {

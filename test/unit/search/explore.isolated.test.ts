@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { eventsToFailure } from '../../../src/search/batch/records.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
@@ -7,7 +8,7 @@ import { mergeShards } from '../../../src/search/shards.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
-import { failing, forgets } from '../../support/failures.ts';
+import { failing, forgets, protocolOfScenario } from '../../support/failures.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
@@ -101,7 +102,7 @@ describe('an exploration', () => {
     const plan = planOf({ a: 'protocol: rooms\nsometimes: [torn-tail-cut]' });
     stand.in = (task) => {
       const seed = task.kind === 'run' ? task.seed : '';
-      const names = plan.scenarios[0]?.prepared.protocol.sometimes ?? [];
+      const names = plan.scenarios[0]?.prepared.system.sometimes ?? [];
       const sometimes = new Map(seed === '5' ? names.map((name) => [name, 1]) : []);
       // The second test case is the mutation check.
       const violations = task.testCase === 1 ? [violationOf('persisted/lost')] : [];
@@ -126,11 +127,11 @@ describe('an exploration', () => {
   it('refuses a mutation check whose scenario is missing', async () => {
     const plan = planOf({ board: 'protocol: chat-server' });
     const scenarios = plan.scenarios.map(({ input, prepared }) => {
-      const { protocol } = prepared;
+      const protocol = protocolOfScenario(prepared);
       const [[name, mutant] = []] = Object.entries(protocol.mutants ?? {});
       if (name === undefined || mutant === undefined) throw new Error('it has mutants');
       const mutants = { [name]: { ...mutant, failsIn: { scenario: 'baord', seed: '1' } } };
-      return { input, prepared: { ...prepared, protocol: { ...protocol, mutants } } };
+      return { input, prepared: { ...prepared, system: protocolSystem({ ...protocol, mutants }) } };
     });
     const results = await runExploration({ ...plan, scenarios });
     expect(results.runs).toEqual([]);

@@ -14,7 +14,6 @@ function timesOf(fault: (nodes: NodeControl) => void, recovery: (nodes: NodeCont
   const node: SimNodeSpec = {
     name: 'server',
     role: 'server',
-    isOnlyForFinalRead: false,
     after: [],
     program: {} as ProgramStatus,
     powerOn(host) {

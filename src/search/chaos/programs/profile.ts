@@ -75,9 +75,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const programs = simulator.nodes.flatMap((node) =>
-    node?.spec.program && !node.spec.isOnlyForFinalRead ? [node] : [],
-  );
+  const programs = simulator.participants;
   const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
   const isWorkQueue = scenario.guarantees.to === 'one';
   const workers = isWorkQueue ? workersAmong(programs) : [];

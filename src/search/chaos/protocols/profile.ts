@@ -14,7 +14,7 @@ export interface Profile {
   readonly protocol: SystemUnderTest;
   /** The cluster, without generated faults. */
   readonly scenario: Scenario;
-  /** Without final readers. A fixed leader is never replaced. */
+  /** A fixed leader is never replaced. */
   readonly nodes: readonly Pick<SimNodeSpec, 'name' | 'role' | 'shard' | 'isFixedLeader'>[];
   /** From a broadcast to its first delivery. */
   readonly broadcastUs: number;
@@ -53,7 +53,7 @@ const minFailoverUs = 20_000;
 
 /** @throws SetupError if the protocol rejects the cluster. */
 export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
-  const { protocol, scenario } = options;
+  const { system: protocol, scenario } = options;
   // A leader that restarts at once may just continue. The others have to notice that it is gone.
   const downUs = scenario.topology.replicas > 1 && protocol.observes?.includes('becameLeader') ? 10_000_000 : 2_000;
   const profiling = new ProfilingRun();
@@ -74,7 +74,7 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     broadcastUs,
     usesDisks,
     packets,
-    nodes: simulator.nodes.flatMap((node) => node?.spec ?? []).filter(({ isOnlyForFinalRead }) => !isOnlyForFinalRead),
+    nodes: simulator.participants.map(({ spec }) => spec),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
     recoveryEvents: recoveryEventsOf(profiling, simulator),
     hasRecovered: profiling.failoverUs !== undefined,

@@ -21,7 +21,7 @@ import { drawOperations, drawWorkload } from './workload.ts';
  */
 export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragment {
   const random = RandomStream.ofSeed(seed);
-  const swarm = drawSwarmConfig(random.fork('swarm'), input.protocol);
+  const swarm = drawSwarmConfig(random.fork('swarm'), input.system);
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
@@ -74,7 +74,7 @@ interface Cluster {
 /** The protocol may reject sizes and settings, and the scenario may name nodes that a small cluster lacks. */
 function drawCluster(random: RandomStream, input: ChaosInput, swarm: SwarmConfig): Cluster {
   const { chaos: _, ...stated } = input.data;
-  const { protocol } = input;
+  const { system: protocol } = input;
   for (let attempt = 0; attempt < 2 * attempts; attempt++) {
     const data = withDrawn(stated, {
       topology: attempt < attempts ? drawTopology(random.fork(`topology ${attempt}`), protocol, swarm) : {},
@@ -106,9 +106,9 @@ function tryCluster(data: ScenarioFragment, input: ChaosInput): Cluster | undefi
 }
 
 /** Whether the protocol accepts the cluster, and creates every node that the scenario names. */
-function hasNamedNodes({ scenario, protocol, contractViolations = [] }: ChaosInput): boolean {
+function hasNamedNodes({ scenario, system }: ChaosInput): boolean {
   try {
-    const layout = buildNodeLayout(protocol, topologyOf(scenario, protocol), { violationsAtLoad: contractViolations });
+    const layout = buildNodeLayout(system, topologyOf(scenario, system));
     checkNodeNames(scenario, layout);
     nodesByRegionOf(scenario, layout);
     return true;

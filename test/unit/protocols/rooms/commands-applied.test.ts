@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeSpec, Operation, Protocol } from '../../../../src/contract/index.ts';
-import { run } from '../../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
 
@@ -32,7 +32,11 @@ function checksOf(operations: readonly string[], faults = '', mistakenFor?: Comm
   });
   const layout: Protocol['layout'] = (topology) =>
     protocol.layout(topology).map((spec) => (['gw2', 's1r2'].includes(spec.name) ? mistaken(spec) : spec));
-  const { violations, reason } = run({ scenario, protocol: { ...protocol, layout }, schedule: scheduleOfSeed('1') });
+  const { violations, reason } = run({
+    scenario,
+    system: protocolSystem({ ...protocol, layout }),
+    schedule: scheduleOfSeed('1'),
+  });
   return reason === null ? violations.map(({ property, check }) => `${property}/${check}`) : [reason];
 }
 
