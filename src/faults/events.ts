@@ -5,7 +5,7 @@
 import type { NodeId } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
 import type { EventPattern, FaultRule, Target } from '../scenario/types.ts';
-import { isCompletedSync, type TraceEntry } from '../simulator/index.ts';
+import { isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
 
 /** The rule with index `rule` is triggered for the `nth` time. `eventNode` is the node at which the event happened. */
 export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
@@ -93,7 +93,7 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
       return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
     case 'sometimes': {
       if (what !== 'observe' || name !== 'sometimes') return false;
-      return (detail as readonly unknown[])[0] === pattern.name && isAt(pattern.of, node);
+      return detail[0] === pattern.name && isAt(pattern.of, node);
     }
     // `detail` is the error of a failed write.
     case 'wrote':
@@ -102,7 +102,7 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
       return isCompletedSync(entry) && isAt(pattern.of, node);
     default: {
       if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
-      if ((detail as { readonly kind: string }).kind !== pattern.packet) return false;
+      if (packetOf(entry)?.kind !== pattern.packet) return false;
       const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
       return isAt(pattern.from, from) && isAt(pattern.to, to);
     }
@@ -136,12 +136,12 @@ export class EventNames {
     switch (what) {
       case 'receive':
       case 'corrupt':
-        return `${at} receives ${kindOf(detail)} from ${this.#nameOf(other)}`;
+        return `${at} receives ${detail.kind} from ${this.#nameOf(other)}`;
       case 'send':
       case 'lost':
       case 'duplicate':
       case 'straggler':
-        return `${at} ${what === 'send' ? 'sends' : what} ${kindOf(detail)} to ${this.#nameOf(other)}`;
+        return `${at} ${what === 'send' ? 'sends' : what} ${detail.kind} to ${this.#nameOf(other)}`;
       case 'observe':
         return `${at} observes ${name}`;
       case 'timer':
@@ -149,13 +149,9 @@ export class EventNames {
       case 'disk':
         return `${at} disk ${name}`;
       case 'operation':
-        return `${at} performs ${kindOf(detail)}`;
+        return `${at} performs ${detail.kind}`;
       default:
         return `${at} ${what}`;
     }
   }
-}
-
-function kindOf(detail: unknown): string {
-  return (detail as { readonly kind: string }).kind;
 }

@@ -1,5 +1,5 @@
 /** Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the protocol. */
-import type { DiskReader, Message, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
+import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
 import { mentions } from '../report/timeline/mentions.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
@@ -78,15 +78,13 @@ function messageOfViolation(
   { room, position, messageId }: Violation,
   entries: readonly TraceEntry[],
 ): ViolatedMessage | undefined {
-  const reports = entries.filter(
-    ({ what, name }) => what === 'observe' && (name === 'applied' || name === 'delivered'),
+  const details = entries.flatMap(({ what, name, detail }) =>
+    what === 'observe' && (name === 'applied' || name === 'delivered') ? [detail] : [],
   );
-  // Protocol code may report anything, even a position without a message.
-  const details = reports.map(({ detail }) => detail as readonly [RoomId, number, Message?]);
   const first = details.find(([where, at]) => where === room && at === position);
-  const known = first?.[2]?.id ?? messageId;
+  const known = first?.[2].id ?? messageId;
   if (known === undefined) return undefined;
-  const positioned = first ?? details.find(([, , message]) => message?.id === known);
+  const positioned = first ?? details.find(([, , message]) => message.id === known);
   return { messageId: known, room: positioned?.[0] ?? room, position: positioned?.[1] };
 }
 
@@ -128,8 +126,7 @@ function decisiveEventOf(
 function showsMessage({ what, name, detail }: TraceEntry, { messageId, room, position }: ViolatedMessage): boolean {
   if (what === 'receive' || what === 'operation') return mentions(detail, messageId);
   if (what !== 'observe') return false;
-  const [where, at] = detail as readonly unknown[];
-  if (name === 'restored') return where === room && position !== undefined && Number(at) >= position;
+  if (name === 'restored') return detail[0] === room && position !== undefined && detail[1] >= position;
   return name === 'applied' && mentions(detail, messageId);
 }
 

@@ -2,17 +2,15 @@
 import type { ClusterStatus, StallReason, UnfinishedBroadcast } from '../checker/index.ts';
 import {
   type AnyPacket,
-  type ContractViolation,
   type Message,
   type MessageId,
   type NodeId,
-  type ObservationName,
   type Operation,
   observations,
   type RoomId,
 } from '../contract/index.ts';
 import { formatDuration, formatFraction } from '../scenario/index.ts';
-import type { ClockChange, DiskEvent, TraceEntry } from '../simulator/index.ts';
+import type { ClockChange, EntryOf, Links, TraceEntry } from '../simulator/index.ts';
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
@@ -39,12 +37,14 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'disk':
       return describeDiskOperation(entry, node);
     case 'operation':
-      return `${node} is asked to ${describeOperation(entry.detail as Operation)}`;
+      return `${node} is asked to ${describeOperation(entry.detail)}`;
     case 'boot':
       return `${node} boots`;
     case 'crash':
       if (entry.name === 'SIGKILL') return `${node} has not exited in time, and gets SIGKILL`;
       return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
+    case 'exit-reason':
+      return `${node} ${firstLine(`ends with ${entry.detail}`)}`;
     case 'signal':
       return `${node} gets ${entry.name}`;
     case 'power-loss':
@@ -61,7 +61,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'retire':
       return `${node} is retired: nothing restarts or repairs it`;
     case 'clock':
-      return describeClockChange(entry.detail as ClockChange, node);
+      return describeClockChange(entry.detail, node);
     case 'cut':
       return `links are cut: ${describeLinks(entry.detail, nameOf)}`;
     case 'link-restored':
@@ -75,21 +75,20 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'heal':
       return 'everything is healed, except retired nodes';
     case 'violation':
-      return (entry.detail as ContractViolation).description;
+      return entry.detail.description;
     case 'observe':
-      if (entry.name === 'printed') return `${node} ${describeOutput(entry.detail)}`;
+      if (entry.name === 'printed') return `${node} prints: ${firstLine(entry.detail[0])}`;
       return `${node} reports ${entry.name}${describeReport(entry, nameOf)}`;
   }
 }
 
-/** `detail` is the error of the operation. */
-function describeDiskOperation({ name, detail, diskArguments: [file] = [] }: TraceEntry, node: string): string {
+function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<'disk'>, node: string): string {
   const operation = file === undefined ? name : `${name} of ${file}`;
   return `${node}: the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
 }
 
-function describeDiskFault({ name, detail }: TraceEntry, node: string): string {
-  switch (name as DiskEvent) {
+function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string): string {
+  switch (name) {
     case 'stall':
       return `the disk of ${node} stalls`;
     case 'stall-end':
@@ -105,11 +104,10 @@ function describeDiskFault({ name, detail }: TraceEntry, node: string): string {
   }
 }
 
-function describeSlowdown({ what, name, detail }: TraceEntry, node: string): string {
+function describeSlowdown({ what, name, detail }: EntryOf<'degrade' | 'slowdown-end'>, node: string): string {
   if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
-  const { costUs } = detail as { costUs: number };
-  const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(costUs)}`;
+  const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(detail.costUs)}`;
   return `${node} ${name === 'slow' ? 'is slow' : 'reads slowly'}: ${each}`;
 }
 
@@ -130,7 +128,7 @@ function describeClockChange(change: ClockChange, node: string): string {
   }
 }
 
-function describeLoss({ name, detail }: TraceEntry, from: string, to: string): string {
+function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: string): string {
   const packet = `${describePacket(detail)} from ${from}`;
   if (name === 'drop') return `the network loses ${packet} to ${to}`;
   if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
@@ -144,17 +142,13 @@ export function printable(line: string): string {
   return line.replaceAll('\0', '\\0').replace(/\p{Cc}/gu, ' ');
 }
 
-function describeOutput(detail: unknown): string {
-  const [text, kind] = detail as readonly [string, 'note'?];
-  const [line = ''] = text.trim().split('\n', 1);
-  const shown = truncateText(printable(line), 120);
-  // A note is tutti's own remark about the program.
-  return kind === 'note' ? shown : `prints: ${shown}`;
+function firstLine(output: string): string {
+  const [line = ''] = output.trim().split('\n', 1);
+  return truncateText(printable(line), 120);
 }
 
 /** A packet's own `summary` if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
-function describePacket(packet: unknown): string {
-  const { kind, summary, ...rest } = packet as AnyPacket & Record<string, unknown>;
+function describePacket({ kind, summary, ...rest }: AnyPacket): string {
   if (typeof summary === 'string') return summary;
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)
@@ -184,10 +178,10 @@ function describeOperation(operation: Operation): string {
 }
 
 /** The arguments of an observation. */
-function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
-  const kinds = observations[name as ObservationName].arguments.map(([, kind]) => kind);
+function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): string {
+  const kinds = observations[name].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
-  const text = (detail as readonly unknown[]).flatMap((value, nth) => {
+  const text = [...detail].flatMap((value, nth) => {
     // A system without positions reports 0.
     if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
     return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
@@ -195,8 +189,7 @@ function describeReport({ name, detail }: TraceEntry, nameOf: NameOf): string {
   return text.length === 0 ? '' : ` ${truncateText(text.join(' '), 90)}`;
 }
 
-function describeLinks(detail: unknown, nameOf: NameOf): string {
-  const { from, to } = detail as { from: readonly NodeId[]; to: readonly NodeId[] };
+function describeLinks({ from, to }: Links, nameOf: NameOf): string {
   return `${describeNodes(from, nameOf)} to ${describeNodes(to, nameOf)}`;
 }
 

@@ -77,7 +77,7 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
   const [, room, position] = /^(.+)#(\d+)$/.exec(followed) ?? [];
   if (room === undefined) return ({ detail }: TraceEntry) => mentions(detail, followed);
   const isAtPosition = ({ what, detail }: TraceEntry) => {
-    const [where, at] = what === 'observe' ? (detail as readonly unknown[]) : [];
+    const [where, at] = what === 'observe' ? detail : [];
     return where === room && at === Number(position);
   };
   const ids = new Set(entries.flatMap((entry) => (isAtPosition(entry) ? messageIdsIn(entry) : [])));
@@ -85,10 +85,8 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
 }
 
 /** The ids of the messages in an `observe` entry. */
-function messageIdsIn({ detail }: TraceEntry): readonly string[] {
-  return (detail as readonly unknown[]).flatMap((value) =>
-    typeof value === 'object' && value !== null && 'id' in value ? [String(value.id)] : [],
-  );
+function messageIdsIn({ what, name, detail }: TraceEntry): readonly string[] {
+  return what === 'observe' && (name === 'delivered' || name === 'applied') ? [detail[2].id] : [];
 }
 
 /** Whether an entry happens at the node, or on one of its links. `heal` concerns every node. */

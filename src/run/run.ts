@@ -217,8 +217,10 @@ function traceUntilTimeout(violation: Violation, options: RunOptions) {
   const traced = traceUntil(violation, withShortHandlerLimit(options));
   if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
   // The violation in this trace names the short limit, and the user knows only the configured one.
-  const detail = { check: violation.check, description: violation.description };
-  const entries = traced.entries.map((entry) => (entry.what === 'violation' ? { ...entry, detail } : entry));
+  const { description } = violation;
+  const entries = traced.entries.map((entry) =>
+    entry.what === 'violation' ? { ...entry, detail: { ...entry.detail, description } } : entry,
+  );
   return { ...traced, entries };
 }
 

@@ -102,10 +102,10 @@ export class EventDispatcher {
     }
     // A program's node is off only without power: its kernel takes packets after the program exits.
     if (node.isOff) {
-      log.trace('lost', from, node.id, cause, packet, 'down');
+      log.trace({ what: 'lost', name: 'down', detail: packet }, from, node.id, cause);
       return;
     }
-    log.recordEvent(eventKinds.receive, node.id, from, contentHash, cause, packet);
+    log.recordArrival(eventKinds.receive, node.id, from, contentHash, cause, packet);
     if (this.#transport.isTampered(log.event, packet, contentHash)) this.#reportTampering(from, packet);
     if (node.process !== undefined) this.#runner.receive(node, from, packet);
   }
@@ -113,11 +113,11 @@ export class EventDispatcher {
   #deliverEncoded(node: SimNode, from: NodeId, encoded: EncodedPacket, contentHash: number, cause: number): void {
     const log = this.#log;
     if (node.isOff) {
-      log.trace('lost', from, node.id, cause, encoded.packet, 'down');
+      log.trace({ what: 'lost', name: 'down', detail: encoded.packet }, from, node.id, cause);
       return;
     }
     const kind = encoded.isCorrupt ? eventKinds.corrupt : eventKinds.receive;
-    log.recordEvent(kind, node.id, from, contentHash, cause, encoded.packet);
+    log.recordArrival(kind, node.id, from, contentHash, cause, encoded.packet);
     if (node.process === undefined) return;
     const packet = this.#transport.wire?.decode(node, encoded, contentHash);
     if (packet !== undefined) this.#runner.receive(node, from, packet);
@@ -126,7 +126,7 @@ export class EventDispatcher {
 
   #fireTimer(node: SimNode, timer: Timer): void {
     if (this.#timers.takeIfDue(timer)) {
-      this.#log.recordEvent(eventKinds.timer, node.id, 0, timer.nameHash, timer.cause, undefined, timer.name);
+      this.#log.recordEvent({ what: 'timer', name: timer.name }, node.id, 0, timer.nameHash, timer.cause);
       this.#runner.run(node, 'timer', timer.name, timer.fire);
     }
     if (node.timers === undefined) this.#timers.release(timer);
@@ -137,16 +137,8 @@ export class EventDispatcher {
     const { incarnation, cause } = this.#completions.get(slot);
     const outcome = this.#completeDiskOperation(node, slot);
     if (outcome === undefined) return;
-    this.#log.recordEvent(
-      eventKinds.disk,
-      node.id,
-      0,
-      outcome.contentHash,
-      cause,
-      outcome.failure,
-      outcome.kind,
-      outcome.diskArguments,
-    );
+    const { kind, failure, diskArguments, contentHash } = outcome;
+    this.#log.recordEvent({ what: 'disk', name: kind, detail: failure, diskArguments }, node.id, 0, contentHash, cause);
     if (node.process !== undefined && node.awaitsDisk(incarnation)) {
       this.#runner.run(node, 'disk completion', '', outcome.done);
     }

@@ -1,6 +1,6 @@
 /** The deterministic simulator of nodes, network, disks and clocks. The `…Control` types inject faults. */
-export type { ClockChange, ClockControl } from './control/clocks.ts';
-export type { DiskControl, DiskEvent } from './control/disks.ts';
+export type { ClockControl } from './control/clocks.ts';
+export type { DiskControl } from './control/disks.ts';
 export type { LinkControl } from './control/links.ts';
 export type { NodeControl } from './control/nodes.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
@@ -8,8 +8,22 @@ export type { DiskDamage, DurableChangeListener } from './disk/context.ts';
 export type { PowerLossDecisions } from './disk/disk.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';
-export { eventKinds, isCompletedSync, type TraceEntry, type Tracer } from './engine/events.ts';
+export { eventKinds } from './engine/events.ts';
 export { latencyDistribution } from './engine/latency.ts';
+export {
+  type ClockChange,
+  diskArgumentsOf,
+  type EntryOf,
+  isCompletedSync,
+  isObservation,
+  isPacketEntry,
+  type Links,
+  operationOf,
+  type PacketEntry,
+  packetOf,
+  type TraceEntry,
+  type Tracer,
+} from './engine/trace.ts';
 export type { Clog, Cut, GreyLink, GreyStrength, LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { Machine, MachineHost } from './nodes/machine.ts';

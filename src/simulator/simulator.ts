@@ -17,7 +17,7 @@ import { noFaults } from './disk/operations.ts';
 import { EventDispatcher } from './dispatcher.ts';
 import { type Counters, EventLog, type RunObserver } from './engine/event-log.ts';
 import { EventQueue } from './engine/event-queue.ts';
-import { eventKinds, type Tracer } from './engine/events.ts';
+import type { Tracer } from './engine/trace.ts';
 import { FloodDetector } from './flood-detector.ts';
 import { Network, type NetworkModel } from './network/packet-fate.ts';
 import { Transport } from './network/transport.ts';
@@ -217,7 +217,7 @@ export class Simulator {
     const node = this.node(id);
     if (node.state !== 'up') return false;
     const contentHash = this.#transport.sealer.seal(operation);
-    this.#log.recordEvent(eventKinds.operation, id, 0, contentHash, 0, operation);
+    this.#log.recordEvent({ what: 'operation', detail: operation }, id, 0, contentHash);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
     // The operation keeps a slow node busy, which delays its queued events.
@@ -227,7 +227,7 @@ export class Simulator {
 
   /** Ends all faults and boots every node that is down. Retired nodes are skipped. */
   heal(): void {
-    this.#log.recordEvent(eventKinds.heal, 0, 0, 0);
+    this.#log.recordEvent({ what: 'heal' }, 0, 0, 0);
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));
     this.disks.heal();
     this.clocks.heal();

@@ -10,7 +10,7 @@ import type { RunOptions } from '../../src/run/index.ts';
 import { protocolSystem } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
-import type { TraceEntry } from '../../src/simulator/engine/events.ts';
+import type { TraceEntry } from '../../src/simulator/engine/trace.ts';
 import { packetId } from '../../src/simulator/random/decision-id.ts';
 import { hashText, scheduleOfSeed, uniformBelow } from '../../src/simulator/random/index.ts';
 import { shipped } from './shipped.ts';

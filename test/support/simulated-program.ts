@@ -4,6 +4,7 @@ import type { ProgramPlan } from '../../src/scenario/types.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 import { type TestSimulator, testSimulator } from './test-simulator.ts';
+import { outputOf } from './trace.ts';
 
 export interface SimulatedProgram extends TestSimulator {
   /** The lines that it has printed until now. */
@@ -37,8 +38,9 @@ export function simulatedProgram(
   const initialFiles = layout.map((node) => node.initialFiles?.());
   const printed: string[] = [];
   const tracer = {
-    record({ name, detail }: TraceEntry) {
-      if (name === 'printed') printed.push(String((detail as readonly unknown[])[0]).trimEnd());
+    record(entry: TraceEntry) {
+      const output = outputOf(entry);
+      if (output !== undefined) printed.push(output.trimEnd());
     },
   };
   const made = testSimulator([() => ({ receive: () => undefined })], {

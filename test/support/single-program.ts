@@ -4,6 +4,7 @@ import { type RunResult, run } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { outputOf } from './trace.ts';
 
 export interface LoneOptions {
   readonly seed?: number;
@@ -40,8 +41,9 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
   const prepared = prepare({ file: join(folder, 'tutti.yaml'), text });
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const printed: string[] = [];
-  const record = ({ name, detail }: TraceEntry) => {
-    if (name === 'printed') printed.push(String((detail as readonly unknown[])[0]));
+  const record = (entry: TraceEntry) => {
+    const output = outputOf(entry);
+    if (output !== undefined) printed.push(output);
   };
   const result = run({ ...runOptionsOf(prepared, scheduleOfSeed(String(seed))), tracer: { record } });
   const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;

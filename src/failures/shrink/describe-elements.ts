@@ -1,5 +1,6 @@
 /** Puts the elements of a run into words. */
 import type { Operation } from '../../contract/index.ts';
+import { isTcpPacket } from '../../report/timeline/mentions.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -19,7 +20,8 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
   const descriptions = new Map<string, string>();
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
     const faultEntries = entries.filter(
-      ({ event, what, other }) => event > after && event <= until && what !== 'observe' && other === 0,
+      ({ event, what, other }) =>
+        event > after && event <= until && what !== 'observe' && what !== 'exit-reason' && other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
     // A burst has no event of its own.
@@ -52,8 +54,8 @@ function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): Readonl
   const counts = new Map<string, number>();
   const segments = new Map<string, string>();
   for (const { what, node, other, detail } of entries) {
-    if (what !== 'send') continue;
-    const { kind, connection, summary } = detail as Readonly<Record<string, string>>;
+    if (what !== 'send' || !isTcpPacket(detail)) continue;
+    const { kind, connection, summary } = detail;
     const stream = `send ${nodeName(node)}>${nodeName(other)} ${kind} ${connection}`;
     const nth = (counts.get(stream) ?? 0) + 1;
     counts.set(stream, nth);

@@ -172,7 +172,7 @@ export class ProgramMachine implements Machine<Packet> {
     const restartUs = signal?.[1] ?? this.#options.restartUs;
     this.#endProcess();
     diagnostics.exited(exit, restartUs !== undefined, this.#host.nowUs());
-    this.#host.note(`ends with ${diagnostics.exitReason}`);
+    this.#host.reportExitReason(`${diagnostics.exitReason}`);
     if (mayExit) return;
     const hasFailed = signal === undefined && exit.code !== 0;
     // Without a supervisor, the crash is a violation.

@@ -2,9 +2,9 @@
  * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`. A result's
  * `timeline` has only the causes of the failure.
  */
-import type { NodeId, Operation } from '../../contract/index.ts';
+import type { NodeId } from '../../contract/index.ts';
 import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
-import type { SimNode, Simulator, TraceEntry } from '../../simulator/index.ts';
+import { eventKinds, operationOf, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { failureTitle, formatCount, pluralize } from '../index.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
@@ -37,9 +37,9 @@ export function recordDiagram(
   const { recorder } = lastEvent < result.events ? recordUntil(lastEvent) : whole;
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
-  const { columns, messageIds, spans, entries } = recorder;
+  const { columns, messageIds, spans, entries, unsynced } = recorder;
   const { timeline: steps } = causesOf(options, result);
-  const rows = rowsOf(entries, { columns, nameOf, messageIds, timeline: steps });
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, unsynced, timeline: steps });
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
@@ -76,10 +76,11 @@ class Recorder {
   readonly columns = new Map<NodeId, number>();
   readonly messageIds = new Set<string>();
   readonly spans: OpenSpan[] = [];
+  readonly unsynced = new Map<number, string>();
   readonly #limits: DiagramLimits;
   readonly #involvedNodes: readonly string[];
-  /** The spans that have not ended. The key matches a span with the event that ends it. */
-  #open: { readonly key: string; readonly span: OpenSpan }[] = [];
+  /** The spans that have not ended, each with the entry that began it. */
+  #open: { readonly start: TraceEntry; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;
   #simulator: Simulator | undefined;
@@ -112,7 +113,7 @@ class Recorder {
 
   record(entry: TraceEntry): void {
     const { what, node, other } = entry;
-    const operation = what === 'operation' ? (entry.detail as Operation) : undefined;
+    const operation = operationOf(entry);
     if (operation?.kind === 'broadcast') this.messageIds.add(operation.message.id);
     const isShown = (id: NodeId) => id === 0 || this.columns.has(id);
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
@@ -120,7 +121,8 @@ class Recorder {
     if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
     this.#trackSpans(entry);
     this.#count++;
-    this.#entries.push(what === 'power-loss' ? { ...entry, name: this.#unsyncedOn(node) } : entry);
+    this.#entries.push(entry);
+    if (what === 'power-loss') this.unsynced.set(entry.event, this.#unsyncedOn(node));
     if (this.#entries.length >= 2 * this.#limits.entries) this.#entries = this.#entries.slice(-this.#limits.entries);
   }
 
@@ -132,63 +134,45 @@ class Recorder {
     return parts.length === 0 ? 'all written data was synced' : `not synced: ${parts.join(', ')}`;
   }
 
-  #trackSpans({ what, node, name, detail, event }: TraceEntry): void {
-    const begin = (kind: Span['kind'], key: string, ids: readonly NodeId[] = [node]) => {
-      const span = { kind, nodes: ids.flatMap((id) => this.columns.get(id) ?? []), fromEvent: event };
-      this.spans.push(span);
-      this.#open.push({ key, span });
-    };
-    const end = (isOver: (key: string, nth: number) => boolean) => {
-      for (const [nth, { key, span }] of this.#open.entries()) if (isOver(key, nth)) span.toEvent = event;
-      this.#open = this.#open.filter(({ span }) => span.toEvent === undefined);
-    };
-    switch (what) {
-      case 'crash':
-      case 'power-loss':
-      case 'wipe': // The node is lost with its disk.
-        end((key) => key.startsWith(`process ${node} `));
-        begin('down', `process ${node} down`);
-        break;
-      case 'boot':
-        end((key) => key === `process ${node} down`);
-        break;
-      case 'pause':
-      case 'degrade': // A slowdown, until `slowdown-end`.
-        begin('slow', `process ${node} ${name}`);
-        break;
-      case 'resume':
-      case 'slowdown-end':
-        end((key) => key === `process ${node} ${name}`);
-        break;
-      case 'operation':
-        if ((detail as Operation).kind === 'disconnect') begin('slow', `process ${node} offline`);
-        if ((detail as Operation).kind === 'connect') end((key) => key === `process ${node} offline`);
-        break;
-      case 'disk-fault':
-        // The key has the name of the event that ends the fault.
-        if (name === 'stall' || name === 'full') begin('slow', `disk ${node} ${name}-end`);
-        else end((key) => key === `disk ${node} ${name}`);
-        break;
-      case 'cut':
-      case 'clog':
-      case 'grey': {
-        const { from, to } = detail as { from: NodeId[]; to: NodeId[] };
-        begin(
-          'link',
-          JSON.stringify(detail),
-          (from.length - to.length || (from[0] ?? 0) - (to[0] ?? 0)) < 0 ? from : to,
-        );
-        break;
-      }
-      case 'link-restored': {
-        // One link fault ends. The same links may have several faults at once.
-        const first = this.#open.findIndex(({ key }) => key === JSON.stringify(detail));
-        end((_, nth) => nth === first);
-        break;
-      }
-      case 'heal':
-        // All faults end. A node that is down stays down until it boots.
-        end((key) => !key.endsWith(' down'));
-    }
+  #trackSpans(entry: TraceEntry): void {
+    const ended = this.#open.filter(({ start }) => endsSpan(entry, start));
+    // The same links may have several faults at once, and each has its own end.
+    for (const { span } of entry.what === 'link-restored' ? ended.slice(0, 1) : ended) span.toEvent = entry.event;
+    if (ended.length > 0) this.#open = this.#open.filter(({ span }) => span.toEvent === undefined);
+    const kind = spanKindOf(entry);
+    if (kind === undefined) return;
+    const nodes = spannedNodes(entry).flatMap((id) => this.columns.get(id) ?? []);
+    const span = { kind, nodes, fromEvent: entry.event };
+    this.spans.push(span);
+    this.#open.push({ start: entry, span });
   }
+}
+
+/** Undefined if the entry begins no span. */
+function spanKindOf({ what, name, detail }: TraceEntry): Span['kind'] | undefined {
+  if (eventKinds[what].endsProcess) return 'down';
+  if (eventKinds[what].fault === 'link') return 'link';
+  if (what === 'operation') return detail.kind === 'disconnect' ? 'slow' : undefined;
+  if (what === 'disk-fault') return name === 'stall' || name === 'full' ? 'slow' : undefined;
+  return what === 'pause' || what === 'degrade' ? 'slow' : undefined;
+}
+
+/** For a link fault, the smaller side. */
+function spannedNodes({ what, node, detail }: TraceEntry): readonly NodeId[] {
+  if (what !== 'cut' && what !== 'clog' && what !== 'grey') return [node];
+  const { from, to } = detail;
+  return (from.length - to.length || (from[0] ?? 0) - (to[0] ?? 0)) < 0 ? from : to;
+}
+
+function endsSpan({ what, node, name, detail }: TraceEntry, start: TraceEntry): boolean {
+  const kind = spanKindOf(start);
+  // A node that is down stays down until it boots.
+  if (what === 'heal') return kind !== 'down';
+  if (kind === 'link') return what === 'link-restored' && JSON.stringify(detail) === JSON.stringify(start.detail);
+  if (node !== start.node) return false;
+  if (start.what === 'disk-fault') return what === 'disk-fault' && name === `${start.name}-end`;
+  if (eventKinds[what].endsProcess) return true;
+  if (start.what === 'pause') return what === 'resume';
+  if (start.what === 'degrade') return what === 'slowdown-end' && name === start.name;
+  return start.what === 'operation' ? what === 'operation' && detail.kind === 'connect' : what === 'boot';
 }

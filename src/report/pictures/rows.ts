@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import { describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
-import { eventKinds, type TraceEntry } from '../../simulator/engine/events.ts';
+import { eventKinds, isPacketEntry, operationOf, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
 import { shorten } from './diagram.ts';
 import type { Row } from './diagram-data.ts';
 
@@ -13,6 +13,8 @@ interface RowContext {
   readonly nameOf: NameOf;
   /** The ids of all messages of the run. */
   readonly messageIds: ReadonlySet<string>;
+  /** For each power loss, by its event: the data that was not synced, in words. */
+  readonly unsynced: ReadonlyMap<number, string>;
   /** The events that led to the violation. */
   readonly timeline: readonly TimelineStep[];
 }
@@ -44,7 +46,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
       continue;
     }
-    const request = what === 'operation' ? (entry.detail as { kind: string }).kind : undefined;
+    const request = operationOf(entry)?.kind;
     if (request === 'disconnect') offline.add(node);
     if (request === 'connect' || what === 'boot') offline.delete(node);
     const content = contentOf(entry);
@@ -54,16 +56,17 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const step = stepTexts.get(`${event} ${description}`);
     const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
     const messageIds = [...words].filter((word) => context.messageIds.has(word));
-    const isPacket = other !== 0;
+    const isPacket = isPacketEntry(entry);
     const isTimer = what === 'timer';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
     // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
     const isSendInTimeline =
       isRoutine &&
       isPacket &&
-      stepTexts.has(`${cause} ${describeEvent({ ...entry, what: 'send', node: other, other: node }, nameOf)}`);
-    // The `name` of a power loss describes the disk's unsynced changes.
-    const unsynced = what === 'power-loss' ? `; ${entry.name}` : '';
+      stepTexts.has(
+        `${cause} ${describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf)}`,
+      );
+    const unsynced = what === 'power-loss' ? `; ${context.unsynced.get(event)}` : '';
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)
       : withoutNodeName(step ?? description + unsynced, nameOf(node));
@@ -80,7 +83,8 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
       rank: step !== undefined || isSendInTimeline ? 'cause' : isRoutine ? 'routine' : 'normal',
     });
-    if (what === 'observe' || what === 'disk') markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
+    if (kind === 'observation' || what === 'disk')
+      markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
   return rows;
 }
@@ -93,8 +97,8 @@ function markAsNotRoutine(rows: DraftRow[], index = -1): void {
 function kindOf({ what, name, detail }: TraceEntry): Row['kind'] {
   if (what === 'lost' || what === 'corrupt') return what;
   if (what === 'receive') return 'packet';
-  if (what === 'operation') return (detail as { kind: string }).kind === 'disconnect' ? 'fault' : 'request';
-  if (what === 'observe') return 'observation';
+  if (what === 'operation') return detail.kind === 'disconnect' ? 'fault' : 'request';
+  if (what === 'observe' || what === 'exit-reason') return 'observation';
   const isDiskError = what === 'disk' && detail !== undefined;
   if (what === 'violation' || isDiskError) return 'fault';
   return eventKinds[what].fault === undefined || name === 'stall-end' || name === 'full-end' ? 'step' : 'fault';
@@ -106,12 +110,15 @@ const lossReasons = new Map([
   ['tail-drop', 'lost, the buffer is full'],
 ]);
 
-function packetLabel({ detail, name = '' }: TraceEntry, kind: Row['kind'], messageIds: readonly string[]): string {
-  const packet = detail as { readonly kind: string; readonly summary?: unknown };
+function packetLabel(
+  { what, name, detail: packet }: PacketEntry,
+  kind: Row['kind'],
+  messageIds: readonly string[],
+): string {
   const words = [packet.kind, ...messageIds.slice(0, 3), ...(messageIds.length > 3 ? ['…'] : [])];
   const label =
     typeof packet.summary === 'string' && messageIds.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
-  if (kind === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
+  if (what === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
   return kind === 'packet' ? label : `${kind}: ${label}`;
 }
 

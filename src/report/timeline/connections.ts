@@ -4,9 +4,9 @@
  */
 import type { Message, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
-import { isDelivery, messageOf } from './deliveries.ts';
-import { entriesAbout, isSegment, messageFinder, type Segment } from './mentions.ts';
+import { packetOf, type TraceEntry } from '../../simulator/index.ts';
+import { type Delivery, isDelivery, messageOf } from './deliveries.ts';
+import { entriesAbout, isSegment, isTcpPacket, messageFinder, type Segment, segmentOf } from './mentions.ts';
 import type { TracedFailure } from './types.ts';
 
 /** The contiguous bytes that one side sends on a connection in one event. Retransmissions are no part of a write. */
@@ -42,9 +42,9 @@ export class Connections {
     const current = new Map<string, Exchange>();
     for (const entry of entries) {
       const { what, node, detail } = entry;
-      const connection = what === 'send' ? connectionOf(entry) : undefined;
-      if (connection === undefined) continue;
-      if (!this.#connections.has(connection) && isClient(node) && (detail as { kind: string }).kind === 'syn') {
+      if (what !== 'send' || !isTcpPacket(detail)) continue;
+      const { connection } = detail;
+      if (!this.#connections.has(connection) && isClient(node) && detail.kind === 'syn') {
         counts.set(node, (counts.get(node) ?? 0) + 1);
         this.#connections.set(connection, { client: node, number: counts.get(node)! });
       }
@@ -77,7 +77,7 @@ export class Connections {
   }
 
   /** The segment in which a client got the message that it delivers to its application. */
-  segmentCarrying(delivery: TraceEntry): TraceEntry | undefined {
+  segmentCarrying(delivery: Delivery): TraceEntry | undefined {
     const { id } = messageOf(delivery);
     const ofClient = this.#entries.filter(({ node }) => node === delivery.node);
     const received = ofClient.filter(({ what, detail }) => what === 'receive' && isSegment(detail));
@@ -103,8 +103,10 @@ export class Connections {
   }
 
   /** The exchange and the write that a segment of a server belongs to. */
-  responseWith(segment: TraceEntry): { readonly exchange: Exchange; readonly response: Write } | undefined {
-    const { connection, sequence } = segment.detail as Segment;
+  responseWith(packet: TraceEntry): { readonly exchange: Exchange; readonly response: Write } | undefined {
+    const segment = segmentOf(packet);
+    if (segment === undefined) return undefined;
+    const { connection, sequence } = segment;
     const isBefore = ({ segments }: Write) => segments[0]!.sequence <= sequence;
     const exchange = this.exchanges.findLast((each) => each.connection === connection && each.responses.some(isBefore));
     return exchange && { exchange, response: exchange.responses.findLast(isBefore)! };
@@ -133,14 +135,14 @@ export class Connections {
 }
 
 /** The TCP connection of a packet. */
-export function connectionOf({ detail }: TraceEntry): string | undefined {
-  const { connection, sequence } = (detail ?? {}) as Partial<Segment>;
-  return typeof connection === 'string' && sequence !== undefined ? connection : undefined;
+export function connectionOf(entry: TraceEntry): string | undefined {
+  const packet = packetOf(entry);
+  return packet !== undefined && isTcpPacket(packet) ? packet.connection : undefined;
 }
 
 /** Whether a segment has the first bytes that its sender writes to the connection. */
-export function opensStream({ detail }: TraceEntry): boolean {
-  return isSegment(detail) && detail.sequence === 0;
+export function opensStream(entry: TraceEntry): boolean {
+  return segmentOf(entry)?.sequence === 0;
 }
 
 export function bytesOf(writes: readonly Write[]): Uint8Array {

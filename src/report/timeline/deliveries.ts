@@ -1,19 +1,18 @@
 /** The entries of a trace in which a client reports a delivery. */
 import type { Message } from '../../contract/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { type EntryOf, isObservation, type TraceEntry } from '../../simulator/index.ts';
 
-type Delivery = readonly [room: string, position: number, message: Message];
+export type Delivery = Extract<EntryOf<'observe'>, { readonly name: 'delivered' }>;
 
-/** A trace also has invalid reports, which may lack the message. */
-export function isDelivery({ what, name, detail }: TraceEntry): boolean {
-  return what === 'observe' && name === 'delivered' && (detail as Partial<Delivery>)[2]?.id !== undefined;
+export function isDelivery(entry: TraceEntry): entry is Delivery {
+  return isObservation(entry, 'delivered');
 }
 
 /** Undefined if the system does not number its messages. */
-export function positionOf({ detail }: TraceEntry): number | undefined {
-  return (detail as Delivery)[1] || undefined;
+export function positionOf({ detail: [, position] }: Delivery): number | undefined {
+  return position || undefined;
 }
 
-export function messageOf({ detail }: TraceEntry): Message {
-  return (detail as Delivery)[2];
+export function messageOf({ detail: [, , message] }: Delivery): Message {
+  return message;
 }

@@ -2,7 +2,7 @@
  * Watches the disks during a traced run, for damage that no process sees: bytes lost in a power loss, and silent
  * faults.
  */
-import type { Message, MessageId, Operation } from '../../contract/index.ts';
+import type { Message, MessageId } from '../../contract/index.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
 import { mentions } from './mentions.ts';
 
@@ -31,7 +31,7 @@ export class DiskDamage {
   }
 
   record({ what, event, node, detail }: TraceEntry): void {
-    const operation = what === 'operation' ? (detail as Operation) : undefined;
+    const operation = what === 'operation' ? detail : undefined;
     if (operation?.kind === 'broadcast' && operation.message.id === this.#messageId) this.#message = operation.message;
     if (event !== this.#powerLoss?.event) this.flush();
     for (const [name, text] of silentFaults) {

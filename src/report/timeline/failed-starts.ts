@@ -51,7 +51,7 @@ function seriesOf({ entries, isClient }: TracedFailure): readonly Series[] {
   const messagesIn = messageFinder(entries);
   const endsStart = ({ what, detail }: TraceEntry) =>
     what === 'signal' ||
-    (what === 'send' && (detail as { readonly kind?: string }).kind === 'syn-ack') ||
+    (what === 'send' && detail.kind === 'syn-ack') ||
     (what === 'receive' && isSegment(detail) && messagesIn(detail.bytes).length > 0);
   const all: Series[] = [];
   const latest = new Map<NodeId, Series>();

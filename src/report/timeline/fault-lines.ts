@@ -1,8 +1,9 @@
 /** The lines of a failure's timeline that show faults, recoveries, and the commands of operators. */
-import type { NodeId, Operation } from '../../contract/index.ts';
+import type { NodeId } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
-import { type ClockChange, eventKinds, type TraceEntry } from '../../simulator/index.ts';
+import { type ClockChange, eventKinds, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import type { Connections } from './connections.ts';
+import { isTcpPacket } from './mentions.ts';
 import { exitReasons } from './output-lines.ts';
 import { type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
@@ -14,8 +15,8 @@ export function isFault({ what, name, detail }: TraceEntry): boolean {
   if (what === 'lost') return name !== 'down';
   if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end';
   if (what === 'disk') return detail === 'io' || detail === 'full';
-  if (what === 'clock') return !isClockRestored(detail as ClockChange);
-  if (what === 'operation') return ['disconnect', 'command'].includes((detail as Operation).kind);
+  if (what === 'clock') return !isClockRestored(detail);
+  if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
   return eventKinds[what].fault !== undefined;
 }
 
@@ -49,7 +50,7 @@ export function faultLines(
     if (!sidesOf(entry).every((side) => side.some(matters))) continue;
     const add = (role: Line['role']) =>
       lines.push({ entry, role, text: describeFault(reasons.get(entry) ?? entry, failure) });
-    const kind = (entry.detail as { readonly kind?: string } | undefined)?.kind;
+    const kind = operationOf(entry)?.kind;
     if (shown.has(entry)) {
       add('fault');
       if (kind === 'disconnect') offline.add(node);
@@ -91,22 +92,20 @@ function isLostToOutage({ what, name }: TraceEntry): boolean {
 
 /** Whether the node learns that its peer has accepted its connection. */
 export function isTcpAccept({ what, detail }: TraceEntry): boolean {
-  return what === 'receive' && (detail as { kind: string }).kind === 'syn-ack' && 'connection' in (detail as object);
+  return what === 'receive' && detail.kind === 'syn-ack' && isTcpPacket(detail);
 }
 
 /** The two ends of the links, or the one node. */
 export function sidesOf({ what, node, detail }: TraceEntry): readonly (readonly NodeId[])[] {
-  if (eventKinds[what].fault !== 'link' && what !== 'link-restored') return [[node]];
-  const { from, to } = detail as { readonly from: readonly NodeId[]; readonly to: readonly NodeId[] };
-  return [from, to];
+  const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey' || what === 'link-restored';
+  return isOfLinks ? [detail.from, detail.to] : [[node]];
 }
 
 function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): string {
   const node = nameOf(entry.node);
-  const operation = entry.what === 'operation' ? (entry.detail as Operation).kind : undefined;
-  if (operation === 'disconnect')
-    return `${node} goes offline${'isSilent' in (entry.detail as Operation) ? ' silently' : ''}`;
-  if (operation === 'connect') return `${node} is back online`;
+  const operation = operationOf(entry);
+  if (operation?.kind === 'disconnect') return `${node} goes offline${'isSilent' in operation ? ' silently' : ''}`;
+  if (operation?.kind === 'connect') return `${node} is back online`;
   if (entry.what === 'boot') return `${node} restarts`;
   if (entry.what === 'receive') return `${node} has a new connection to ${nameOf(entry.other)}`;
   const isPacket = entry.other !== 0; // The node at the packet's other end.
@@ -158,6 +157,6 @@ function foldSeries(
 }
 
 function kindOf({ what, name, detail }: TraceEntry): string {
-  if (what === 'operation') return (detail as Operation).kind;
+  if (what === 'operation') return detail.kind;
   return what === 'crash' && name === 'exit' ? name : what;
 }

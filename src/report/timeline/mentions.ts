@@ -2,8 +2,8 @@
  * Finds a message by its id in packets, files, and observations. Masked WebSocket frames are unmasked first. A message
  * in compressed or encrypted bytes is not found.
  */
-import type { Message, MessageId, Operation } from '../../contract/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
+import { diskArgumentsOf, packetOf, type TraceEntry } from '../../simulator/index.ts';
 
 /** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
 const restOfId = String.raw`[\w~+-]|\.\d`;
@@ -16,46 +16,58 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
   return Object.values(value).some((inner) => mentions(inner, messageId));
 }
 
-export interface Segment {
+/** A packet of the simulated TCP. */
+export interface TcpPacket extends AnyPacket {
   readonly connection: string;
   readonly sequence: number;
-  readonly bytes: Uint8Array;
   readonly summary: string;
+}
+
+export interface Segment extends TcpPacket {
+  readonly bytes: Uint8Array;
 }
 
 /** The entries that mention the message. An id that straddles two TCP segments counts for the second one. */
 export function entriesAbout(entries: readonly TraceEntry[], messageId: MessageId): readonly TraceEntry[] {
-  const keyOf = ({ node, what, detail }: TraceEntry, offset: number) =>
-    `${node} ${what === 'receive'} ${(detail as Segment).connection} ${offset}`;
+  const keyOf = ({ node, what }: TraceEntry, { connection }: Segment, offset: number) =>
+    `${node} ${what === 'receive'} ${connection} ${offset}`;
   const bytesByEnd = new Map<string, Uint8Array>();
   for (const entry of entries) {
-    const { detail } = entry;
-    if (isSegment(detail)) bytesByEnd.set(keyOf(entry, detail.sequence + detail.bytes.length), detail.bytes);
+    const segment = segmentOf(entry);
+    if (segment !== undefined)
+      bytesByEnd.set(keyOf(entry, segment, segment.sequence + segment.bytes.length), segment.bytes);
   }
   return entries.filter((entry) => {
-    const { detail, diskArguments } = entry;
-    if (mentions(detail, messageId) || mentions(diskArguments, messageId)) return true;
-    if (!isSegment(detail)) return false;
-    const before = bytesByEnd.get(keyOf(entry, detail.sequence));
+    if (mentions(entry.detail, messageId) || mentions(diskArgumentsOf(entry), messageId)) return true;
+    const segment = segmentOf(entry);
+    if (segment === undefined) return false;
+    const before = bytesByEnd.get(keyOf(entry, segment, segment.sequence));
     if (before === undefined || mentions(before, messageId)) return false;
-    const joined = new Uint8Array(before.length + detail.bytes.length);
+    const joined = new Uint8Array(before.length + segment.bytes.length);
     joined.set(before);
-    joined.set(detail.bytes, before.length);
+    joined.set(segment.bytes, before.length);
     return mentions(joined, messageId);
   });
 }
 
-export function isSegment(value: unknown): value is Segment {
-  const { connection, sequence, bytes } = (value ?? {}) as Partial<Segment>;
-  return connection !== undefined && sequence !== undefined && bytes instanceof Uint8Array;
+export function isTcpPacket(packet: AnyPacket): packet is TcpPacket {
+  return 'connection' in packet && typeof packet.connection === 'string' && 'sequence' in packet;
+}
+
+export function isSegment(packet: AnyPacket): packet is Segment {
+  return isTcpPacket(packet) && 'bytes' in packet && packet.bytes instanceof Uint8Array;
+}
+
+export function segmentOf(entry: TraceEntry): Segment | undefined {
+  const packet = packetOf(entry);
+  return packet !== undefined && isSegment(packet) ? packet : undefined;
 }
 
 /** Returns a function that lists the messages in some bytes, in order. It finds only those sent in `entries`. */
 export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Array) => readonly Message[] {
   const messages = new Map<MessageId, Message>();
   for (const { what, detail } of entries) {
-    const operation = what === 'operation' ? (detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast') messages.set(operation.message.id, operation.message);
+    if (what === 'operation' && detail.kind === 'broadcast') messages.set(detail.message.id, detail.message);
   }
   const ids = Array.from(messages.keys(), (id) => id.replace(/[^\w-]/g, '\\$&'));
   const anyId = new RegExp(`(?:${ids.join('|')})(?!${restOfId})`, 'g');

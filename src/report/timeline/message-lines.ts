@@ -12,7 +12,17 @@ import {
 import { getOrCreate } from '../../contract/maps.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { firstReadNumber } from '../../run/final-read.ts';
-import { eventKinds, type TraceEntry } from '../../simulator/index.ts';
+import {
+  diskArgumentsOf,
+  eventKinds,
+  isObservation,
+  isPacketEntry,
+  operationOf,
+  type PacketEntry,
+  packetOf,
+  type TraceEntry,
+} from '../../simulator/index.ts';
+import { connectionOf } from './connections.ts';
 import { isFault } from './fault-lines.ts';
 import { entriesAbout, mentions } from './mentions.ts';
 import { type Line, nodesWithViolation, type TracedFailure } from './types.ts';
@@ -32,9 +42,9 @@ export function messageLines(messageId: MessageId, failure: TracedFailure): read
   const reports = reportLines(messageId, about, failure);
   const reported = new Set(about.flatMap(({ what, event }) => (what === 'observe' ? event : [])));
   // A client's report says more than the packet that caused it.
-  const packets = amongShown.filter(
-    ({ other, node, event, what }) => other !== 0 && !(what === 'receive' && isClient(node) && reported.has(event)),
-  );
+  const packets = amongShown
+    .filter(isPacketEntry)
+    .filter(({ node, event, what }) => !(what === 'receive' && isClient(node) && reported.has(event)));
   // A disk operation has a `detail` only if it failed. Its first argument is the file.
   const writes = amongShown.filter(({ what, detail }) => what === 'disk' && detail === undefined);
   return [
@@ -92,12 +102,11 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
   if (what === 'operation') {
     const purpose = isLivenessProbe(messageId) ? ', which tests whether the system still works' : '';
-    return `sends ${messageId}${sizeOf(detail as Operation)}${purpose}`;
+    return `sends ${messageId}${sizeOf(detail)}${purpose}`;
   }
   if (what !== 'observe') return undefined;
-  const [room, position, outcome] = detail as readonly [string, number, Outcome];
-  if (name === 'outcome') return `${outcomeWords[outcome]} ${messageId}`;
-  if (name === 'applied') return `applies ${messageId} at ${room}#${position}`;
+  if (name === 'outcome') return `${outcomeWords[detail[2]]} ${messageId}`;
+  if (name === 'applied') return `applies ${messageId} at ${detail[0]}#${detail[1]}`;
   return name === 'delivered' ? `gets ${messageId}` : undefined;
 }
 
@@ -110,7 +119,7 @@ function sizeOf(operation: Operation): string {
 }
 
 function packetLine(
-  entry: TraceEntry,
+  entry: PacketEntry,
   messageId: MessageId,
   affectedClients: readonly NodeId[],
   { entries, finding, nameOf, isClient }: TracedFailure,
@@ -135,7 +144,7 @@ function packetLine(
   return {
     entry,
     text:
-      describeEvent({ ...entry, detail: { summary } }, nameOf) +
+      describeEvent({ ...entry, detail: { ...entry.detail, summary } }, nameOf) +
       (error === undefined ? '' : `, together with ${error}`),
     role: isFault(entry) ? 'fault' : undefined,
   };
@@ -150,25 +159,24 @@ export function commandOf(entry: TraceEntry, messageId: MessageId): string {
 }
 
 /** The commands or replies in a TCP segment, as far as its summary has room for them. */
-export function commandsOf({ detail }: TraceEntry): readonly string[] {
-  const { summary } = (detail ?? {}) as { readonly summary?: unknown };
+export function commandsOf(entry: TraceEntry): readonly string[] {
+  const summary = packetOf(entry)?.summary;
   return typeof summary === 'string' ? summary.split('; ') : [];
 }
 
 /** The kernel answers the segment with an RST, so no process reads it. */
-function isReset({ event, detail }: TraceEntry, entries: readonly TraceEntry[]): boolean {
-  const { connection } = detail as { readonly connection?: string };
-  return entries.some((entry) => {
-    const answer = (entry.what === 'send' ? entry.detail : {}) as Readonly<Record<string, unknown>>;
-    return (
-      entry.event === event && answer.kind === 'rst' && answer.connection === connection && connection !== undefined
-    );
-  });
+function isReset(arrival: TraceEntry, entries: readonly TraceEntry[]): boolean {
+  const connection = connectionOf(arrival);
+  const isAnswer = (entry: TraceEntry) => entry.event === arrival.event && connectionOf(entry) === connection;
+  return (
+    connection !== undefined &&
+    entries.some((entry) => entry.what === 'send' && entry.detail.kind === 'rst' && isAnswer(entry))
+  );
 }
 
 function isOffline({ node, event }: TraceEntry, entries: readonly TraceEntry[]): boolean {
   const earlier = entries.filter((entry) => entry.node === node && entry.event < event);
-  const kinds = earlier.map(({ what, detail }) => (what === 'operation' ? (detail as Operation).kind : what));
+  const kinds = earlier.map(({ what, detail }) => (what === 'operation' ? detail.kind : what));
   return kinds.findLast((kind) => ['boot', 'connect', 'disconnect'].includes(kind)) === 'disconnect';
 }
 
@@ -182,19 +190,19 @@ function firstOfEachProcess(writes: readonly TraceEntry[], entries: readonly Tra
 }
 
 function writeLine(entry: TraceEntry, messageId: MessageId, { nameOf }: TracedFailure): Line {
-  return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${entry.diskArguments?.[0]}` };
+  return { entry, text: `${nameOf(entry.node)} writes ${messageId} to ${diskArgumentsOf(entry)[0]}` };
 }
 
 /** Adds the first sync and the first rename of the written file by the same process. */
 function withSync(write: Line, { entries, nameOf }: TracedFailure): readonly Line[] {
-  const { node, event, diskArguments } = write.entry;
-  const files = [diskArguments?.[0]];
+  const { node, event } = write.entry;
+  const files = [diskArgumentsOf(write.entry)[0]];
   let sync: Line | undefined;
   let rename: Line | undefined;
   for (const entry of entries) {
     if (entry.node !== node || entry.event <= event) continue;
     if (eventKinds[entry.what].endsProcess) break;
-    const [file, newName] = entry.diskArguments ?? [];
+    const [file, newName] = diskArgumentsOf(entry);
     if (entry.detail !== undefined || !files.includes(file)) continue;
     // A sync covers only the writes that were complete when it was issued, in the event `cause`.
     if (entry.name === 'sync' && entry.cause >= event) sync ??= { entry, text: `${nameOf(node)} syncs ${file}` };
@@ -252,14 +260,13 @@ interface Page {
 
 function violatingPages({ entries, finding }: TracedFailure): readonly Page[] {
   const readIds = new Set(
-    entries.flatMap(({ what, detail }) => {
-      const { kind, room, read } = (what === 'operation' ? detail : {}) as Readonly<Record<string, unknown>>;
-      return kind === 'read' && room === finding.room ? [read] : [];
-    }),
+    entries
+      .map(operationOf)
+      .flatMap((operation) => (operation?.kind === 'read' && operation.room === finding.room ? operation.read : [])),
   );
   const pages = entries.flatMap((entry) => {
-    if (entry.what !== 'observe' || entry.name !== 'readReturned') return [];
-    const [read, , messages] = entry.detail as readonly [number, number, readonly Message[]];
+    if (!isObservation(entry, 'readReturned')) return [];
+    const [read, , messages] = entry.detail;
     return readIds.has(read) ? [{ entry, messages, isFinal: read >= firstReadNumber }] : [];
   });
   const inViolatingEvent = pages.find(({ entry }) => entry.event === finding.event);

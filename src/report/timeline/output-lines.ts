@@ -2,7 +2,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { isRoutine, patternOf } from '../../run/routine-output.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { entriesAbout } from './mentions.ts';
 import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
@@ -16,15 +16,18 @@ export function latestOutput(
   { rejection, reasons }: ErrorReplies,
 ): readonly TraceEntry[] {
   const { entries, finding } = failure;
-  // If the violation is an exit, its description already gives the reason, so the note would repeat it.
+  // If the violation is an exit, its description already gives the reason, so the exit reason would repeat it.
   const last = entries.filter(({ event }) => event === finding.event);
-  const repeated = last.some(({ what }) => what === 'violation') ? last.filter(isNote) : [];
+  const repeated = last.some(({ what }) => what === 'violation')
+    ? last.filter(({ what }) => what === 'exit-reason')
+    : [];
   const exits = [...exitReasons(entries).values()];
-  const hidden = new Set([...startupOutput(failure), ...exits, ...repeated]);
-  const known = [...reasons, ...exits.map((note) => textOf(note).replace(/^ends with /, ''))];
+  const hidden = new Set<TraceEntry>([...startupOutput(failure), ...exits, ...repeated]);
+  const known = [...reasons, ...exits.map(({ detail }) => detail)];
   const isNews = (text: string) => !isRoutine(text) && !known.some((reason) => text.endsWith(reason));
   return entries
-    .filter((entry) => isOutput(entry) && involved.has(entry.node) && !hidden.has(entry))
+    .filter(isOutput)
+    .filter((entry) => involved.has(entry.node) && !hidden.has(entry))
     .filter(({ event }) => rejection === undefined || (event >= rejection.from && event <= rejection.to))
     .slice(-maxPrinted)
     .filter((entry) => isNews(textOf(entry).trim().split('\n', 1)[0]!));
@@ -55,24 +58,26 @@ export function outputAboutFile(
 ): readonly Line[] {
   const { node, cause } = operation;
   const file = path.slice(path.lastIndexOf('/') + 1);
-  const output = entries.filter((entry) => isOutput(entry) && entry.node === node && entry.event >= cause);
+  const output = entries.filter(isOutput).filter((entry) => entry.node === node && entry.event >= cause);
   const before = output.filter((entry) => entry.event === cause);
   for (const entry of output.slice(0, before.length + 1).reverse()) {
     const line = textOf(entry)
       .split('\n')
       .findLast((each) => each.split(/[^\w.-]+|\.+(?!\w)/).includes(file));
-    if (line !== undefined) return [{ entry, text: describeEvent({ ...entry, detail: [line] }, nameOf) }];
+    if (line === undefined) continue;
+    const shown = entry.what === 'observe' ? { ...entry, detail: [line] as const } : entry;
+    return [{ entry, text: describeEvent(shown, nameOf) }];
   }
   return [];
 }
 
-/** For each exit of a program, tutti's note with the reason: `ends with SIGTERM`. */
-export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, TraceEntry> {
-  const byExit = new Map<TraceEntry, TraceEntry>();
-  const byNode = new Map<NodeId, TraceEntry>();
+/** For each exit of a program, the entry with its reason. */
+export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, EntryOf<'exit-reason'>> {
+  const byExit = new Map<TraceEntry, EntryOf<'exit-reason'>>();
+  const byNode = new Map<NodeId, EntryOf<'exit-reason'>>();
   for (const entry of entries) {
     const { what, name, node } = entry;
-    if (isNote(entry)) byNode.set(node, entry);
+    if (what === 'exit-reason') byNode.set(node, entry);
     else if (what === 'crash' && name === 'exit' && byNode.has(node)) byExit.set(entry, byNode.get(node)!);
   }
   return byExit;
@@ -84,30 +89,26 @@ export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEn
  * fails before its first message.
  */
 function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
-  const kindOf = ({ detail }: TraceEntry) => (detail as { readonly kind?: string }).kind;
-  const firstSent = entries.find((entry) => entry.what === 'operation' && kindOf(entry) === 'broadcast')?.event ?? 0;
+  const firstSent = entries.find((entry) => operationOf(entry)?.kind === 'broadcast')?.event ?? 0;
   const known = new Set<string>();
   const starting = new Set<NodeId>();
   return entries.filter((entry) => {
     const { what, node, event } = entry;
     if (what === 'boot') starting.add(node);
-    if (what === 'send' && kindOf(entry) === 'syn-ack') starting.delete(node);
-    if (!isOutput(entry) || isNote(entry) || isClient(node)) return false;
+    if (what === 'send' && entry.detail.kind === 'syn-ack') starting.delete(node);
+    if (!isObservation(entry, 'printed') || isClient(node)) return false;
     const pattern = `${node} ${patternOf(textOf(entry))}`;
     if (event < firstSent) known.add(pattern);
     return event < firstSent || (starting.has(node) && known.has(pattern));
   });
 }
 
-/** A line of output. Its `detail` is `[text]`, or `[text, 'note']` for a note. */
-function isOutput({ what, name }: TraceEntry): boolean {
-  return what === 'observe' && name === 'printed';
+type Output = EntryOf<'exit-reason'> | Extract<EntryOf<'observe'>, { readonly name: 'printed' }>;
+
+function isOutput(entry: TraceEntry): entry is Output {
+  return entry.what === 'exit-reason' || isObservation(entry, 'printed');
 }
 
-function textOf({ detail }: TraceEntry): string {
-  return (detail as readonly string[])[0]!;
-}
-
-function isNote(entry: TraceEntry): boolean {
-  return isOutput(entry) && (entry.detail as readonly unknown[])[1] === 'note';
+function textOf({ what, detail }: Output): string {
+  return what === 'observe' ? detail[0] : detail;
 }

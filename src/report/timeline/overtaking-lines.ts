@@ -3,10 +3,10 @@
  * messages older than the newest it has seen loses the missing message there. Only servers on the later message's path
  * to the affected client are shown.
  */
-import type { MessageId, Operation } from '../../contract/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import type { MessageId } from '../../contract/index.ts';
+import { diskArgumentsOf, type TraceEntry } from '../../simulator/index.ts';
 import { isDelivery, messageOf } from './deliveries.ts';
-import { entriesAbout, isSegment, messageFinder } from './mentions.ts';
+import { entriesAbout, messageFinder, segmentOf } from './mentions.ts';
 import { commandOf } from './message-lines.ts';
 import { skippedPositionOf } from './skipped-position.ts';
 import { isMessageMissing, type Line, type TracedFailure } from './types.ts';
@@ -35,8 +35,10 @@ export function overtakingLines(failure: TracedFailure): readonly Line[] {
   const missing = trailOf(finding.messageId);
   const sentEvent = missing.entries[0]?.event ?? finding.event;
   const deliveries = entries
-    .filter((entry) => isDelivery(entry) && entry.node === finding.nodes[0] && entry.event > sentEvent)
-    .filter(({ detail }) => (detail as readonly unknown[])[0] === finding.room);
+    .filter(isDelivery)
+    .filter(
+      ({ node, event, detail: [room] }) => node === finding.nodes[0] && event > sentEvent && room === finding.room,
+    );
   const skipped = skippedPositionOf(failure, sentEvent);
   if (skipped !== undefined) {
     const { delivery, position, isOfMissingMessage } = skipped;
@@ -83,7 +85,7 @@ function precedenceOf(missing: Trail, later: Trail, failure: TracedFailure): Pre
   const since = missing.entries[0]?.event ?? 0;
   const delivery = firstOfBoth(isDelivery);
   if (delivery !== undefined) return { since, reason: `, which ${nameOf(delivery.node)} got first` };
-  const sending = firstOfBoth(({ what, detail }) => what === 'operation' && (detail as Operation).kind === 'broadcast');
+  const sending = firstOfBoth(({ what, detail }) => what === 'operation' && detail.kind === 'broadcast');
   if (sending !== undefined) return { since, reason: ', which was sent first' };
   return later.id === finding.related ? { since, reason: '' } : undefined;
 }
@@ -134,12 +136,12 @@ type Mention = readonly [TraceEntry, Trail];
 
 /** The order in which a process sees two messages. TCP restores the order of segments, and one write may hold both. */
 function isBefore([first, { id }]: Mention, [second, { id: otherId }]: Mention, entries: readonly TraceEntry[]) {
-  const [a, b] = [first.detail, second.detail];
+  const [a, b] = [segmentOf(first), segmentOf(second)];
   if (first !== second) {
-    const isOneStream = isSegment(a) && isSegment(b) && a.connection === b.connection;
+    const isOneStream = a !== undefined && a.connection === b?.connection;
     return isOneStream ? a.sequence < b.sequence : entries.indexOf(first) < entries.indexOf(second);
   }
-  const bytes = [isSegment(a) ? a.bytes : a, ...(first.diskArguments ?? [])].find((each) => each instanceof Uint8Array);
+  const bytes = a?.bytes ?? diskArgumentsOf(first).find((each) => each instanceof Uint8Array);
   const ids = bytes === undefined ? [] : messageFinder(entries)(bytes).map((message) => message.id);
   return ids.indexOf(id) <= ids.indexOf(otherId);
 }

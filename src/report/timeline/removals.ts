@@ -3,7 +3,7 @@
  * the file, or a write over the message. A compressed or encrypted copy is not recognized as a copy.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import type { Simulator, TraceEntry } from '../../simulator/index.ts';
+import type { EntryOf, Simulator, TraceEntry } from '../../simulator/index.ts';
 import { entriesAbout, indexOfId } from './mentions.ts';
 import { outputAboutFile } from './output-lines.ts';
 import { isMessageMissing, type Line, type Removal, type TracedFailure } from './types.ts';
@@ -25,20 +25,23 @@ export class Removals {
     this.#messageId = messageId;
   }
 
-  record({ what, name, node, event, detail, diskArguments = [] }: TraceEntry): void {
+  record(entry: TraceEntry): void {
+    const { what, name, node, event, detail } = entry;
     const messageId = this.#messageId;
     if (messageId === undefined) return;
     const copies = this.#copies.get(node);
     // A fault may have destroyed a copy, or brought one back.
     if (copies !== undefined && (what === 'boot' || what === 'disk-fault')) this.#readDisk(node, messageId);
     if (what !== 'disk' || detail !== undefined) return;
-    const [file, offset, bytes] = diskArguments as readonly [string, number, Uint8Array];
-    if (name === 'write') {
+    const { diskArguments } = entry;
+    const [file, offset, bytes] = diskArguments;
+    if (typeof file !== 'string') return;
+    if (typeof offset === 'number' && bytes instanceof Uint8Array) {
       const at = indexOfId(bytes, messageId);
       if (at >= 0) this.#copies.set(node, (copies ?? new Map()).set(file, offset + at));
       const copy = copies?.get(file);
       if (at >= 0 || copy === undefined || copy + messageId.length <= offset || copy >= offset + bytes.length) return;
-    } else if (!['truncate', 'remove', 'rename'].includes(name ?? '')) return;
+    } else if (!['truncate', 'remove', 'rename'].includes(name)) return;
     // A rename may move a whole directory.
     const isAffected = (path: string) => diskArguments.some((each) => `${path}/`.startsWith(`${each}/`));
     if (name !== 'write' && ![...(copies?.keys() ?? [])].some(isAffected)) return;
@@ -46,7 +49,7 @@ export class Removals {
     const remaining = this.#copies.get(node)!;
     const target = name === 'rename' ? String(diskArguments[1]) : file;
     if (!copies!.has(target) || remaining.has(target)) return;
-    const operation = describeOperation(name, diskArguments, files.get(file)?.bytes.length ?? 0);
+    const operation = describeOperation(entry, files.get(file)?.bytes.length ?? 0);
     this.byEvent.set(event, { file: target, operation, otherFile: [...remaining.keys()][0] });
   }
 
@@ -58,7 +61,7 @@ export class Removals {
   }
 }
 
-function describeOperation(name: string | undefined, [file, newName]: readonly unknown[], sizeBytes: number): string {
+function describeOperation({ name, diskArguments: [file, newName] }: EntryOf<'disk'>, sizeBytes: number): string {
   if (name === 'truncate') return `truncates ${file} to ${sizeBytes === 1 ? '1 byte' : `${sizeBytes} bytes`}`;
   if (name === 'rename') return `renames ${file} to ${newName}`;
   return name === 'remove' ? `deletes ${file}` : `overwrites a part of ${file}`;

@@ -6,7 +6,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { type Connections, type Exchange, opensStream, type Write } from './connections.ts';
-import { isDelivery, messageOf, positionOf } from './deliveries.ts';
+import { type Delivery, isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
 import { entriesAbout, isSegment } from './mentions.ts';
 import { isMessageMissing, type Line, nodesWithViolation, type TracedFailure } from './types.ts';
@@ -39,12 +39,14 @@ export class RequestLines {
   explain(lines: readonly Line[], violating: TraceEntry | undefined): readonly Line[] {
     const { finding } = this.#failure;
     const entries = lines.map(({ entry }) => entry);
-    const isRepeated = (entry: TraceEntry) =>
-      finding.kind === 'duplicated' && isDelivery(entry) && entry.node === finding.nodes[0];
+    const isRepeated = ({ node }: Delivery) => finding.kind === 'duplicated' && node === finding.nodes[0];
     return [
       ...entries.filter(isTcpAccept).flatMap((accept) => this.#openingRequestLines(accept)),
       ...(isMessageMissing(this.#failure) ? entries.flatMap((entry) => this.#confirmation(entry)) : []),
-      ...entries.filter(isRepeated).flatMap((delivery) => this.#pollLines(delivery)),
+      ...entries
+        .filter(isDelivery)
+        .filter(isRepeated)
+        .flatMap((delivery) => this.#pollLines(delivery)),
       ...(violating === undefined ? nodesWithViolation(this.#failure).flatMap((node) => this.#lastPoll(node)) : []),
       ...(violating !== undefined && isDelivery(violating) ? this.#pollLinesWithCursor(violating) : []),
     ];
@@ -80,12 +82,12 @@ export class RequestLines {
   }
 
   /** Also shows the client's last message before the poll. That message's position is usually the cursor. */
-  #pollLinesWithCursor(delivery: TraceEntry): readonly Line[] {
+  #pollLinesWithCursor(delivery: Delivery): readonly Line[] {
     const { entries, nameOf } = this.#failure;
     const poll = this.#pollLines(delivery);
     const request = poll.findLast(({ entry }) => entry.node === delivery.node)?.entry;
     const earlier = entries.slice(0, request === undefined ? 0 : entries.indexOf(request));
-    const previous = earlier.findLast((entry) => isDelivery(entry) && entry.node === delivery.node);
+    const previous = earlier.filter(isDelivery).findLast(({ node }) => node === delivery.node);
     if (previous === undefined || (previous.event < this.#sentEvent && positionOf(previous) === undefined)) return poll;
     const line = { entry: previous, text: `${nameOf(previous.node)} gets ${messageOf(previous).id}` };
     const mayHaveSkipped = isMessageMissing(this.#failure) && previous.event > this.#sentEvent;
@@ -93,7 +95,7 @@ export class RequestLines {
   }
 
   /** The requests that led to a delivery, and the response, unless its earlier writes already carried a message. */
-  #pollLines(delivery: TraceEntry): readonly Line[] {
+  #pollLines(delivery: Delivery): readonly Line[] {
     const segment = this.#connections.segmentCarrying(delivery);
     const { exchange, response } = (segment && this.#connections.responseWith(segment)) ?? {};
     if (exchange === undefined || response === undefined) return [];

@@ -2,13 +2,11 @@
  * Finds the delivery with which a client went past a missing message. The checker may notice this much later, because
  * the positions of a service may have gaps.
  */
-import type { Operation } from '../../contract/index.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
-import { isDelivery, messageOf, positionOf } from './deliveries.ts';
+import { type Delivery, isDelivery, messageOf, positionOf } from './deliveries.ts';
 import type { TracedFailure } from './types.ts';
 
 export interface SkippedPosition {
-  readonly delivery: TraceEntry;
+  readonly delivery: Delivery;
   readonly position: number;
   /** False if no client got the missing message: the position is then only a gap that the message would fill. */
   readonly isOfMissingMessage: boolean;
@@ -20,7 +18,7 @@ const gapSampleSize = 8;
 /** `sentEvent` is the event in which the missing message was sent. */
 export function skippedPositionOf(failure: TracedFailure, sentEvent: number): SkippedPosition | undefined {
   const { entries, finding } = failure;
-  const inRoom = entries.filter((entry) => isDelivery(entry) && (entry.detail as unknown[])[0] === finding.room);
+  const inRoom = entries.filter(isDelivery).filter(({ detail: [room] }) => room === finding.room);
   const numbered = inRoom.filter((entry) => positionOf(entry) !== undefined);
   const own = numbered.filter(({ node }) => node === finding.nodes[0]);
   const ofMissing = numbered.find((entry) => messageOf(entry).id === finding.messageId);
@@ -33,8 +31,8 @@ export function skippedPositionOf(failure: TracedFailure, sentEvent: number): Sk
 
 /** The first skipped position that no client got. Undefined if there are more of them than undelivered messages. */
 function firstGap(
-  own: readonly TraceEntry[],
-  ofAllClients: readonly TraceEntry[],
+  own: readonly Delivery[],
+  ofAllClients: readonly Delivery[],
   sentEvent: number,
   undelivered: number,
 ): SkippedPosition | undefined {
@@ -53,10 +51,10 @@ function firstGap(
   return undefined;
 }
 
-function undeliveredCount(deliveries: readonly TraceEntry[], { entries, finding }: TracedFailure): number {
+function undeliveredCount(deliveries: readonly Delivery[], { entries, finding }: TracedFailure): number {
   const delivered = new Set(deliveries.map((entry) => messageOf(entry).id));
   return entries.filter(({ what, detail }) => {
-    const operation = what === 'operation' ? (detail as Operation) : undefined;
+    const operation = what === 'operation' ? detail : undefined;
     return operation?.kind === 'broadcast' && operation.room === finding.room && !delivered.has(operation.message.id);
   }).length;
 }

@@ -3,16 +3,16 @@
  * faults in between, and the requests of the affected client. A finding without a message gets the causes of its event
  * instead.
  */
-import type { Operation } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { isEvent } from '../../run/event-list.ts';
 import type { TimelineStep } from '../../run/result.ts';
-import type { TraceEntry } from '../../simulator/index.ts';
+import { isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { Connections, connectionOf, opensStream } from './connections.ts';
+import { isDelivery } from './deliveries.ts';
 import { errorRepliesOf } from './error-replies.ts';
 import { foldFailedStarts } from './failed-starts.ts';
 import { faultLines, foldCrashLoops, foldFaults, isTcpAccept } from './fault-lines.ts';
-import { mentions } from './mentions.ts';
+import { isTcpPacket, mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
 import { latestOutput, workerOutputOnReceivingJob } from './output-lines.ts';
 import { overtakingLines } from './overtaking-lines.ts';
@@ -114,13 +114,11 @@ function firstConnectionLines(failure: TracedFailure, ofFinding: readonly Line[]
 function withMissedMessage(failure: TracedFailure): TracedFailure {
   const { entries, finding, isQueue } = failure;
   if (finding.kind !== 'stuck' || finding.messageId !== undefined) return failure;
-  const last = entries.findLastIndex(
-    ({ name, node }) => name === 'delivered' && (isQueue || node === finding.nodes[0]),
-  );
-  const [room] = (entries[last]?.detail ?? []) as readonly unknown[];
+  const last = entries.filter(isDelivery).findLast(({ node }) => isQueue || node === finding.nodes[0]);
+  if (last === undefined) return failure;
+  const [room] = last.detail;
   let isOffline = false;
-  for (const { what, node, detail } of entries.slice(last + 1)) {
-    const operation = detail as Operation;
+  for (const { what, node, detail: operation } of entries.slice(entries.indexOf(last) + 1)) {
     if (what !== 'operation') continue;
     const changesNetwork = operation.kind === 'connect' || operation.kind === 'disconnect';
     if (changesNetwork && node === finding.nodes[0]) isOffline = operation.kind === 'disconnect';
@@ -187,8 +185,8 @@ function causeChain({ entries, finding }: TracedFailure): readonly TraceEntry[] 
   }
   const isNoise = ({ what, name, detail }: TraceEntry) =>
     what === 'timer' ||
-    (what === 'disk' && ['list', 'size'].includes(name ?? '')) ||
-    (what === 'receive' && (detail as { kind: string }).kind === 'ack' && 'connection' in (detail as object));
+    (what === 'disk' && ['list', 'size'].includes(name)) ||
+    (what === 'receive' && detail.kind === 'ack' && isTcpPacket(detail));
   const contractViolations = entries.filter(({ what, event }) => what === 'violation' && event === finding.event);
   return [...chain.filter((entry, nth) => nth === 0 || !isNoise(entry)), ...contractViolations.slice(0, 1)];
 }
@@ -199,14 +197,12 @@ const connectionReports = ['connected', 'disconnected', 'subscribed', 'unsubscri
 function contextOf({ entries, finding }: TracedFailure): readonly TraceEntry[] {
   const reports = entries.filter(({ what }) => what === 'observe');
   const [affectedNode] = finding.nodes;
-  const isMembership = ({ what, node, detail }: TraceEntry) => {
-    const { kind, room } = (what === 'operation' ? detail : {}) as Readonly<Record<string, unknown>>;
-    return node === affectedNode && room === finding.room && (kind === 'join' || kind === 'leave');
+  const isMembership = (entry: TraceEntry) => {
+    const operation = entry.node === affectedNode ? operationOf(entry) : undefined;
+    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === finding.room;
   };
   return [
-    ...reports
-      .filter(({ name, detail }) => name === 'roomDeleted' && (detail as unknown[])[0] === finding.room)
-      .slice(0, 1),
+    ...reports.filter((entry) => isObservation(entry, 'roomDeleted') && entry.detail[0] === finding.room).slice(0, 1),
     ...reports.filter(({ name = '', node }) => node === affectedNode && connectionReports.includes(name)).slice(-1),
     ...entries.filter(isMembership).slice(-1),
   ];

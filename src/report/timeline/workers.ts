@@ -1,5 +1,5 @@
 /** Chooses which workers of a job queue a timeline shows, since any worker may take a job. */
-import { isLivenessProbe, type NodeId, type Operation } from '../../contract/index.ts';
+import { isLivenessProbe, type NodeId } from '../../contract/index.ts';
 import { isDelivery } from './deliveries.ts';
 import { entriesAbout } from './mentions.ts';
 import { type TracedFailure, waitsForWorker } from './types.ts';
@@ -14,7 +14,7 @@ export function withQueueConsumers(failure: TracedFailure): TracedFailure {
   const consumers = new Set(entries.filter(isDelivery).map(({ node }) => node));
   const isProducer = (client: NodeId) =>
     entries.some(({ what, node, detail }) => {
-      const operation = what === 'operation' && node === client ? (detail as Operation) : undefined;
+      const operation = what === 'operation' && node === client ? detail : undefined;
       // A worker too may send probes.
       return operation?.kind === 'broadcast' && !isLivenessProbe(operation.message.id);
     });

@@ -8,7 +8,7 @@
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
-import type { PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
+import type { EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
 import type { Override, Schedule, ScheduledFault } from '../../simulator/random/index.ts';
 
 export interface Deviation {
@@ -180,16 +180,15 @@ export class PossibleDeviations {
     this.#outages.push({ position: [atUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
   }
 
-  #sent({ atUs, other, detail }: TraceEntry, nth: number): void {
+  #sent({ atUs, other, detail: packet }: EntryOf<'send' | 'lost'>, nth: number): void {
     const decisionId = this.#simulator.decisions.packets.packetId();
     const sent: SentPacket = { decisionId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
     this.#packets.push(sent);
-    const packet = detail as AnyPacket;
     this.#byPacket.set(packet, [...(this.#byPacket.get(packet) ?? []), sent]);
   }
 
-  #received({ node, detail }: TraceEntry, { eventsUs }: NodeActivity): void {
-    const copies = this.#byPacket.get(detail as AnyPacket) ?? [];
+  #received({ node, detail }: EntryOf<'receive'>, { eventsUs }: NodeActivity): void {
+    const copies = this.#byPacket.get(detail) ?? [];
     const sent = copies.find(({ to, arrivalIndex }) => to === node && arrivalIndex === undefined);
     if (sent !== undefined) sent.arrivalIndex = eventsUs.length - 1;
   }

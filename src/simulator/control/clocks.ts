@@ -2,15 +2,9 @@ import type { NodeId } from '../../contract/index.ts';
 import { hashAppend, hashNumber, hashString } from '../digest/value-hash.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
-import { eventKinds } from '../engine/events.ts';
+import type { ClockChange } from '../engine/trace.ts';
 import type { ClockName } from '../nodes/clock.ts';
 import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
-
-/** A clock fault in a trace. `drift` is in addition to that of the node's own clock. */
-export type ClockChange =
-  | { readonly what: 'step'; readonly byUs: number }
-  | { readonly what: 'freeze' | 'unfreeze'; readonly clock: ClockName }
-  | { readonly what: 'drift'; readonly byPpm: number };
 
 /**
  * Injects clock faults, and records each as an event. Clocks belong to the node and survive a crash. Timers follow the
@@ -87,6 +81,6 @@ export class ClockControl {
       hashString(change.what),
       typeof argument === 'string' ? hashString(argument) : hashNumber(argument),
     );
-    this.#log.recordEvent(eventKinds.clock, id, 0, contentHash, 0, change);
+    this.#log.recordEvent({ what: 'clock', detail: change }, id, 0, contentHash);
   }
 }

@@ -1,12 +1,9 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { RotTarget, SimDisk } from '../disk/disk.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import { eventKinds } from '../engine/events.ts';
+import type { DiskEvent } from '../engine/trace.ts';
 import { nodeWithId, type SimNodes } from '../nodes/node.ts';
 import { hashText } from '../random/index.ts';
-
-/** Names of disk faults in a trace. */
-export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'rot' | 'roll-back';
 
 /** Injects disk faults, and records each as an event. A call that would change nothing is ignored. */
 export class DiskControl {
@@ -97,7 +94,7 @@ export class DiskControl {
     return nodeWithId(this.#nodes, id).disk;
   }
 
-  #recordFault(id: NodeId, what: DiskEvent, file?: string): void {
-    this.#log.recordEvent(eventKinds['disk-fault'], id, 0, hashText(`${what} ${file ?? ''}`), 0, file, what);
+  #recordFault(id: NodeId, name: DiskEvent, file?: string): void {
+    this.#log.recordEvent({ what: 'disk-fault', name, detail: file }, id, 0, hashText(`${name} ${file ?? ''}`));
   }
 }

@@ -1,6 +1,5 @@
 import type { LinkOutage, NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import { type EventKind, eventKinds } from '../engine/events.ts';
 import type { Clog, Cut, GreyLink, GreyStrength, LinkFault } from '../network/link-faults.ts';
 import type { Network } from '../network/packet-fate.ts';
 import type { Transport } from '../network/transport.ts';
@@ -24,21 +23,21 @@ export class LinkControl {
 
   /** Packets sent from now on are lost. */
   cut(...ends: LinkEnds): Cut {
-    return this.#startFault(eventKinds.cut, { kind: 'cut', ...linksBetween(ends) });
+    return this.#startFault({ kind: 'cut', ...linksBetween(ends) });
   }
 
   /** Packets sent from now on are held until the clog ends. */
   clog(...ends: LinkEnds): Clog {
-    return this.#startFault(eventKinds.clog, { kind: 'clog', held: [], ...linksBetween(ends) });
+    return this.#startFault({ kind: 'clog', held: [], ...linksBetween(ends) });
   }
 
   grey(from: readonly NodeId[], to: readonly NodeId[], strength: GreyStrength): GreyLink {
-    return this.#startFault(eventKinds.grey, { kind: 'grey', ...strength, ...linksBetween([from, to]) });
+    return this.#startFault({ kind: 'grey', ...strength, ...linksBetween([from, to]) });
   }
 
   end(fault: LinkFault): void {
     const { from, to } = fault;
-    this.#log.recordEvent(eventKinds['link-restored'], 0, 0, hashOfEnds(fault), 0, { from: [...from], to: [...to] });
+    this.#log.recordEvent({ what: 'link-restored', detail: { from: [...from], to: [...to] } }, 0, 0, hashOfEnds(fault));
     this.#endFault(fault);
   }
 
@@ -56,10 +55,10 @@ export class LinkControl {
     this.#network.endFullBufferOutages();
   }
 
-  #startFault<Fault extends LinkFault>(kind: EventKind<Fault['kind']>, fault: Fault): Fault {
+  #startFault<Fault extends LinkFault>(fault: Fault): Fault {
     const from = [...fault.from];
     const to = [...fault.to];
-    this.#log.recordEvent(kind, from[0] ?? 0, to[0] ?? 0, hashOfEnds(fault), 0, { from, to });
+    this.#log.recordEvent({ what: fault.kind, detail: { from, to } }, from[0] ?? 0, to[0] ?? 0, hashOfEnds(fault));
     this.#network.linkFaults.add(fault);
     this.#log.observer.outageStarted(fault);
     return fault;

@@ -1,10 +1,10 @@
 import type { NodeId, NodeSpec } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import { eventKinds } from '../engine/events.ts';
+import type { ProgramEnding, Slowdown } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessTask } from '../nodes/machine.ts';
-import { isSlowed, nodeWithId, type SimNode, type SimNodes, type Slowdown, slowdowns } from '../nodes/node.ts';
+import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
 import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
 import type { ServiceQueues } from '../nodes/service-queues.ts';
@@ -14,9 +14,6 @@ import { RestartBackoff } from './restart-backoff.ts';
 
 /** How often a program that waits for others checks whether they are ready. */
 const readinessPollUs = 10_000;
-
-/** Why a program ends, other than by an injected crash. */
-type Ending = 'exit' | 'SIGKILL';
 
 /**
  * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
@@ -58,7 +55,7 @@ export class NodeControl {
     this.#startsUs.delete(id);
     node.incarnation++;
     node.state = 'up';
-    this.#log.recordEvent(eventKinds.boot, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'boot' }, id, node.incarnation, 0);
     if (node.incarnation > 1) this.#log.counters.count('restart');
     this.#log.observer.booted(id, node.incarnation);
     if (node.spec.program === undefined) this.#bootProtocol(node, node.spec);
@@ -84,7 +81,7 @@ export class NodeControl {
 
   #powerOn(node: SimNode, spec: ProgramNodeSpec): void {
     const runQueue = new RunQueue(node, this.#services.queue, this.#log, (cause) => {
-      this.#log.recordEvent(eventKinds.timer, node.id, 0, 0, cause, undefined, 'scheduler');
+      this.#log.recordEvent({ what: 'timer', name: 'scheduler' }, node.id, 0, 0, cause);
       this.#runner.run(node, 'timer', 'scheduler', () => {});
     });
     const base = new ProcessHost(node, this.#services);
@@ -95,7 +92,7 @@ export class NodeControl {
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
-      note: (text: string) => ProcessHost.note(base, text),
+      reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
       exit: (restartUs: number, hasFailed: boolean) =>
         this.#stopAfter(
           node,
@@ -134,7 +131,7 @@ export class NodeControl {
   signal(id: NodeId, name: string, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down') return;
-    this.#log.recordEvent(eventKinds.signal, id, node.incarnation, hashString(name), 0, undefined, name);
+    this.#log.recordEvent({ what: 'signal', name }, id, node.incarnation, hashString(name));
     this.#log.counters.count('signal');
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
@@ -154,7 +151,7 @@ export class NodeControl {
     for (const id of ids) {
       const node = this.#node(id);
       if (node.retired) continue;
-      this.#log.recordEvent(eventKinds['power-loss'], id, node.incarnation, 0);
+      this.#log.recordEvent({ what: 'power-loss' }, id, node.incarnation, 0);
       this.#log.counters.count('power-loss');
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
@@ -168,7 +165,7 @@ export class NodeControl {
   pause(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'up') return;
-    this.#log.recordEvent(eventKinds.pause, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'pause' }, id, node.incarnation, 0);
     this.#log.counters.count('pause');
     node.state = 'paused';
     this.#serviceQueues.stop(node, 'work');
@@ -179,7 +176,7 @@ export class NodeControl {
   resume(id: NodeId): void {
     const node = this.#node(id);
     if (node.state !== 'paused') return;
-    this.#log.recordEvent(eventKinds.resume, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'resume' }, id, node.incarnation, 0);
     node.state = 'up';
     this.#log.observer.unpaused(id);
     this.#serviceQueues.resume(node, 'work');
@@ -189,8 +186,7 @@ export class NodeControl {
   slowDown(id: NodeId, slowdown: Slowdown, costUs = 1): void {
     const node = this.#node(id);
     if (node.state === 'down' || isSlowed(node, slowdown)) return;
-    const detail = slowdown === 'stop-reading' ? undefined : { costUs };
-    this.#log.recordEvent(eventKinds.degrade, id, costUs, hashString(slowdown), 0, detail, slowdown);
+    this.#log.recordEvent({ what: 'degrade', name: slowdown, detail: { costUs } }, id, costUs, hashString(slowdown));
     this.#log.counters.count(slowdown);
     if (slowdown === 'stop-reading') this.#serviceQueues.stop(node, 'inbox');
     else this.#serviceQueues.setCost(node, slowdown === 'slow' ? 'work' : 'inbox', costUs);
@@ -201,7 +197,7 @@ export class NodeControl {
   endSlowdown(id: NodeId, slowdown: Slowdown): void {
     const node = this.#node(id);
     if (!isSlowed(node, slowdown)) return;
-    this.#log.recordEvent(eventKinds['slowdown-end'], id, 0, hashString(slowdown), 0, undefined, slowdown);
+    this.#log.recordEvent({ what: 'slowdown-end', name: slowdown }, id, 0, hashString(slowdown));
     this.#log.observer.recovered(id);
     if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
     else this.#serviceQueues.clearCost(node, slowdown === 'slow' ? 'work' : 'inbox');
@@ -211,7 +207,7 @@ export class NodeControl {
   wipe(id: NodeId): void {
     const node = this.#node(id);
     if (node.retired) return;
-    this.#log.recordEvent(eventKinds.wipe, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'wipe' }, id, node.incarnation, 0);
     this.#log.counters.count('wipe');
     node.retired = true;
     this.#runner.powerOff(node);
@@ -224,7 +220,7 @@ export class NodeControl {
   retire(id: NodeId): void {
     const node = this.#node(id);
     if (node.retired) return;
-    this.#log.recordEvent(eventKinds.retire, id, node.incarnation, 0);
+    this.#log.recordEvent({ what: 'retire' }, id, node.incarnation, 0);
     this.#log.counters.count('retire');
     node.retired = true;
     this.#log.observer.retired(id);
@@ -246,7 +242,7 @@ export class NodeControl {
     }
   }
 
-  #stopAfter(node: SimNode, delayUs: number, how: Ending, restartUs: number): void {
+  #stopAfter(node: SimNode, delayUs: number, how: ProgramEnding, restartUs: number): void {
     const { queue } = this.#services;
     const { incarnation } = node;
     queue.schedule(queue.nowUs + delayUs, () => {
@@ -265,8 +261,8 @@ export class NodeControl {
     });
   }
 
-  #crash(node: SimNode, how?: Ending): void {
-    this.#log.recordEvent(eventKinds.crash, node.id, node.incarnation, 0, 0, undefined, how);
+  #crash(node: SimNode, how?: ProgramEnding): void {
+    this.#log.recordEvent({ what: 'crash', name: how }, node.id, node.incarnation, 0);
     this.#runner.endProcess(node);
     // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();

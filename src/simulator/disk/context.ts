@@ -1,9 +1,10 @@
 // The interfaces between a simulated disk and the rest of the simulator, and the table of pending completions.
 
-import type { Disk, DiskError, NodeId } from '../../contract/index.ts';
+import type { DiskError, NodeId } from '../../contract/index.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
+import type { DiskArgument, OperationKind } from '../engine/trace.ts';
 import type { Decisions } from '../random/index.ts';
 
 /** The services that all simulated disks of a run share. */
@@ -35,14 +36,11 @@ export interface DurableChangeListener {
  */
 export type DiskDamage = 'lying-sync' | 'misdirected-write' | 'rot' | 'rot-of-last-batch' | 'roll-back' | 'wipe';
 
-/** `create` makes a file without writing to it. Only the file system of programs uses it. */
-export type OperationKind = keyof Disk | 'create';
-
 /** The outcome of a disk operation, for the process that issued it. */
 export interface DiskOutcome {
   readonly kind: OperationKind;
   /** The arguments of the operation. */
-  readonly diskArguments: readonly unknown[];
+  readonly diskArguments: readonly DiskArgument[];
   /** Digest of the operation and of its outcome. */
   readonly contentHash: number;
   /** Why the operation failed; undefined on success. */

@@ -7,8 +7,9 @@
 import type { Disk } from '../../contract/index.ts';
 import { hashAppend, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
+import type { OperationKind } from '../engine/trace.ts';
 import { mix32, uniformBelow } from '../random/index.ts';
-import type { DiskContext, OperationKind, PowerLoss } from './context.ts';
+import type { DiskContext, PowerLoss } from './context.ts';
 import { DiskDirectory, FileNames } from './directory.ts';
 import { DiskFile } from './file.ts';
 import {

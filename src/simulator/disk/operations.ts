@@ -8,8 +8,9 @@ import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
+import type { DiskArgument, OperationKind } from '../engine/trace.ts';
 import { bernoulli, uniformBelow } from '../random/index.ts';
-import type { DiskCompletion, DiskContext, DurableChangeListener, OperationKind } from './context.ts';
+import type { DiskCompletion, DiskContext, DurableChangeListener } from './context.ts';
 import type { DurableNames } from './directory.ts';
 import type { DiskFile, DurableChange } from './file.ts';
 
@@ -39,7 +40,7 @@ export interface DiskOperation<Value> {
   readonly kind: OperationKind;
   readonly maskedName: string;
   /** Its arguments without the callback, for the digest. */
-  readonly diskArguments: readonly unknown[];
+  readonly diskArguments: readonly DiskArgument[];
   /** Called at most once. */
   effect(operationId: string): DiskResult<Value>;
   /** The value that goes with an error. */

@@ -2,12 +2,13 @@
  * The event log. Every part of the simulator reports its events here. The log numbers them and passes them on to the
  * digest, the tracer, the counters and the observer.
  */
-import type { ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
+import type { AnyPacket, ContractViolation, EnvironmentEvents, NodeId, Observations } from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
 import { DigestTag } from '../digest/value-hash.ts';
 import { hashText } from '../random/index.ts';
 import type { EventQueue } from './event-queue.ts';
-import { type EventKind, eventKinds, type TraceEntry, type Tracer } from './events.ts';
+import { type EventKind, eventKinds } from './events.ts';
+import type { Happening, PacketStep, Tracer } from './trace.ts';
 
 /** Receives observations and environment events. In a run, this is the checker. */
 export interface RunObserver extends Observations, EnvironmentEvents {
@@ -37,44 +38,44 @@ export class EventLog {
   }
 
   /**
-   * Begins a new event. `other` is the sender of a packet, or another number that the digest should cover. `cause` is
-   * the number of the event that led to it. The rest is for the trace.
+   * Begins a new event, and traces it. The digest covers `count` and `contentHash`. `cause` is the number of the event
+   * that led to this one.
    */
-  recordEvent(
-    kind: EventKind<TraceEntry['what']>,
+  recordEvent(happening: Happening, node: NodeId, count: number, contentHash: number, cause = 0): void {
+    this.#beginEvent(eventKinds[happening.what], node, count, contentHash);
+    this.trace(happening, node, 0, cause);
+  }
+
+  /** Like `recordEvent`, for the hot path: allocates nothing unless the run is traced. */
+  recordArrival(
+    kind: EventKind<'receive' | 'corrupt'>,
     node: NodeId,
-    other: number,
+    from: NodeId,
     contentHash: number,
-    cause = 0,
-    detail?: unknown,
-    name?: string,
-    diskArguments?: readonly unknown[],
+    cause: number,
+    packet: AnyPacket,
   ): void {
+    this.#beginEvent(kind, node, from, contentHash);
+    this.tracePacket(kind.name, node, from, packet, cause);
+  }
+
+  #beginEvent(kind: EventKind, node: NodeId, other: number, contentHash: number): void {
     this.event++;
     this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
-    if (this.tracer === undefined) return;
-    const sender = kind === eventKinds.receive || kind === eventKinds.corrupt ? other : 0;
-    const atUs = this.#queue.nowUs;
-    this.tracer.record({
-      event: this.event,
-      cause,
-      atUs,
-      node,
-      what: kind.name,
-      other: sender,
-      detail,
-      name,
-      diskArguments,
-    });
   }
 
   /** Adds an entry to the trace within the current event. */
-  trace(what: TraceEntry['what'], node: NodeId, other: NodeId, cause: number, detail?: unknown, name?: string): void {
-    this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, what, other, detail, name });
+  trace(happening: Happening, node: NodeId, other: NodeId = 0, cause = this.event): void {
+    this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, ...happening });
+  }
+
+  /** Like `trace`, for the hot path. */
+  tracePacket(what: PacketStep, node: NodeId, other: NodeId, detail: AnyPacket, cause = this.event): void {
+    this.tracer?.record({ event: this.event, cause, atUs: this.#queue.nowUs, node, other, what, detail });
   }
 
   recordContractViolation(node: NodeId, violation: ContractViolation): void {
-    this.trace('violation', node, 0, this.event, violation);
+    this.trace({ what: 'violation', detail: violation }, node);
     this.digest.addDetail(DigestTag.violation, node, 0, hashText(violation.check));
     this.observer.contractBroken(node, violation);
   }

@@ -2,7 +2,6 @@
  * The kinds of events of a run, in one table: every set of kinds elsewhere is a filter of this table. A trace has two
  * kinds of entries: numbered events, which are handled one at a time, and steps within an event, such as a send.
  */
-import type { NodeId } from '../../contract/index.ts';
 
 interface Traits {
   /**
@@ -72,38 +71,11 @@ export const eventKinds = byName({
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
+  /** A program has ended, and the `crash` follows. */
+  'exit-reason': duringEvent('exit-reason'),
   violation: duringEvent('violation'),
 });
 
 export function eventKindOf(number: number): EventKind {
   return kindsByNumber[number] as EventKind;
-}
-
-export interface TraceEntry {
-  /** The number of the event, from 1. */
-  readonly event: number;
-  /** The number of the event in which the packet was sent or the timer was set; 0 for events that no process caused. */
-  readonly cause: number;
-  readonly atUs: number;
-  /** 0 for events of no single node. */
-  readonly node: NodeId;
-  readonly what: keyof typeof eventKinds;
-  /** The other end of a packet; 0 if there is none. */
-  readonly other: NodeId;
-  /** Plain data: a packet, an operation, the arguments of an observation, why a disk operation failed. */
-  readonly detail?: unknown;
-  /** The name of a timer, an observation or a disk operation; why a packet was lost; the kind of a disk fault. */
-  readonly name?: string | undefined;
-  /** The arguments of a disk operation, beginning with its file. */
-  readonly diskArguments?: readonly unknown[] | undefined;
-}
-
-/** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */
-export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
-  return what === 'disk' && name === 'sync' && detail === undefined;
-}
-
-/** Receives every trace entry of a run, in order. A normal run has no tracer. */
-export interface Tracer {
-  record(entry: TraceEntry): void;
 }

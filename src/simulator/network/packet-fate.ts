@@ -7,6 +7,7 @@ import type { LinkOutage, NodeId, Role } from '../../contract/index.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { drawDeferrals, type EventQueue } from '../engine/event-queue.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
+import type { LossReason } from '../engine/trace.ts';
 import { bernoulli, mix32, PacketDecisionKind, type PacketDecisions, uniformBelow } from '../random/index.ts';
 import { type Clog, type GreyLink, LinkFaults } from './link-faults.ts';
 
@@ -76,8 +77,6 @@ class FullBuffers {
     if (outage !== undefined && this.#outages.delete(link)) this.#log.observer.outageEnded(outage);
   }
 }
-
-export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 
 /** The fate of one packet. A delay is the time until its arrival; -1 is never. */
 export interface Fate {

@@ -161,7 +161,7 @@ export class Transport {
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
     this.onSend?.(from, to, packet.kind);
     if (fate.arrivesNormally) {
-      this.#log.trace('send', from, to, this.#log.event, packet);
+      this.#log.tracePacket('send', from, to, packet);
       this.#transmit(from, to, wirePacket, contentHash, fate.delayUs);
     } else this.#sendWithFaults(from, to, packet, wirePacket, contentHash, fate);
   }
@@ -219,17 +219,17 @@ export class Transport {
   ): void {
     const log = this.#log;
     if (lossReason !== undefined) {
-      log.trace('lost', from, to, log.event, packet, lossReason);
+      log.trace({ what: 'lost', name: lossReason, detail: packet }, from, to);
       return;
     }
-    log.trace('send', from, to, log.event, packet);
+    log.tracePacket('send', from, to, packet);
     this.#transmit(from, to, withFlips(wirePacket, flips), contentHash, delayUs, deferrals, clog);
     if (copyDelayUs >= 0) {
-      log.trace('duplicate', from, to, log.event, packet);
+      log.tracePacket('duplicate', from, to, packet);
       this.#transmit(from, to, withFlips(wirePacket, copyFlips), contentHash, copyDelayUs, copyDeferrals, clog);
     }
     if (stragglerDelayUs >= 0) {
-      log.trace('straggler', from, to, log.event, packet);
+      log.tracePacket('straggler', from, to, packet);
       this.#transmit(from, to, wirePacket, contentHash, stragglerDelayUs, 0, clog);
     }
   }

@@ -31,8 +31,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   nowUs(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
-  /** Adds a line about the process, such as why it ended, to the output, after the node's name. */
-  note(text: string): void;
+  /** Traces why the process has ended, such as `exit code 3`. */
+  reportExitReason(reason: string): void;
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.
    */

@@ -1,5 +1,6 @@
 import type { AnyPacket, Host, NodeId, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
+import type { Slowdown } from '../engine/trace.ts';
 import type { SimNodeSpec } from '../system.ts';
 import type { NodeClock } from './clock.ts';
 import type { Machine } from './machine.ts';
@@ -70,8 +71,6 @@ export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
  * `stop-reading`: the process reads no packets, while its other events continue. `slow-reader`: it reads packets
  * one at a time, and each takes time.
  */
-export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader';
-
 export const slowdowns: readonly Slowdown[] = ['slow', 'stop-reading', 'slow-reader'];
 
 export function isSlowed({ work, inbox }: Pick<SimNode, 'work' | 'inbox'>, slowdown: Slowdown): boolean {

@@ -15,6 +15,7 @@ import {
   observations,
   type Role,
 } from '../../contract/index.ts';
+import type { Observation } from '../engine/trace.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
 
 /** The protocol's declarations, and the nodes of the run. */
@@ -88,8 +89,11 @@ export class ObservationValidator {
     return name === 'sometimes' || name === 'printed' || (observes?.has(name) ?? true);
   }
 
-  isValid(node: NodeId, name: ObservationName, values: readonly unknown[]): boolean {
-    return this.isAllowed(node, name) && this.#findInvalid(node, name, values) < 0;
+  isValid(
+    node: NodeId,
+    report: { readonly name: ObservationName; readonly detail: readonly unknown[] },
+  ): report is Observation {
+    return this.isAllowed(node, report.name) && this.#findInvalid(node, report.name, report.detail) < 0;
   }
 
   /** Sparse positions are any safe integers. */

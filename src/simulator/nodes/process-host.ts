@@ -146,7 +146,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     const isValid =
       this.#mayReportDelivered &&
       (isValidDelivery(room, position, message) || this.#parts.validator.isSparseDelivery(room, position, message));
-    if (!this.#checkAndTrace('delivered', isValid, room, position, message)) return;
+    if (!this.#acceptsMessage('delivered', isValid, room, position, message)) return;
     const contentHash = hashAppend(hashString(room), hashMessage(message));
     this.#digest.addDetail(observations.delivered.tag, this.id, position, contentHash);
     this.#observer.delivered(this.id, room, position, message);
@@ -203,7 +203,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   readonly applied = (room: RoomId, position: number, message: Message): void => {
     const isValid = this.#mayReportApplied && isValidDelivery(room, position, message);
-    if (!this.#checkAndTrace('applied', isValid, room, position, message)) return;
+    if (!this.#acceptsMessage('applied', isValid, room, position, message)) return;
     const contentHash = hashAppend(hashString(room), hashMessage(message));
     this.#digest.addDetail(observations.applied.tag, this.id, position, contentHash);
     this.#observer.applied(this.id, room, position, message);
@@ -256,10 +256,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#addToDigest('printed', 0, hashString(text));
   }
 
-  /** Like `printed`, but the trace marks the text as tutti's own. */
-  static note(host: ProcessHost, text: string): void {
-    host.#checkAndTrace('printed', true, text, 'note');
-    host.#addToDigest('printed', 0, hashString(text));
+  /** Static, to hide it from protocols. The digest and the count of reports take it as a line of output. */
+  static reportExitReason(host: ProcessHost, reason: string): void {
+    const { log } = host.#parts;
+    log.reports++;
+    log.trace({ what: 'exit-reason', detail: reason }, host.id);
+    host.#addToDigest('printed', 0, hashString(`ends with ${reason}`));
   }
 
   #addToDigest(name: ObservationName, detail: number, rest: number): void {
@@ -268,25 +270,38 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   /** Whether the observation is valid, and so may be passed to the observer. */
   #accepts(name: ObservationName, ...values: readonly unknown[]): boolean {
-    return this.#checkAndTrace(name, this.#parts.validator.isValid(this.id, name, values), ...values);
+    const { log, validator } = this.#parts;
+    const observation = { what: 'observe', name, detail: values } as const;
+    this.#countReport(name);
+    if (!validator.isValid(this.id, observation)) return this.#reject(name, values);
+    log.trace(observation, this.id);
+    return true;
   }
 
-  /** Records an invalid observation as a misuse of the host's API. The trace shows valid and invalid ones. */
-  #checkAndTrace(
-    name: ObservationName,
+  /** Like `accepts`, for the hot path: allocates nothing unless the run is traced. */
+  #acceptsMessage(
+    name: 'delivered' | 'applied',
     isValid: boolean,
-    a?: unknown,
-    b?: unknown,
-    c?: unknown,
-    d?: unknown,
-    e?: unknown,
+    room: RoomId,
+    position: number,
+    message: Message,
   ): boolean {
+    this.#countReport(name);
+    if (!isValid) return this.#reject(name, [room, position, message]);
+    const { log } = this.#parts;
+    if (log.tracer !== undefined) log.trace({ what: 'observe', name, detail: [room, position, message] }, this.id);
+    return true;
+  }
+
+  #countReport(name: ObservationName): void {
     this.#check(name);
-    const { log, runner, validator } = this.#parts;
-    if (name !== 'sometimes') log.reports++;
-    if (log.tracer !== undefined) log.trace('observe', this.id, 0, log.event, [a, b, c, d, e], name);
-    if (isValid) return true;
-    const problem = validator.describeProblem(this.id, name, [a, b, c, d, e]);
+    if (name !== 'sometimes') this.#parts.log.reports++;
+  }
+
+  /** Records an invalid observation as a misuse of the host's API. */
+  #reject(name: ObservationName, values: readonly unknown[]): false {
+    const { runner, validator } = this.#parts;
+    const problem = validator.describeProblem(this.id, name, values);
     runner.recordContractViolation('misused', problem, new HostMisuse(problem));
     return false;
   }

@@ -99,7 +99,7 @@ describe('drawn scenarios', () => {
     const [synsUs, burstUs]: [number[], number[]] = [[], []];
     const record = ({ what, name, atUs, detail }: TraceEntry) => {
       if (what === 'send' && (detail as { kind: string }).kind === 'syn') synsUs.push(atUs);
-      if (what === 'observe' && name === 'broadcast' && /-b\d/.test((detail as string[])[1]!)) burstUs.push(atUs);
+      if (what === 'observe' && name === 'broadcast' && /-b\d/.test(detail[1])) burstUs.push(atUs);
     };
     const prepared = prepareScenario(join(chaosChat('plain'), 'chat.yaml'), {});
     expect(runPrepared(prepared, scheduleOfSeed(`${seed}`), { tracer: { record } }).verdict).toBe('held');

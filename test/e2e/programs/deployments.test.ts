@@ -7,6 +7,7 @@ import { runOptionsOf, runPrepared } from '../../../src/scenario/loader/prepare.
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { outputOf } from '../../support/trace.ts';
 
 const sources = {
   'late.cjs': `setTimeout(() => require('net').createServer().listen(80, () => console.log('listens')), 2000);
@@ -31,9 +32,9 @@ function prepare(keys: object) {
 /** The result, and each printed line and SIGKILL with its whole second and its node id. */
 function run(keys: object) {
   const lines: string[] = [];
-  const record = ({ name, node, detail, atUs }: TraceEntry) => {
-    const text = name === 'printed' ? (detail as string[])[0]?.trim() : name;
-    if (name === 'printed' || name === 'SIGKILL') lines.push(`${Math.floor(atUs / 1e6)}s ${node} ${text}`);
+  const record = (entry: TraceEntry) => {
+    const text = entry.name === 'SIGKILL' ? entry.name : outputOf(entry)?.trim();
+    if (text !== undefined) lines.push(`${Math.floor(entry.atUs / 1e6)}s ${entry.node} ${text}`);
   };
   return { ...runPrepared(prepare(keys), scheduleOfSeed('1'), { tracer: { record } }), lines };
 }

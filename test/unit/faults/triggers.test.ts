@@ -3,6 +3,7 @@ import { needsEvents } from '../../../src/faults/events.ts';
 import { Nemesis } from '../../../src/faults/index.ts';
 import type { EventPattern, FaultRule, Target, Timing } from '../../../src/scenario/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { entryWith, type PartialEntry } from '../../support/trace.ts';
 import { FakeSimulator } from './fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };
@@ -22,8 +23,8 @@ function watching(...rules: readonly FaultRule[]) {
   const gatewayOf = (id: number) => (id === 4 ? 3 : undefined);
   const nemesis = new Nemesis({ simulator, rules, leaderOf: () => 1, gatewayOf, chaosEndUs: 100_000 });
   nemesis.start();
-  const happens = (what: TraceEntry['what'], node: number, more: Partial<TraceEntry> = {}) =>
-    nemesis.onEvent({ event: 1, cause: 0, atUs: simulator.nowUs, node, what, other: 0, ...more });
+  const happens = (what: TraceEntry['what'], node: number, more: PartialEntry = {}) =>
+    nemesis.onEvent(entryWith({ atUs: simulator.nowUs, node, what, ...more }));
   return { world: simulator, nemesis, happens };
 }
 
@@ -110,8 +111,7 @@ describe('a fault that waits for an event', () => {
       const rules = [crashing(awaiting({ kind: 'synced', of }, { times: 9 }))];
       const nemesis = new Nemesis({ simulator, rules, leaderOf: undefined, chaosEndUs: 100 });
       for (const node of simulator.nodes) {
-        const it = { event: 1, cause: 0, atUs: 0, node: node?.id ?? 0, what: 'disk', name: 'sync', other: 0 } as const;
-        nemesis.onEvent(it);
+        nemesis.onEvent(entryWith({ node: node?.id ?? 0, what: 'disk', name: 'sync' }));
       }
       return simulator.log;
     };

@@ -4,15 +4,11 @@ import { mentions } from '../../../src/report/timeline/mentions.ts';
 import { timelineOf } from '../../../src/report/timeline/timeline.ts';
 import type { TimelineFinding, TracedFailure } from '../../../src/report/timeline/types.ts';
 import { firstReadNumber } from '../../../src/run/final-read.ts';
-import type { TraceEntry } from '../../../src/simulator/index.ts';
-
-type Entry = Partial<TraceEntry>;
+import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 /** Unless stated, each entry is an event of q1 that the previous one caused. The finding is in the last event. */
 function linesOf(trace: readonly Entry[], finding: Partial<TimelineFinding>, options: Partial<TracedFailure> = {}) {
-  const entries = trace.map(
-    (entry, at): TraceEntry => ({ event: at + 1, cause: at, atUs: 0, node: 1, other: 0, what: 'disk', ...entry }),
-  );
+  const entries = trace.map((entry, at) => entryWith({ event: at + 1, cause: at, ...entry }));
   const steps = timelineOf({
     finding: { nodes: [], event: trace.length, atUs: 0, ...finding },
     entries,
@@ -90,9 +86,9 @@ describe('the timeline', () => {
     const segment: Entry = {
       what: 'receive',
       other: 2,
-      detail: { kind: 'data', connection: '2.1', bytes: message.bytes },
+      detail: { kind: 'data', connection: '2.1', sequence: 0, bytes: message.bytes },
     };
-    const reset: Entry = { event: 3, what: 'send', other: 2, detail: { kind: 'rst', connection: '2.1' } };
+    const reset: Entry = { event: 3, what: 'send', other: 2, detail: { kind: 'rst', connection: '2.1', sequence: 0 } };
     expect(linesOf([sent, { what: 'crash' }, segment, reset], lost)).toContain(
       'q1 drops a packet with c1-1 from c1, because the connection is gone',
     );
@@ -173,7 +169,7 @@ describe('the output of programs in a timeline', () => {
 
   it('lacks the progress of a recovery, and a line that an exit repeats', () => {
     const exit: Entry[] = [
-      report(4, 'printed', 'ends with it is starting up', 'note'),
+      { node: 4, what: 'exit-reason', detail: 'it is starting up' },
       { node: 4, what: 'crash', name: 'exit' },
     ];
     const output = [
@@ -191,7 +187,7 @@ describe('the output of programs in a timeline', () => {
   });
 
   it('has one line for an exit and its reason', () => {
-    const note = report(1, 'printed', 'ends with SIGTERM', 'note');
+    const note: Entry = { node: 1, what: 'exit-reason', detail: 'SIGTERM' };
     expect(linesOf([note, { what: 'crash', name: 'exit' }], stuck).slice(0, -1)).toEqual(['! q1 ends with SIGTERM']);
     expect(linesOf([note], stuck).slice(0, -1)).toEqual(['q1 ends with SIGTERM']);
     const violation: Entry = { event: 1, what: 'violation', detail: { description: 'q1 throws' } };
@@ -201,7 +197,10 @@ describe('the output of programs in a timeline', () => {
 
 describe('a server that exits at each start', () => {
   const boot: Entry = { what: 'boot' };
-  const exit: Entry[] = [report(1, 'printed', 'ends with no database', 'note'), { what: 'crash', name: 'exit' }];
+  const exit: Entry[] = [
+    { node: 1, what: 'exit-reason', detail: 'no database' },
+    { what: 'crash', name: 'exit' },
+  ];
   const accepts: Entry = { what: 'send', other: 3, detail: { kind: 'syn-ack' } };
   const loop = [boot, ...exit, boot, ...exit, boot, ...exit, boot];
   const faultsOf = (trace: readonly Entry[]) => linesOf(trace, lost).filter((line) => /^!|restarts/.test(line));

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from '../../../src/report/index.ts';
+import { traceEndLine, traceHeaderLine, traceLine } from '../../../src/report/index.ts';
 import { resultWith } from '../../support/results.ts';
+import { entryWith } from '../../support/trace.ts';
 
-const entry: TraceEntry = { event: 7, cause: 3, atUs: 1_500, node: 1, what: 'receive', other: 2, name: '' };
+const entry = entryWith({ event: 7, cause: 3, atUs: 1_500, what: 'receive', other: 2 });
 const nameOf = (node: number) => ['the environment', 's1', 'c1'][node] ?? '?';
 
 function detailOf(detail: unknown): unknown {
-  return JSON.parse(traceLine({ ...entry, detail }, nameOf, () => 'told')).detail;
+  return JSON.parse(traceLine(entryWith({ ...entry, detail }), nameOf, () => 'told')).detail;
 }
 
 describe('a trace', () => {
@@ -35,7 +36,7 @@ describe('a trace', () => {
   });
 
   it('names no node for events without one', () => {
-    const line = JSON.parse(traceLine({ ...entry, node: 0, other: 0, what: 'heal' }, nameOf, () => 'told'));
+    const line = JSON.parse(traceLine(entryWith({ ...entry, node: 0, other: 0, what: 'heal' }), nameOf, () => 'told'));
     expect(line).not.toHaveProperty('node');
     expect(line).not.toHaveProperty('other');
   });

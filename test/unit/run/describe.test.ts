@@ -3,6 +3,7 @@ import type { Operation } from '../../../src/contract/index.ts';
 import { describeEvent } from '../../../src/run/describe.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../support/test-simulator.ts';
+import { entryWith } from '../../support/trace.ts';
 
 const silent: Boot = () => ({ receive: () => undefined });
 
@@ -59,7 +60,7 @@ describe('packets and link faults', () => {
   const packet = { kind: 'say', n: 1 };
   const ends = { from: [1, 2], to: [3] };
   const told = (what: TraceEntry['what'], detail: unknown, name?: string) =>
-    describeEvent({ event: 1, cause: 0, atUs: 0, node: 1, other: 3, what, detail, name }, (id) => `n${id}`);
+    describeEvent(entryWith({ other: 3, what, detail, name }), (id) => `n${id}`);
 
   it('are described', () => {
     expect(told('clog', ends)).toBe('links are clogged: n1, n2 to n3');
@@ -87,14 +88,14 @@ it('describes a command with its arguments', () => {
 
 it('a printed line keeps its quotes, and loses control characters', () => {
   const detail = ['{"msg":"up"}\rnow\nsecond line'];
-  const printed = { what: 'observe', name: 'printed', node: 1, other: 0, detail } as TraceEntry;
+  const printed = entryWith({ what: 'observe', name: 'printed', detail });
   expect(describeEvent(printed, () => 'api')).toBe('api prints: {"msg":"up"} now');
 });
 
-it.each([
-  [['a\0\0b'], 'api prints: a\\0\\0b'],
-  [['ends with SIGTERM', 'note'], 'api ends with SIGTERM'],
-])('describes the output %j', (detail, expected) => {
-  const printed = { what: 'observe', name: 'printed', node: 1, other: 0, detail } as TraceEntry;
-  expect(describeEvent(printed, () => 'api')).toBe(expected);
+it('describes NUL bytes in the output, and the reason for an exit', () => {
+  const printed = entryWith({ what: 'observe', name: 'printed', detail: ['a\0\0b'] });
+  expect(describeEvent(printed, () => 'api')).toBe('api prints: a\\0\\0b');
+  expect(describeEvent(entryWith({ what: 'exit-reason', detail: 'SIGTERM' }), () => 'api')).toBe(
+    'api ends with SIGTERM',
+  );
 });

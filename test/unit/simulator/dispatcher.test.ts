@@ -43,7 +43,7 @@ describe('an event at a node', () => {
       return { receive: (_from, packet) => void heard.push((packet as AnyPacket & { nth: number }).nth) };
     };
     const { entries } = worldWith([speaker, speaker], ({ what, detail }, crash) => {
-      if (what === 'receive' && (detail as { nth: number }).nth === 2) crash(2);
+      if (what === 'receive' && 'nth' in detail && detail.nth === 2) crash(2);
     });
     expect(heard).toEqual([1]);
     expect(entries.filter((entry) => entry.startsWith('lost'))).toEqual(['lost 1']);

@@ -2,7 +2,7 @@
  * Finds out when each message left its client. A client with a send queue transmits a message long after it was asked
  * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses the race that it caused.
  */
-import type { MessageId, NodeId, Operation } from '../../../contract/index.ts';
+import type { MessageId, NodeId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { isSegment, messageFinder } from '../../../report/timeline/mentions.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
@@ -25,10 +25,9 @@ export function departuresOf(entries: readonly TraceEntry[], workloadStartUs: nu
   const departures = new Map<MessageId, Departure>();
   for (const { what, node, detail, atUs } of entries) {
     const queue = getOrCreate(queues, node, () => new Set());
-    const operation = what === 'operation' ? (detail as Operation) : undefined;
-    if (operation?.kind === 'broadcast') queue.add(operation.message.id);
+    if (what === 'operation' && detail.kind === 'broadcast') queue.add(detail.message.id);
     if (what !== 'send' || queue.size === 0) continue;
-    if ((detail as { readonly kind: string }).kind === 'syn') waitedForConnection.add(queue.values().next().value);
+    if (detail.kind === 'syn') waitedForConnection.add(queue.values().next().value);
     for (const { id } of isSegment(detail) ? messagesIn(detail.bytes) : []) {
       if (queue.delete(id))
         departures.set(id, { atUs: atUs - workloadStartUs, hasWaitedForConnection: waitedForConnection.has(id) });

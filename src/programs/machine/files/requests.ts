@@ -1,6 +1,7 @@
 /** Turns the system calls of one process into operations of the simulated disk, and their outcomes into events. */
-import type { OperationKind } from '../../../simulator/disk/context.ts';
+
 import type { DiskOperation, DiskResult } from '../../../simulator/disk/operations.ts';
+import type { DiskArgument, OperationKind } from '../../../simulator/engine/trace.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
 import type { Overlay } from './overlay.ts';
@@ -12,7 +13,7 @@ export class DiskWork<Value> {
   readonly paths: readonly string[];
   readonly effect: (operationId: string) => Value | Failure;
   /** More arguments for the trace, and for the digest. */
-  tracedArguments: readonly unknown[] = [];
+  tracedArguments: readonly DiskArgument[] = [];
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
   fail: (variant: 1 | 2) => void = () => undefined;
   /** More work before the call returns. */

@@ -2,11 +2,11 @@
  * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
  * random scenarios scales its times by the result, so it needs no knowledge of the programs.
  */
-import type { Message, Operation } from '../../../contract/index.ts';
+import type { Message, MessageId, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { execute, type RunOptions } from '../../../run/execution.ts';
 import type { FaultRule, PlannedOperation, Scenario } from '../../../scenario/index.ts';
-import type { SimNodeSpec, Simulator, TraceEntry } from '../../../simulator/index.ts';
+import { operationOf, type SimNodeSpec, type Simulator, type TraceEntry } from '../../../simulator/index.ts';
 import { scheduleOfSeed } from '../../../simulator/random/index.ts';
 
 export interface ProfiledNode {
@@ -62,8 +62,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const record = (entry: TraceEntry) => {
     profiling.record(entry);
     // A program that exits because of the disconnect has not finished its work.
-    if (entry.what === 'operation' && (entry.detail as Operation).kind === 'disconnect')
-      oneShots ??= finishedOneShots(running!);
+    if (operationOf(entry)?.kind === 'disconnect') oneShots ??= finishedOneShots(running!);
     if (entry.what === 'heal') running?.stop();
   };
   const { simulator } = execute(
@@ -167,7 +166,7 @@ class ProfilingRun {
   /** By node, the other nodes that have opened a connection to it. */
   readonly callers = new Map<number, Set<number>>();
   /** By message id. */
-  readonly #sent = new Map<unknown, TraceEntry>();
+  readonly #sent = new Map<MessageId, { readonly room: RoomId; readonly node: NodeId; readonly atUs: number }>();
   /** Times of the scenario count from here. The first request comes one second later. */
   #workloadStartUs = Number.POSITIVE_INFINITY;
   #latestConnect: TraceEntry | undefined;
@@ -182,7 +181,6 @@ class ProfilingRun {
 
   record(entry: TraceEntry): void {
     const { what, name, node, atUs, event, detail } = entry;
-    const { kind } = (detail ?? {}) as { readonly kind?: string };
     if (what === 'operation') this.#workloadStartUs = Math.min(this.#workloadStartUs, atUs - secondUs);
     const isIdle = atUs >= this.#workloadStartUs + idle.fromUs && atUs < this.#workloadStartUs + idle.untilUs;
     if (isIdle && event !== this.#previousEvent) this.idleEvents++;
@@ -193,20 +191,19 @@ class ProfilingRun {
       if (isWrite) this.#writeCounts.set(node, (this.#writeCounts.get(node) ?? 0) + 1);
       if (what === 'observe' && name === 'broadcast') this.#messageCount++;
     }
-    if (what === 'operation' && kind === 'connect') this.#latestConnect = entry;
-    if (what === 'send' && kind === 'syn' && node === this.#latestConnect?.node)
+    if (what === 'operation' && detail.kind === 'connect') this.#latestConnect = entry;
+    if (what === 'send' && detail.kind === 'syn' && node === this.#latestConnect?.node)
       this.reconnectUs ??= atUs - this.#latestConnect.atUs;
-    if (what === 'send' && kind === 'syn' && entry.other !== node)
+    if (what === 'send' && detail.kind === 'syn' && entry.other !== node)
       getOrCreate(this.callers, entry.other, () => new Set()).add(node);
-    if (what === 'observe') this.#observed(entry);
+    if (what === 'observe' && name === 'broadcast') this.#sent.set(detail[1], { room: detail[0], node, atUs });
+    if (what === 'observe' && name === 'delivered') this.#delivered(entry, detail[0], detail[2]);
   }
 
-  #observed(entry: TraceEntry): void {
-    const [room, messageId, message] = entry.detail as readonly unknown[];
-    if (entry.name === 'broadcast') this.#sent.set(messageId, entry);
-    const sent = entry.name === 'delivered' ? this.#sent.get((message as Message).id) : undefined;
-    if (sent === undefined || (sent.detail as readonly unknown[])[0] !== room) return;
-    this.rooms.add(room as string);
+  #delivered(entry: TraceEntry, room: RoomId, { id }: Message): void {
+    const sent = this.#sent.get(id);
+    if (sent?.room !== room) return;
+    this.rooms.add(room);
     if (sent.node !== entry.node) this.broadcastUs = Math.min(this.broadcastUs ?? endUs, entry.atUs - sent.atUs);
   }
 }

@@ -2,7 +2,7 @@
  * Measures the timing of a protocol in a short profiling run: a few broadcasts, and one crash of a server. The
  * generator of faults and workloads scales all times by the result, so it needs no knowledge of the protocol.
  */
-import type { Message, Role } from '../../../contract/index.ts';
+import type { MessageId, Role } from '../../../contract/index.ts';
 import { execute, type RunOptions } from '../../../run/execution.ts';
 import type { FaultRule, Scenario } from '../../../scenario/index.ts';
 import type { SimNodeSpec, Simulator, SystemUnderTest, TraceEntry } from '../../../simulator/index.ts';
@@ -130,23 +130,21 @@ class ProfilingRun {
   /** The kinds of packets between the first delivery and the crash. */
   readonly steadyKinds = new Set<string>();
   #crashedUs = Number.POSITIVE_INFINITY;
-  /** By message id. */
-  readonly #sentAtUs = new Map<unknown, number>();
+  readonly #sentAtUs = new Map<MessageId, number>();
 
   record({ what, name, detail, atUs, node, other }: TraceEntry): void {
     // A process that exits by itself is also traced as a `crash`.
     if (what === 'crash' && name !== 'exit') this.#crashedUs = Math.min(this.#crashedUs, atUs);
     if (what === 'disk') this.usesDisks = true;
     if (what === 'receive') {
-      const { kind } = detail as { readonly kind: string };
+      const { kind } = detail;
       this.packets.set(kind, (this.packets.get(kind) ?? 0) + 1);
       if (!this.links.has(kind)) this.links.set(kind, [other, node]);
       if (this.broadcastUs !== undefined && atUs < this.#crashedUs) this.steadyKinds.add(kind);
     }
     if (what !== 'observe') return;
-    const [, messageId, message] = detail as readonly unknown[];
-    if (name === 'broadcast') this.#sentAtUs.set(messageId, atUs);
-    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get((message as Message).id) : undefined;
+    if (name === 'broadcast') this.#sentAtUs.set(detail[1], atUs);
+    const sentAtUs = name === 'delivered' ? this.#sentAtUs.get(detail[2].id) : undefined;
     if (sentAtUs === undefined) return;
     this.broadcastUs = Math.min(this.broadcastUs ?? Number.POSITIVE_INFINITY, atUs - sentAtUs);
     if (sentAtUs > this.#crashedUs) this.failoverUs ??= atUs - this.#crashedUs;

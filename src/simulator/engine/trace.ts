@@ -1,0 +1,140 @@
+/** The entries of a trace. `what` is the kind of an entry, and decides the types of its `name` and its `detail`. */
+import type {
+  AnyPacket,
+  ContractViolation,
+  Disk,
+  DiskError,
+  NodeId,
+  ObservationName,
+  Observer,
+  Operation,
+} from '../../contract/index.ts';
+import type { ClockName } from '../nodes/clock.ts';
+
+export type TraceEntry = Happening & {
+  /** The number of the event, from 1. */
+  readonly event: number;
+  /** The number of the event in which the packet was sent or the timer was set; 0 for events that no process caused. */
+  readonly cause: number;
+  readonly atUs: number;
+  /** 0 for events of no single node. */
+  readonly node: NodeId;
+  /** The other end of a packet; 0 if there is none. */
+  readonly other: NodeId;
+};
+
+export type Happening =
+  | Unnamed<PacketStep, AnyPacket>
+  | Named<'lost', LossReason | 'down', AnyPacket>
+  | Unnamed<'operation', Operation>
+  | Observation
+  | DiskCompleted
+  | Named<'timer' | 'signal', string>
+  | Unnamed<'boot' | 'power-loss' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
+  | Named<'crash', ProgramEnding | undefined>
+  | Unnamed<'exit-reason', string>
+  | Named<'degrade', Slowdown, { readonly costUs: number }>
+  | Named<'slowdown-end', Slowdown>
+  | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>
+  | Named<'disk-fault', DiskEvent, string | undefined>
+  | Unnamed<'clock', ClockChange>
+  | Unnamed<'violation', ContractViolation>;
+
+type Unnamed<What, Detail = never> = What extends string
+  ? { readonly what: What; readonly name?: undefined } & WithDetail<Detail>
+  : never;
+
+type Named<What, Name, Detail = never> = What extends string
+  ? { readonly what: What; readonly name: Name } & WithDetail<Detail>
+  : never;
+
+type WithDetail<Detail> = [Detail] extends [never] ? { readonly detail?: undefined } : { readonly detail: Detail };
+
+export type PacketStep = 'send' | 'receive' | 'corrupt' | 'duplicate' | 'straggler';
+
+export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
+
+/** Only valid observations are traced. An invalid one is a `violation`. */
+export type Observation = {
+  readonly [Name in ObservationName]: Named<'observe', Name, Readonly<Parameters<Observer[Name]>>>;
+}[ObservationName];
+
+/** `create` makes a file without writing to it. Only the file system of programs uses it. */
+export type OperationKind = keyof Disk | 'create';
+
+export type DiskArgument = string | number | Uint8Array;
+
+interface DiskCompleted {
+  readonly what: 'disk';
+  readonly name: OperationKind;
+  /** Why the operation failed; undefined on success. */
+  readonly detail: DiskError['code'] | undefined;
+  /** The file, and then the new name of a rename, or the offset and the bytes of a write. */
+  readonly diskArguments: readonly DiskArgument[];
+}
+
+/** Why a program ends, other than by an injected crash. */
+export type ProgramEnding = 'exit' | 'SIGKILL';
+
+export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader';
+
+export interface Links {
+  readonly from: readonly NodeId[];
+  readonly to: readonly NodeId[];
+}
+
+/** The `detail` of `rot` and `roll-back` is the file. */
+export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'rot' | 'roll-back';
+
+/** `drift` is in addition to that of the node's own clock. */
+export type ClockChange =
+  | { readonly what: 'step'; readonly byUs: number }
+  | { readonly what: 'freeze' | 'unfreeze'; readonly clock: ClockName }
+  | { readonly what: 'drift'; readonly byPpm: number };
+
+export type EntryOf<What extends Happening['what']> = Extract<TraceEntry, { readonly what: What }>;
+
+/** Receives every trace entry of a run, in order. A normal run has no tracer. */
+export interface Tracer {
+  record(entry: TraceEntry): void;
+}
+
+export type PacketEntry = EntryOf<PacketStep | 'lost'>;
+
+const packetKinds: ReadonlySet<Happening['what']> = new Set([
+  'send',
+  'receive',
+  'corrupt',
+  'duplicate',
+  'straggler',
+  'lost',
+]);
+
+export function isPacketEntry(entry: TraceEntry): entry is PacketEntry {
+  return packetKinds.has(entry.what);
+}
+
+export function packetOf(entry: TraceEntry): AnyPacket | undefined {
+  return isPacketEntry(entry) ? entry.detail : undefined;
+}
+
+/** Empty for an entry that is no disk operation. */
+export function diskArgumentsOf(entry: TraceEntry): readonly DiskArgument[] {
+  return entry.what === 'disk' ? entry.diskArguments : [];
+}
+
+export function operationOf({ what, detail }: TraceEntry): Operation | undefined {
+  return what === 'operation' ? detail : undefined;
+}
+
+export function isObservation<Name extends ObservationName>(
+  entry: TraceEntry,
+  name: Name,
+): entry is Extract<EntryOf<'observe'>, { readonly name: Name }> {
+  return entry.what === 'observe' && entry.name === name;
+}
+
+/** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */
+export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
+  return what === 'disk' && name === 'sync' && detail === undefined;
+}
