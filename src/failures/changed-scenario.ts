@@ -23,8 +23,8 @@ export interface ChangedScenario {
 const comparedSections = ['programs', 'guarantees', 'deadlines', 'heal'];
 
 /** `folder` is that of the programs. Undefined if it has no scenario of the failure's name, or an unchanged one. */
-export function changedScenarioOf(failure: Failure, folder: string): ChangedScenario | undefined {
-  if (failure.folder === undefined) return undefined;
+export function changedScenarioOf(failure: Failure, folder: string | undefined): ChangedScenario | undefined {
+  if (folder === undefined) return undefined;
   const { scenario: stored, schedule } = asFound(failure);
   const candidates = orNothing(() => readFolder(folder))
     .filter((entry) => /\.ya?ml$/.test(entry.name) && (entry.isFile() || entry.isSymbolicLink()))

@@ -14,7 +14,6 @@ import {
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';
-import { binaryBuilds } from '../scenario/loader/fingerprint.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -131,8 +130,8 @@ function failureOfRun(
 ): Failure | undefined {
   const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
   if (violation === undefined) return undefined;
-  const { protocolSpecifier, mutant, fingerprint, data, folder, scenario } = prepared;
-  const binaries = binaryBuilds(scenario.programs ?? [], folder);
+  const { protocolSpecifier, mutant, fingerprint, data, folder } = prepared;
+  const binaries = prepared.binaries();
   // A handler never returned. The time limit may end it at any point, so the run has no repeatable digest.
   const isTimeout = violation.signature === 'contract/limit-exceeded';
   return {
@@ -140,7 +139,7 @@ function failureOfRun(
     toolVersion,
     scenario: data,
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
-    ...(scenario.programs !== undefined && { folder: relativeToFolder(folder) || '.' }),
+    ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),
     fingerprint,
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
@@ -283,6 +282,8 @@ export interface CounterexampleElement {
 /** The elements that remain after shrinking. */
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
+  /** Their number, if several count as one, as they do in `sizeBeforeShrinking`. */
+  readonly size?: number;
   /** Number of elements before shrinking. */
   readonly sizeBeforeShrinking: number;
   /** Number of runs that shrinking took. */

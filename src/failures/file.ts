@@ -84,6 +84,7 @@ const counterexampleSchema = z.strictObject({
       resultWithout: z.string().optional(),
     }),
   ),
+  size: countSchema.optional(),
   sizeBeforeShrinking: countSchema,
   runs: countSchema,
   isMinimal: z.boolean(),

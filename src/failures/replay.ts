@@ -6,7 +6,6 @@
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
-import { binaryBuilds } from '../scenario/loader/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, wildcardPatternOf } from '../simulator/random/index.ts';
@@ -114,8 +113,8 @@ function isProtocolChanged({ fingerprint: recorded }: Failure, { fingerprint: cu
   return recorded !== current && recorded !== '' && current !== '';
 }
 
-function changedBinariesOf({ binaries = {} }: Failure, { scenario, folder }: PreparedScenario): readonly string[] {
-  const hashesByName = binaryBuilds(scenario.programs ?? [], folder);
+function changedBinariesOf({ binaries = {} }: Failure, prepared: PreparedScenario): readonly string[] {
+  const hashesByName = prepared.binaries();
   return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
 }
 

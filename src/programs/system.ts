@@ -5,6 +5,7 @@ import type { NodeId } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
+import { ProgramDiagnosis } from './diagnosis.ts';
 import { systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
@@ -52,9 +53,17 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
       const copies = copiesOf(programs, clients);
       const names = copies.map(({ name }) => name);
       const hosts = new Hosts(names, programs);
+      const nodes = copies.map(({ id, name, program }) => {
+        const status = new Diagnostics(program.name, () => hosts.isListening(id));
+        return { id, name, isClient: program.role === 'client', status };
+      });
+      const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
       return {
-        nodes: copies.map((copy) => nodeOf({ ...copy, saved: saved.get(copy.name) }, copies, hosts)),
-        finalReaders: copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id),
+        nodes: copies.map((copy, index) =>
+          nodeOf({ ...copy, saved: saved.get(copy.name) }, nodes[index]!.status, copies, hosts),
+        ),
+        finalReaders,
+        diagnosis: new ProgramDiagnosis(nodes, finalReaders),
       };
     },
   };
@@ -127,11 +136,11 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
 
 function nodeOf(
   { id, name, program, isFinalReader, saved }: Copy,
+  diagnostics: Diagnostics,
   copies: readonly Copy[],
   hosts: Hosts,
 ): ProgramNodeSpec<Packet> {
   const { role, restartUs, after } = program;
-  const diagnostics = new Diagnostics(program.name, () => hosts.isListening(id));
   const processSpec = processSpecOf(program, name, id);
   const options: MachineOptions = {
     processSpec,

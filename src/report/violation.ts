@@ -66,18 +66,16 @@ export function checkedSection({ guarantees }: Pick<FailureReport, 'guarantees'>
   return section('checked', [guaranteesText(guarantees)], colors.strong);
 }
 
-type ShrunkFailure = Partial<Pick<Failure, 'scenario' | 'counterexample' | 'cluster' | 'found'>>;
+type ShrunkFailure = Partial<Pick<Failure, 'counterexample' | 'cluster' | 'found'>>;
 
 /** The elements that a shrunk failure needs, and the failure as it was found. Empty if the failure was not shrunk. */
 export function counterexampleSection(failure: ShrunkFailure, colors: Colors): string[] {
   if (failure.counterexample === undefined) return [];
   const { cluster, found } = failure;
   const sizes = new Set([cluster, found?.cluster].flatMap((cluster) => (cluster ? [describeCluster(cluster)] : [])));
-  // The user has named each program, so their number matters only if shrinking has changed it.
-  const showsCluster = cluster !== undefined && (failure.scenario?.programs === undefined || sizes.size > 1);
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
-    ...section('cluster', !showsCluster ? [] : [[...sizes].join(', found with ')], colors.strong),
+    ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
     ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
 }
@@ -98,17 +96,9 @@ const maxElements = 30;
 /** More messages are only counted, unless each one is known to be needed. */
 const maxUnprovenMessages = 3;
 
-/** The random choices of programs count as one element, their timing, as they do in `sizeBeforeShrinking`. */
-function sizeAfterShrinking({ counterexample, scenario }: ShrunkFailure): number {
-  const { elements = [] } = counterexample ?? {};
-  const others = elements.filter(({ kind }) => kind !== 'random');
-  return scenario?.programs === undefined ? elements.length : Math.min(elements.length, others.length + 1);
-}
-
 function counterexampleLines(failure: ShrunkFailure): string[] {
   if (failure.counterexample === undefined) return [];
-  const { elements, sizeBeforeShrinking, isMinimal } = failure.counterexample;
-  const size = sizeAfterShrinking(failure);
+  const { elements, size = elements.length, sizeBeforeShrinking, isMinimal } = failure.counterexample;
   if (!isMinimal && elements.length >= sizeBeforeShrinking)
     return [`not yet: it has all ${pluralize(sizeBeforeShrinking, 'element')}`];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';

@@ -11,6 +11,7 @@ import type { SystemUnderTest } from '../simulator/index.ts';
 import {
   type CheckpointOptions,
   type Checkpoints,
+  type Diagnosis,
   type EndReason,
   retryOnSpuriousTimeout,
   Simulator,
@@ -36,7 +37,7 @@ import { Requests } from './requests.ts';
 import type { RunResult, Stuck } from './result.ts';
 import { RunPhases } from './run-phases.ts';
 import { ReconnectTimes, Statistics } from './statistics.ts';
-import { lastOutputOf } from './stuck.ts';
+import { printableOutput } from './stuck.ts';
 
 /** How far a run has come. */
 export interface Progress {
@@ -91,6 +92,7 @@ export interface Execution {
   readonly reconnectTimes: ReconnectTimes;
   readonly budget: FaultBudgetTracker;
   readonly system: SystemUnderTest;
+  readonly diagnosis: Diagnosis;
   readonly scenario: Scenario;
   /** All planned operations, whether or not the run got to them. */
   readonly operations: readonly TimedOperation[];
@@ -184,7 +186,7 @@ function executeOnce(
     plan,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => progressOf(simulator, statistics),
+    onProgress: () => progressOf(simulator, statistics, layout.diagnosis),
     keepGoing,
   });
   clock.follow(simulator);
@@ -202,6 +204,7 @@ function executeOnce(
     chaosEndUs,
     budget,
     protocol: system,
+    diagnosis: layout.diagnosis,
     requests,
     probing: plan.probing,
     heal: scenario.heal,
@@ -222,30 +225,16 @@ function executeOnce(
       return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
     });
   }
-  return {
-    end,
-    simulator,
-    checker,
-    diskReaders,
-    phases,
-    nemesis,
-    requests,
-    statistics,
-    reconnectTimes,
-    budget,
-    system,
-    scenario,
-    operations,
-    chaosEndUs,
-  };
+  const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, budget };
+  return { ...parts, end, system, diagnosis: layout.diagnosis, scenario, operations, chaosEndUs };
 }
 
-function progressOf(simulator: Simulator, { deliveries }: Statistics): Progress {
+function progressOf(simulator: Simulator, { deliveries }: Statistics, diagnosis: Diagnosis): Progress {
   return {
     virtualUs: simulator.nowUs,
     events: simulator.events,
     deliveries,
-    lastOutput: () => lastOutputOf(simulator),
+    lastOutput: () => printableOutput(diagnosis.lastOutput()),
   };
 }
 

@@ -12,7 +12,7 @@ import {
 import { ruleLabels, ScheduledFaults } from '../faults/index.ts';
 import { type Scenario, targetsOf, triggerTargetsOf } from '../scenario/index.ts';
 import type { SystemLayout, SystemUnderTest } from '../simulator/index.ts';
-import { callSite, describeThrown, runUserCode, type UserCodeResult } from '../simulator/index.ts';
+import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 
 /**
@@ -52,6 +52,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
   newDiskReader: () => undefined,
+  diagnosis: noDiagnosis,
   initialFiles: [],
   readers: [],
   clients: [],

@@ -1,6 +1,7 @@
 /** The result of a run as plain data. */
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
+import type { NodeOutput, RootCause } from '../simulator/index.ts';
 
 /** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
@@ -108,11 +109,8 @@ export function failureReportOf(result: RunResult): FailureReport {
 }
 
 export type StuckCause =
-  | 'crash-loop'
+  | RootCause
   | 'not-listening'
-  | 'exited'
-  | 'unknown-host'
-  | 'dead-connection'
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
@@ -131,7 +129,7 @@ export interface Stuck {
   /** The message that a client waited for, and the end of that wait. Only if later messages got through. */
   readonly stranded?: { readonly messageId: MessageId; readonly event: number; readonly atUs: number };
   /** The last lines that programs printed. */
-  readonly output: readonly { readonly node: string; readonly lines: readonly string[] }[];
+  readonly output: readonly NodeOutput[];
 }
 
 /** The result of one run. Everything except `wallMs` is a function of code, scenario and seed. */

@@ -7,7 +7,7 @@ import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { formatDuration } from '../scenario/index.ts';
-import type { Simulator, SystemUnderTest } from '../simulator/index.ts';
+import type { Diagnosis, Simulator, SystemUnderTest } from '../simulator/index.ts';
 import { type TimedOperation, uniformBelow } from '../simulator/random/index.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import { FinalRead, type FinalReadPlan } from './final-read.ts';
@@ -17,7 +17,7 @@ import { QuiescenceWatch } from './quiescence.ts';
 import { RepeatedProbes, withoutProbeRound } from './repeated-probes.ts';
 import type { Requests } from './requests.ts';
 import { awaitStartup, waitingNodes } from './startup.ts';
-import { StuckDiagnosis, type StuckReason, type Symptom } from './stuck.ts';
+import { explainStranded, explainStuck, type StuckReason, type Symptom } from './stuck.ts';
 import type { PostHealOptions } from './workload/index.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
@@ -46,6 +46,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
   readonly protocol: Pick<SystemUnderTest, 'quiescence'>;
+  readonly diagnosis: Diagnosis;
 }
 
 /**
@@ -68,7 +69,7 @@ export class RunPhases {
   readonly #requests: Requests;
   readonly #probes: Probes;
   readonly #finalRead: FinalRead;
-  readonly #diagnosis: StuckDiagnosis;
+  readonly #diagnosis: Diagnosis;
   #isOverdue = false;
   #hasStartedProbes = false;
   /** Set if a message is *stranded*: still pending at the next probe. The run fails, even if the probe releases it. */
@@ -93,7 +94,7 @@ export class RunPhases {
     this.#requests = requests;
     this.#probes = probes;
     this.#finalRead = new FinalRead(context);
-    this.#diagnosis = new StuckDiagnosis(simulator);
+    this.#diagnosis = options.diagnosis;
     this.#progress = new ProgressWatch(simulator, status, checker, identify);
     checker.addObserver(probes);
     checker.addObserver(this.#finalRead);
@@ -219,7 +220,7 @@ export class RunPhases {
     const awaited = this.#awaitedMessage();
     if (awaited !== undefined) {
       if (simulator.nowUs - this.#progressUs < heal.withinUs) return;
-      this.#stranded = this.#diagnosis.explainStranded(awaited, guarantees, heal.withinUs);
+      this.#stranded = explainStranded(this.#options, awaited, guarantees, heal.withinUs);
       this.#markProgress(simulator.nowUs);
     }
     if (this.#hasStartedProbes) this.#probes.repeat(simulator.nowUs - this.#progressUs, this.#limitUs);
@@ -328,12 +329,12 @@ export class RunPhases {
     }
     // Lost history may be the reason why clients are stuck, so the final read still follows.
     if (symptom === undefined) this.#reportOverdue();
-    else this.stuck ??= this.#diagnosis.explain(symptom);
+    else this.stuck ??= explainStuck(this.#options, symptom);
     this.#nextPhase(symptom?.nodes);
   }
 
   #endStuck(symptom: Symptom): void {
-    this.stuck ??= this.#diagnosis.explain(symptom);
+    this.stuck ??= explainStuck(this.#options, symptom);
     this.#options.simulator.stop();
   }
 

@@ -15,9 +15,8 @@ import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
 import { describeSeed, type RecordedDecision, seedOf } from '../simulator/random/index.ts';
 import { copiesBeforeLossOf } from './copies-before-loss.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
-import { rejectProgramMisuse } from './program-misuse.ts';
+import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
-import { crashesOf, warningsOf } from './stuck.ts';
 import { notesOnUnusedSettings } from './unused-notes.ts';
 import { decideVerdict, unmetExpectations } from './verdict.ts';
 
@@ -32,7 +31,7 @@ export function run(options: RunOptions): RunResult {
   const startedMs = stopwatch();
   const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
   const { result, execution } = runWithDetails(options, executionOptions);
-  rejectProgramMisuse(result, execution);
+  rejectMisuse(result, execution);
   onCheckpoints?.(execution.simulator.digest.checkpoints());
   onResult?.({ ...result, wallMs: stopwatch() - startedMs });
   return { ...result, ...(!options.skipsTimeline && causesOf(options, result)), wallMs: stopwatch() - startedMs };
@@ -87,6 +86,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
+  const { warnings, crashes, clientPrograms } = execution.diagnosis.remarks();
   const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
@@ -99,9 +99,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     counts,
     persistence,
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
-    warnings: warningsOf(simulator),
-    crashes: crashesOf(simulator),
-    clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientProgramsOf(simulator) : [],
+    warnings,
+    crashes,
+    clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientPrograms : [],
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
       each.kind === 'not-delivered'
@@ -136,11 +136,20 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   };
 }
 
-function clientProgramsOf({ nodes }: Simulator): RunResult['clientPrograms'] {
-  const clients = nodes.flatMap((node) =>
-    node?.spec.role === 'client' && node.spec.program ? { client: node.name, program: node.spec.program.name } : [],
-  );
-  return clients.some(({ program }) => program !== clients[0]?.program) ? clients : [];
+/**
+ * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
+ * stays a violation: it may follow from a bug in the system.
+ */
+function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosis }: Execution): void {
+  const violation = violations.find(({ property }) => property === 'contract');
+  const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
+  if (violation === undefined || node === undefined) return;
+  const followsViolation = violations.some(({ event }) => event < violation.event);
+  if (followsViolation || simulator.counters.firstFaultEvent <= violation.event) return;
+  const { senders } = scenario.workload;
+  const isListed = typeof senders !== 'string' && senders.some((client) => `c${client}` === node.name);
+  const mistake = diagnosis.explainMisuse(node.id, violation.description, isListed);
+  if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path);
 }
 
 /** The limit that the scenario states for deliveries, or a note on why it was not checked. */

@@ -1,25 +1,25 @@
 /** Waits for the programs that start `after` others: before the workload, and again after all faults have ended. */
 import { formatDuration } from '../scenario/index.ts';
-import type { SimNode, Simulator } from '../simulator/index.ts';
-import type { StuckDiagnosis, Symptom } from './stuck.ts';
+import type { Diagnosis, SimNode, Simulator } from '../simulator/index.ts';
+import type { Symptom } from './stuck.ts';
 
 const pollIntervalUs = 10_000;
 
 /** The nodes that cannot start yet. */
-export function waitingNodes({ nodes, nodeControl }: Simulator): readonly SimNode[] {
-  return nodes.filter((node) => node !== undefined).filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
+export function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
+  return participants.filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
 }
 
 /** Calls `done` when all waiting nodes have started, or with the reason (`symptom`) after `limitUs` or a crash loop. */
 export function awaitStartup(
   simulator: Simulator,
-  diagnosis: StuckDiagnosis,
+  diagnosis: Diagnosis,
   limitUs: number,
   done: (symptom?: Symptom) => void,
 ): void {
   const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
   const startUs = simulator.nowUs;
-  // `diagnosis` finds out why a run is stuck. Exits before this call do not count towards a crash loop.
+  // Exits before this call do not count towards a crash loop.
   diagnosis.onProgress();
   const poll = () => {
     const waitedUs = simulator.nowUs - startUs;

@@ -1,9 +1,10 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
 import { inputHashOf } from '../failures/failure.ts';
-import { allowedClasses, type FaultClass, type ScenarioError } from '../scenario/index.ts';
+import type { FaultClass, ScenarioError } from '../scenario/index.ts';
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { BatchTestCase, RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
+import { classesForSeeds } from './chaos/index.ts';
 
 /** A scenario or a regression that is explored. */
 export interface TestCase extends BatchTestCase {
@@ -45,8 +46,7 @@ export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]):
     seed: scenario.seed,
     sometimes: scenario.sometimes,
     reachable: system.sometimes ?? [],
-    faultClasses:
-      scenario.programs && scenario.chaos && scenario.expect.kind === 'held' ? allowedClasses(scenario.chaos) : null,
+    faultClasses: scenario.expect.kind === 'held' ? (classesForSeeds(scenario) ?? null) : null,
   };
 }
 

@@ -3,6 +3,14 @@ export type { ClockControl } from './control/clocks.ts';
 export type { DiskControl } from './control/disks.ts';
 export type { LinkControl } from './control/links.ts';
 export type { NodeControl } from './control/nodes.ts';
+export {
+  type Diagnosis,
+  type NodeOutput,
+  noDiagnosis,
+  type Remarks,
+  type RootCause,
+  type Symptom,
+} from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
 export type { DiskDamage, DurableChangeListener } from './disk/context.ts';
 export type { PowerLossDecisions } from './disk/disk.ts';
@@ -28,7 +36,7 @@ export type { Clog, Cut, GreyLink, GreyStrength, LinkFault } from './network/lin
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { Machine, MachineHost } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
-export type { OpenConnection, ProgramStatus } from './nodes/program-status.ts';
+export type { ProgramStatus } from './nodes/program-status.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';
 export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';

@@ -11,6 +11,7 @@ import type {
   Protocol,
   Topology,
 } from '../contract/index.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 
@@ -69,6 +70,7 @@ export interface SystemLayout {
   readonly nodes: readonly SimNodeSpec[];
   /** The nodes that stand by until the final read. */
   readonly finalReaders?: readonly NodeId[];
+  readonly diagnosis?: Diagnosis;
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;
 }

@@ -49,7 +49,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['checker/logs', ['contract', 'checker', 'scenario']],
   ['programs', ['contract', 'simulator', 'scenario', 'api/user.ts']],
   ['run', [...beforeRun, 'report/timeline']],
-  ['report/timeline', [...beforeRun, 'run']],
+  ['report/timeline', [...beforeRun, 'run', 'programs/routine-output.ts']],
   ['search/chaos', [...beforeRun, 'run']],
   ['scenario/loader', [...beforeRun, 'run', 'search/chaos', 'scenario/files', 'programs']],
   ['failures', [...beforeSearch, 'search/chaos', 'report/timeline']],

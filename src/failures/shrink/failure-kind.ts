@@ -24,14 +24,14 @@ export function kindOfFailure(violation: FailureViolation): string {
  * without getting stuck.
  */
 export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
-  const { simulator, budget, phases, chaosEndUs, scenario } = execution;
+  const { diagnosis, budget, phases, chaosEndUs, scenario } = execution;
   // The system must recover within a fixed time after the workload and the faults have ended.
   const recoveryDeadlineUs = (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs;
   if (stuck === null && virtualUs < recoveryDeadlineUs) return undefined;
-  const program = simulator.nodes.find((node) => node?.name === stuck?.nodes[0])?.spec.program;
+  const exit = diagnosis.lastExitOf(stuck?.nodes[0]);
   const hasEnded = stuck?.cause === 'crash-loop' || stuck?.cause === 'exited';
-  const error = hasEnded ? withoutValues(program?.exitReason ?? '') : '';
-  return [program?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
+  const error = hasEnded ? withoutValues(exit?.error ?? '') : '';
+  return [exit?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
 }
 
 /** Whether an admin command lacks the one that must follow it, such as `create` after `delete`. */

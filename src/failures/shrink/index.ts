@@ -57,7 +57,7 @@ export interface ShrinkOptions {
 }
 
 interface ShrinkSettings extends ShrinkOptions, TrialHooks {
-  /** Only removes faults and operations, and gives up early. For explorations of programs, whose runs take seconds. */
+  /** Only removes faults and operations, and gives up early. Only the shrinker of programs has this mode. */
   readonly isQuick?: boolean;
 }
 
@@ -94,16 +94,17 @@ export function shrinkAndExplain(
 ): ExplainedFailure | undefined {
   const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
   const { runs = defaultRuns, isStopped = () => false, abortsTrial, onRunProgress } = options;
-  const trialOptions = { runs, isStopped, abortsTrial, onRunProgress };
+  const strategy = prepared.scenario.programs === undefined ? protocolStrategy : programStrategy;
+  const trialOptions = { runs, isStopped, abortsTrial, onRunProgress, tracesRuns: strategy.tracesRuns };
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
     const trials = new Trials(failure, { ...trialOptions, runsBefore, healWithinUs });
-    const shrunk = shrinkWith(trials, attempt.prepared, failure, options);
+    const shrunk = shrinkWith(strategy, trials, attempt.prepared, failure, options);
     // `shrunk` comes from a run with the scenario's own limits. It must have the same signature.
     if (shrunk?.failure.violation.signature === failure.violation.signature) return shrunk;
     runsBefore = trials.runs;
   }
-  return shrinkWith(new Trials(failure, { ...trialOptions, runsBefore }), prepared, failure, options);
+  return shrinkWith(strategy, new Trials(failure, { ...trialOptions, runsBefore }), prepared, failure, options);
 }
 
 interface ShortLimits {
@@ -126,27 +127,57 @@ function shortLimitsFor(prepared: PreparedScenario, { violation }: Failure): rea
   return [...limitsUs].filter((us) => 2 * us <= withinUs).map((healWithinUs) => ({ prepared, healWithinUs }));
 }
 
+/** One of the two ways to shrink a failure. */
+interface Strategy {
+  /** Its passes read the trace of each failing trial. */
+  readonly tracesRuns: boolean;
+  reduce(original: FailingCandidate, trials: Trials, onImprovement: OnImprovement, settings: ShrinkSettings): Reduction;
+  /** The elements as they are counted and listed, unless each is known to be needed. */
+  summarize(elements: readonly ScheduleElement[]): readonly ScheduleElement[];
+}
+
+type OnImprovement = (smaller: FailingCandidate) => void;
+
+const protocolStrategy: Strategy = {
+  tracesRuns: false,
+  reduce: reduceFailureOfProtocol,
+  summarize: (elements) => elements,
+};
+
+const programStrategy: Strategy = {
+  tracesRuns: true,
+  reduce: (original, trials, onImprovement, { isQuick }) =>
+    reduceFailureOfPrograms(new Shrinker(original, trials, onImprovement), trials, isQuick),
+  summarize: withTimingAsOne,
+};
+
 function shrinkWith(
+  strategy: Strategy,
   trials: Trials,
   prepared: PreparedScenario,
   failure: Failure,
-  { runs = defaultRuns, isQuick, progress }: ShrinkSettings,
+  settings: ShrinkSettings,
 ): ExplainedFailure | undefined {
   const original =
     inSmallerCluster(prepared, lastEventOf(failure), trials) ??
     trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY);
   if (original === undefined) return undefined;
   const onImprovement = (smaller: FailingCandidate) =>
-    progress?.({
-      elements: listedElements(smaller).length,
+    settings.progress?.({
+      elements: strategy.summarize(elementsOf(smaller.schedule)).length,
       choices: elementsOf(smaller.schedule).length - countFaultsAndOperations(smaller.schedule),
       events: smaller.result.events,
       runs: trials.runs,
     });
-  if (prepared.scenario.programs !== undefined) {
-    const reduction = reduceFailureOfPrograms(new Shrinker(original, trials, onImprovement), trials, isQuick);
-    return toFailure(reduction, trials, failure, original);
-  }
+  return toFailure(strategy, strategy.reduce(original, trials, onImprovement, settings), trials, failure, original);
+}
+
+function reduceFailureOfProtocol(
+  original: FailingCandidate,
+  trials: Trials,
+  onImprovement: OnImprovement,
+  { runs = defaultRuns }: ShrinkSettings,
+): Reduction {
   const coarse = new Shrinker(healedAtViolation(original, trials), trials, onImprovement);
   reduceCoarsely(coarse);
   const start = coarse.failing;
@@ -192,7 +223,7 @@ function shrinkWith(
     const last = reduceFully(unfinished?.shrinker.failing ?? start, runs, 1);
     shortest = last.isMinimal ? last : shorterOf(unfinished, last);
   }
-  return toFailure(withFewerLines(shortest, trials), trials, failure, original);
+  return withFewerLines(shortest, trials);
 }
 
 /**
@@ -323,14 +354,14 @@ const exactTiming: ScheduleElement = {
   name: 'the exact timing of this run',
 };
 
-/** A run of programs makes thousands of random decisions. Unless each is known to be needed, they count as one. */
-function listedElements({ prepared, schedule }: FailingCandidate, isMinimal = false): readonly ScheduleElement[] {
-  const all = elementsOf(schedule);
+/** A run of programs makes thousands of random decisions. They count as one. */
+function withTimingAsOne(all: readonly ScheduleElement[]): readonly ScheduleElement[] {
   const others = all.filter(({ kind }) => kind !== 'random');
-  return isMinimal || !prepared.scenario.programs || others.length === all.length ? all : [...others, exactTiming];
+  return others.length === all.length ? all : [...others, exactTiming];
 }
 
 function toFailure(
+  { summarize }: Strategy,
   { shrinker: { failing }, isMinimal }: Reduction,
   trials: Trials,
   failure: Failure,
@@ -338,7 +369,8 @@ function toFailure(
 ): ExplainedFailure | undefined {
   const { prepared, schedule } = failing;
   const describe = describeElements(failing);
-  const elements = listedElements(failing, isMinimal).map((element): CounterexampleElement => {
+  const all = elementsOf(schedule);
+  const elements = (isMinimal ? all : summarize(all)).map((element): CounterexampleElement => {
     const { kind, name } = element;
     const verdict = isMinimal
       ? trials.verdict({ prepared, schedule: withoutElements(schedule, new Set([name])) })
@@ -357,8 +389,15 @@ function toFailure(
   if (shrunk === undefined) return undefined;
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = shrunk.failure;
-  const sizeBeforeShrinking = listedElements(original).length;
-  const counterexample = { elements, sizeBeforeShrinking, runs: trials.runs, isMinimal };
+  const sizeBeforeShrinking = summarize(elementsOf(original.schedule)).length;
+  const size = summarize(all).length;
+  const counterexample = {
+    elements,
+    ...(size !== elements.length && { size }),
+    sizeBeforeShrinking,
+    runs: trials.runs,
+    isMinimal,
+  };
   const found = failureAsFound(failure);
   return { ...shrunk, failure: { ...fields, counterexample, found, ...(checkpoints && { checkpoints }) } };
 }

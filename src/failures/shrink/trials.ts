@@ -42,7 +42,7 @@ export interface FailingCandidate extends Candidate {
   readonly patternMatches: ReadonlyMap<string, readonly string[]>;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
-  /** Only for programs, where tracing costs little compared to the run. */
+  /** Only with the option `tracesRuns`. */
   readonly trace?: Trace | undefined;
 }
 
@@ -77,6 +77,7 @@ class TrialAborted extends Error {}
 interface TrialOptions extends TrialHooks {
   readonly runs: number;
   readonly isStopped: (runs: number) => boolean;
+  readonly tracesRuns?: boolean;
   /** The runs of an earlier attempt to shrink this failure. */
   readonly runsBefore?: number;
   /**
@@ -100,6 +101,7 @@ export class Trials implements TrialRunner {
   #latest: { readonly name: string; readonly failing: FailingCandidate } | undefined;
   readonly #runsBefore: number;
   readonly #healWithinUs: number | undefined;
+  readonly #tracesRuns: boolean;
   readonly #maxRuns: number;
   readonly #maxEvents: number;
   #runLimit: number;
@@ -119,6 +121,7 @@ export class Trials implements TrialRunner {
     this.#runsBefore = options.runsBefore ?? 0;
     this.runs = this.#runsBefore;
     this.#healWithinUs = options.healWithinUs;
+    this.#tracesRuns = options.tracesRuns ?? false;
     this.#signature = failure.violation.signature;
     this.#kind = kindOfFailure(failure.violation);
     this.#maxRuns = options.runs;
@@ -162,9 +165,9 @@ export class Trials implements TrialRunner {
     if (this.#verdicts.has(name) || this.#verdicts.has(`${name} ${maxEvents}`)) return undefined;
     const { prepared } = candidate;
     // Recording decisions doubles the run time of a protocol, and most candidates do not fail. So only failing ones run
-    // again. Slow runs record at once: those of real programs, and those of a protocol with an endless loop, which wait
-    // for a limit of real time (`handlerMs`).
-    const recordDecisions = prepared.handlerMs !== undefined || prepared.scenario.programs !== undefined;
+    // again. Runs that are slow anyway record at once: traced ones, and those with an endless loop, which wait for a
+    // limit of real time (`handlerMs`).
+    const recordDecisions = prepared.handlerMs !== undefined || this.#tracesRuns;
     const options = { maxEvents: Math.min(maxEvents, this.#eventLimit), healWithinUs: this.#healWithinUs };
     const tried = this.#run(candidate, { ...options, recordDecisions });
     if (tried === undefined || !this.#isSameFailure(tried, candidate)) {
@@ -233,7 +236,7 @@ export class Trials implements TrialRunner {
   }
 
   #run(candidate: Candidate, options: ExecuteOptions): TrialRun | undefined {
-    const tried = executeCandidate(candidate, options, this.#onProgress);
+    const tried = executeCandidate(candidate, { ...options, isTraced: this.#tracesRuns }, this.#onProgress);
     this.runs++;
     this.events += tried?.result.events ?? 0;
     return tried;
@@ -260,12 +263,13 @@ interface ExecuteOptions {
   readonly maxEvents: number;
   readonly healWithinUs: number | undefined;
   readonly recordDecisions?: boolean;
+  readonly isTraced?: boolean;
 }
 
 /** Undefined if scenario, protocol and schedule do not fit each other. */
 function executeCandidate(
   { prepared, schedule, alignedTo }: Candidate,
-  { maxEvents, healWithinUs, recordDecisions = false }: ExecuteOptions,
+  { maxEvents, healWithinUs, recordDecisions = false, isTraced }: ExecuteOptions,
   onProgress: () => void,
 ): TrialRun | undefined {
   const runOptions = runOptionsOf(prepared, schedule);
@@ -278,7 +282,9 @@ function executeCandidate(
   };
   const entries: TraceEntry[] = [];
   const { occurrences, translateAt } = new Alignment(alignedTo);
-  const tracing = scenario.programs && { translateAt, tracer: { record: (entry: TraceEntry) => entries.push(entry) } };
+  const tracing = isTraced
+    ? { translateAt, tracer: { record: (entry: TraceEntry) => entries.push(entry) } }
+    : undefined;
   try {
     const { result, execution } = runWithDetails(
       { ...runOptions, scenario, keepGoing: false, onProgress },

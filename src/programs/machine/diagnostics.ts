@@ -1,7 +1,7 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 import { stripVTControlCharacters } from 'node:util';
-import type { MessageId, RoomId } from '../../contract/index.ts';
-import type { OpenConnection, ProgramStatus } from '../../simulator/index.ts';
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest-process.ts';
 
 const maxOutputLines = 5;
@@ -19,22 +19,37 @@ const minTimerUs = 5_000;
 /** A bound is needed, because timers with jitter have a new duration each time. */
 const maxTimers = 200;
 
+/** An established connection. Both ends have the same `id`. */
+export interface OpenConnection {
+  readonly id: string;
+  readonly peer: NodeId;
+  readonly isOutgoing: boolean;
+}
+
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
   /** The kinds of requests that the program has added a listener for, such as `broadcast` or `join`. */
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
   readonly deliveredIds = new Map<RoomId, Set<MessageId>>();
+  /** Host names that it has looked up, and that belong to no program. */
   readonly unknownHosts = new Set<string>();
+  /** About sources of nondeterminism that it has used. */
   readonly warnings = new Set<string>();
   /** The durations of the program's timers and timeouts. */
   readonly timersUs = new Set<number>();
+  /** The errors with which it has crashed by itself, and was restarted. */
   readonly crashReasons = new Set<string>();
+  /** The last lines that it printed, oldest first. */
   output: readonly string[] = [];
+  /** The same, without the lines of earlier processes. */
   outputSinceStart: readonly string[] = [];
+  /** How often it has exited by itself. */
   exitCount = 0;
+  /** The uncaught exception or the exit code of the latest exit. */
   exitReason: string | undefined;
   childCrashCount = 0;
+  /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
   hasUsedNetwork = false;
   isRunning = false;

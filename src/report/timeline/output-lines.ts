@@ -1,7 +1,7 @@
 /** The output of processes in a timeline, without the lines that a server prints at each start. */
 import type { NodeId } from '../../contract/index.ts';
+import { isRoutine, patternOf } from '../../programs/routine-output.ts';
 import { describeEvent } from '../../run/describe.ts';
-import { isRoutine, patternOf } from '../../run/routine-output.ts';
 import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { entriesAbout } from './mentions.ts';
 import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';

@@ -23,7 +23,7 @@ import {
   type ScenarioError,
 } from '../index.ts';
 import { didYouMean } from '../wording.ts';
-import { builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { loadProtocol } from './load.ts';
 import { missingPartOf } from './program-files.ts';
 import { registry } from './registry.ts';
@@ -56,8 +56,10 @@ export interface ScenarioInput {
 /** A scenario with its protocol, ready to run. */
 export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
-  /** The base folder for paths of programs. */
-  readonly folder: string;
+  /** The base folder of the paths in the scenario. Undefined if it runs without files. */
+  readonly folder: string | undefined;
+  /** By name, the hash or version of each binary that it runs. Reads the files. */
+  binaries(): ReadonlyMap<string, string>;
   readonly system: SystemUnderTest;
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
@@ -120,16 +122,18 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
-  return { ...parsed, ...loaded, file, folder, chosen, mutant, protocolSpecifier: chosen?.protocolSpecifier };
+  return { ...parsed, ...loaded, file, chosen, mutant, protocolSpecifier: chosen?.protocolSpecifier };
 }
 
-type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint'>;
-type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'folder'>;
+type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
   return {
     system: protocolSystem(protocol, chosen),
     fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name),
+    folder: undefined,
+    binaries: () => new Map(),
   };
 }
 
@@ -144,6 +148,8 @@ function loadedPrograms(
     return {
       system: programSystem(programs, source.folder),
       fingerprint: programsFingerprint(programs, source.folder),
+      folder: source.folder,
+      binaries: () => binaryBuilds(programs, source.folder),
     };
   } catch (error) {
     if (!(error instanceof SetupFailure)) throw error;

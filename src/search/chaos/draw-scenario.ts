@@ -1,6 +1,6 @@
 /** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
 import { randomFaultRates } from '../../faults/index.ts';
-import { allowedClasses, type FaultClass } from '../../scenario/index.ts';
+import { allowedClasses, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import { allowedClassesOfSeed, classOfFault } from './classes.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { measurePrograms, type ProgramProfile } from './programs/profile.ts';
@@ -14,9 +14,22 @@ import { RandomStream, type ScenarioFragment } from './random-stream.ts';
  * @throws SetupError if the stated scenario does not fit its protocol or programs.
  */
 export function drawScenario(input: ChaosInput, seed: string): ScenarioFragment {
-  const { chaos = 'everything', programs } = input.scenario;
-  const allowed = allowedClasses(chaos);
-  if (programs !== undefined) return drawForPrograms(input, seed, allowed);
+  return generatorOf(input.scenario).draw(input, seed, allowedClasses(input.scenario.chaos ?? 'everything'));
+}
+
+/** The classes of faults among which each seed picks its own. Undefined if every run mixes all of them. */
+export function classesForSeeds(scenario: Scenario): readonly FaultClass[] | undefined {
+  return scenario.chaos && generatorOf(scenario).picksClassesBySeed ? allowedClasses(scenario.chaos) : undefined;
+}
+
+function generatorOf({ programs }: Scenario) {
+  return programs === undefined
+    ? { draw: drawForProtocol, picksClassesBySeed: false }
+    : { draw: drawForPrograms, picksClassesBySeed: true };
+}
+
+function drawForProtocol(input: ChaosInput, seed: string, allowed: readonly FaultClass[]): ScenarioFragment {
+  const { chaos = 'everything' } = input.scenario;
   const drawn = drawProtocolRun(input, seed);
   return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, input.data, allowed);
 }

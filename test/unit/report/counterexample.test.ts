@@ -8,13 +8,13 @@ const elements = [
   { kind: 'random', description: 'another delay' },
 ] as const;
 
-function linesOf(scenario: Readonly<Record<string, unknown>>): readonly string[] {
-  const counterexample = { elements, sizeBeforeShrinking: 9, runs: 50, isMinimal: true };
-  return counterexampleSection({ scenario, counterexample }, colorsAt(0)).map((line) => line.slice(14));
+function linesOf(counted: { readonly size?: number }): readonly string[] {
+  const counterexample = { elements, ...counted, sizeBeforeShrinking: 9, runs: 50, isMinimal: true };
+  return counterexampleSection({ counterexample }, colorsAt(0)).map((line) => line.slice(14));
 }
 
-it('the random choices of programs count as one element, before shrinking and after it', () => {
-  expect(linesOf({ programs: {} })).toEqual([
+it('random choices that count as one element are listed as its parts', () => {
+  expect(linesOf({ size: 2 })).toEqual([
     'from 9 elements to 2, and each one is needed',
     'db crashes',
     'this timing:',
@@ -23,6 +23,6 @@ it('the random choices of programs count as one element, before shrinking and af
   ]);
 });
 
-it('each random choice of a protocol is an element', () => {
+it('otherwise each random choice is an element', () => {
   expect(linesOf({})[0]).toBe('from 9 elements to 3, and each one is needed');
 });

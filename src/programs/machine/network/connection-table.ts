@@ -1,6 +1,6 @@
 /** The TCP connections of one machine, and the routing of their segments: over the simulated network, or locally. */
 import type { Host, NodeId } from '../../../contract/index.ts';
-import type { OpenConnection } from '../../../simulator/index.ts';
+import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
 import { type Packet, resetFor, type Syn } from './packets.ts';
 import { type Medium, TcpConnection } from './tcp.ts';

@@ -3,7 +3,7 @@
  * of a listener's backlog.
  */
 import type { NodeId } from '../../../contract/index.ts';
-import type { OpenConnection } from '../../../simulator/index.ts';
+import type { OpenConnection } from '../diagnostics.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { addressOf, isLoopback, isWildcard, loopbackFor, mapIpv4, unmapIpv4 } from './addresses.ts';
 import { Bindings, type SocketFiles } from './bindings.ts';

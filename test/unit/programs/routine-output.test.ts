@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutRoutine } from '../../../src/run/routine-output.ts';
+import { withoutRoutine } from '../../../src/programs/routine-output.ts';
 
 const recovery = [
   '00:00:34.330 UTC [5] LOG:  invalid record length at 0/62B220: wanted 24, got 0',

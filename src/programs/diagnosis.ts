@@ -1,0 +1,175 @@
+/** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
+import type { NodeId } from '../contract/index.ts';
+import type { Diagnosis, NodeOutput, Remarks, RootCause, Symptom } from '../simulator/index.ts';
+import type { Diagnostics } from './machine/diagnostics.ts';
+import { withoutRoutine } from './routine-output.ts';
+
+export interface ProgramNode {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly isClient: boolean;
+  readonly status: Diagnostics;
+}
+
+type Cause = Symptom<RootCause>;
+
+const crashLoopExits = 5;
+
+/** Grace period for a program that uses the network: it may keep exiting until a peer is ready or a lock expires. */
+const crashLoopUs = 30_000_000;
+
+const maxNodesWithOutput = 4;
+
+export class ProgramDiagnosis implements Diagnosis {
+  /** The programs that can be a cause. A final reader starts too late for that, and may exit. */
+  readonly #programs: readonly ProgramNode[];
+  readonly #nodes: readonly ProgramNode[];
+  readonly #exitsBeforeStall = new Map<NodeId, number>();
+  readonly #childCrashesBeforeStall = new Map<NodeId, number>();
+  readonly #startupOutput = new Map<NodeId, readonly string[]>();
+
+  /** `nodes` are in the order of their ids. */
+  constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]) {
+    this.#nodes = nodes;
+    this.#programs = nodes.filter(({ id }) => !finalReaders.includes(id));
+  }
+
+  onWorkloadStart(): void {
+    for (const { id, status } of this.#programs) this.#startupOutput.set(id, status.output);
+  }
+
+  onProgress(): void {
+    for (const { id, status } of this.#programs) {
+      this.#exitsBeforeStall.set(id, status.exitCount);
+      this.#childCrashesBeforeStall.set(id, status.childCrashCount);
+    }
+  }
+
+  findCrashLoop(stalledUs: number): Cause | undefined {
+    const looping = this.#programs.find(
+      (node) => this.#exitsOf(node) >= crashLoopExits && (!node.status.hasUsedNetwork || stalledUs >= crashLoopUs),
+    );
+    return looping && crashLoopOf(looping);
+  }
+
+  explain(symptom: Symptom) {
+    const root = symptom.cause === 'crash-loop' ? undefined : this.#findCause(symptom);
+    const { cause, nodes } = root ?? symptom;
+    const named = this.#programs.filter(({ id }) => nodes.includes(id));
+    // If the stuck clients have never got a message, the startup of any program may show a mistake in the set-up.
+    const hasWorked = this.#programs.some(
+      ({ id, status }) => symptom.nodes.includes(id) && status.deliveredIds.size > 0,
+    );
+    const isHealthy = ({ id, status }: ProgramNode) =>
+      hasWorked && status.isRunning && !(cause === 'crash-loop' && nodes.includes(id));
+    const output = outputOf([...new Set([...named, ...this.#programs])], (node) =>
+      isHealthy(node)
+        ? withoutRoutine(node.status.outputSinceStart, this.#startupOutput.get(node.id) ?? [])
+        : node.status.output,
+    );
+    return { root, output };
+  }
+
+  lastOutput(): readonly NodeOutput[] {
+    return outputOf(this.#programs, ({ status }) => status.output);
+  }
+
+  lastExitOf(node: string | undefined) {
+    const status = this.#nodes.find(({ name }) => name === node)?.status;
+    return status && { name: status.name, error: status.exitReason ?? '' };
+  }
+
+  /** A misuse of `tutti/user` is a mistake in the test, and says nothing about the service. */
+  explainMisuse(node: NodeId, description: string, isListedSender: boolean) {
+    const { name, status } = this.#nodes[node - 1]!;
+    const isWrongSender = isListedSender && !status.handledRequests.has('broadcast');
+    return {
+      message: name === status.name ? description : description.replace(name, `${name} (program ${status.name})`),
+      path: isWrongSender ? ['workload', 'senders'] : ['programs', status.name],
+    };
+  }
+
+  remarks(): Remarks {
+    const programs = this.#programs;
+    const warnings = programs.flatMap(({ status }) => Array.from(status.warnings, (text) => `${status.name} ${text}`));
+    const crashes = programs.flatMap(({ status }) =>
+      Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
+    );
+    const clients = this.#nodes
+      .filter(({ isClient }) => isClient)
+      .map(({ name, status }) => ({ client: name, program: status.name }));
+    return {
+      warnings: [...unknownHostsOf(programs), ...new Set(warnings)],
+      crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
+      clientPrograms: clients.some(({ program }) => program !== clients[0]?.program) ? clients : [],
+    };
+  }
+
+  #findCause({ cause, nodes }: Symptom): Cause | undefined {
+    const looping = this.#programs.find((node) => this.#exitsOf(node) > 1);
+    if (looping !== undefined) return crashLoopOf(looping);
+    const parent = this.#programs.find(
+      ({ id, status }) => status.childCrashCount - (this.#childCrashesBeforeStall.get(id) ?? 0) > 1,
+    );
+    if (parent !== undefined) return childCrashLoopOf(parent);
+    const clients = this.#programs.filter(({ id }) => nodes.includes(id));
+    const suspects = [...clients, ...this.#programs.filter(({ isClient }) => !isClient)];
+    // If the clients have got messages, the system works without the unknown host.
+    const hasWorked = clients.every(({ status }) => status.deliveredIds.size > 0);
+    const misconfigured = hasWorked ? undefined : suspects.find(({ status }) => status.unknownHosts.size > 0);
+    if (misconfigured !== undefined) {
+      return { cause: 'unknown-host', nodes: [misconfigured.id], reason: unknownHostsOf([misconfigured]).join('; ') };
+    }
+    return (cause === 'not-resubscribed' ? undefined : this.#findDeadConnection(suspects)) ?? findExit(suspects);
+  }
+
+  #findDeadConnection(suspects: readonly ProgramNode[]): Cause | undefined {
+    for (const { id, name, status } of suspects) {
+      for (const connection of status.connections().filter(({ isOutgoing }) => isOutgoing)) {
+        const peer = this.#nodes[connection.peer - 1]!;
+        if (peer.status.connections().some((other) => other.id === connection.id)) continue;
+        const reason = `${name} waits on a dead connection that ${peer.name} no longer has, and needs a heartbeat to notice`;
+        return { cause: 'dead-connection', nodes: [id, peer.id], reason };
+      }
+    }
+    return undefined;
+  }
+
+  #exitsOf({ id, status }: ProgramNode): number {
+    return status.exitCount - (this.#exitsBeforeStall.get(id) ?? 0);
+  }
+}
+
+function outputOf(
+  programs: readonly ProgramNode[],
+  linesOf: (node: ProgramNode) => readonly string[],
+): readonly NodeOutput[] {
+  return programs
+    .map((node) => ({ node: node.name, lines: linesOf(node) }))
+    .filter(({ lines }) => lines.length > 0)
+    .slice(0, maxNodesWithOutput);
+}
+
+function crashLoopOf({ id, name, status }: ProgramNode): Cause {
+  const reason = `${name} is in a crash loop: it exited ${status.exitCount} times, last with ${status.exitReason}`;
+  return { cause: 'crash-loop', nodes: [id], reason };
+}
+
+function childCrashLoopOf({ id, name, status }: ProgramNode): Cause {
+  const reason = `${name} is in a crash loop: its child processes crashed ${status.childCrashCount} times, last with ${status.childCrashReason}`;
+  return { cause: 'crash-loop', nodes: [id], reason };
+}
+
+function findExit(suspects: readonly ProgramNode[]): Cause | undefined {
+  const node = suspects.find(({ status }) => !status.isRunning && status.hasUsedNetwork);
+  if (node === undefined) return undefined;
+  const reason = `${node.name} ended with ${node.status.exitReason}, and was not started again (see \`restart\`)`;
+  return { cause: 'exited', nodes: [node.id], reason };
+}
+
+function unknownHostsOf(programs: readonly ProgramNode[]): readonly string[] {
+  const descriptions = programs.flatMap(({ status: { name, unknownHosts } }) =>
+    Array.from(unknownHosts, (host) => `${name} looks up the host "${host}", but no program has this name`),
+  );
+  return [...new Set(descriptions)];
+}

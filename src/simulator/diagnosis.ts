@@ -1,0 +1,62 @@
+/**
+ * What a system knows about its own failures in one run. The run sees only symptoms, such as an unanswered probe, and
+ * asks here for their cause. No check of a guarantee reads this.
+ */
+import type { NodeId } from '../contract/index.ts';
+
+export interface Symptom<Cause extends string = string> {
+  readonly cause: Cause;
+  /** The first one shows the cause. */
+  readonly nodes: readonly NodeId[];
+  readonly reason: string;
+}
+
+export type RootCause = 'crash-loop' | 'exited' | 'unknown-host' | 'dead-connection';
+
+/** The last lines that a node has printed. */
+export interface NodeOutput {
+  readonly node: string;
+  readonly lines: readonly string[];
+}
+
+export interface Diagnosis {
+  onWorkloadStart(): void;
+  /** Earlier exits are no part of a crash loop. */
+  onProgress(): void;
+  /** A crash loop that is certain enough to end the run early, after `stalledUs` without progress. */
+  findCrashLoop(stalledUs: number): Symptom<RootCause> | undefined;
+  /** The cause behind a symptom, if one is known, and the output that may show it. */
+  explain(symptom: Symptom): { readonly root?: Symptom<RootCause> | undefined; readonly output: readonly NodeOutput[] };
+  lastOutput(): readonly NodeOutput[];
+  /** The name of the code on a node, and the error that it last ended with. */
+  lastExitOf(node: string | undefined): { readonly name: string; readonly error: string } | undefined;
+  /** If a misuse of tutti's API by this node is a mistake in the scenario: the message, and the key to correct. */
+  explainMisuse(
+    node: NodeId,
+    description: string,
+    isListedSender: boolean,
+  ): { readonly message: string; readonly path: readonly string[] } | undefined;
+  remarks(): Remarks;
+}
+
+/** Facts for the report of a run, whatever its verdict is. */
+export interface Remarks {
+  /** Likely mistakes in the set-up. */
+  readonly warnings: readonly string[];
+  /** The distinct errors with which programs have crashed by themselves, and were restarted. */
+  readonly crashes: readonly { readonly program: string; readonly reason: string }[];
+  /** The program of each client. Empty unless they differ. */
+  readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
+}
+
+/** For code that neither prints nor exits. Its errors are contract violations, which name their own cause. */
+export const noDiagnosis: Diagnosis = {
+  onWorkloadStart() {},
+  onProgress() {},
+  findCrashLoop: () => undefined,
+  explain: () => ({ output: [] }),
+  lastOutput: () => [],
+  lastExitOf: () => undefined,
+  explainMisuse: () => undefined,
+  remarks: () => ({ warnings: [], crashes: [], clientPrograms: [] }),
+};
