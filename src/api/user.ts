@@ -16,10 +16,6 @@ export interface UserRequests {
    * and pass it the request's id, `read`.
    */
   readonly read: { readonly read: number; readonly room: string; readonly from: number; readonly limit: number };
-  /** Show the room's other members that the user is typing. */
-  readonly typing: { readonly room: string };
-  /** Ask who is online in the room. */
-  readonly presence: { readonly room: string };
   /** An operator's command from the scenario. The program defines its meaning. */
   readonly command: { readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 }

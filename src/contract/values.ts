@@ -92,9 +92,7 @@ export function isLivenessProbe(messageId: MessageId): boolean {
  *
  * A client connects by itself when it boots. `disconnect` and `connect` are requests of its user. `read` asks for at
  * most `limit` messages from position `from` on; the client reports `readStarted` and `readReturned` to tutti with the
- * same `read` number. `typing` shows the other members that the user types, `presence` asks who is online. A protocol
- * may ignore these two. `request` is the id of a join or a leave. A `command` comes from an operator, and the protocol
- * defines its meaning.
+ * same `read` number. `request` is the id of a join or a leave. The protocol defines the meaning of a `command`.
  */
 export type Operation =
   | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message }
@@ -110,7 +108,6 @@ export type Operation =
       readonly from: number;
       readonly limit: number;
     }
-  | { readonly kind: 'typing' | 'presence'; readonly room: RoomId }
   | {
       readonly kind: 'command';
       readonly name: string;

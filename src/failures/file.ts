@@ -43,7 +43,6 @@ const operationSchema = z.discriminatedUnion('kind', [
     from: integerSchema,
     limit: integerSchema,
   }),
-  z.strictObject({ kind: z.enum(['typing', 'presence']), room: z.string() }),
   z.strictObject({
     kind: z.literal('command'),
     name: z.string(),

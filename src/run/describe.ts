@@ -166,10 +166,6 @@ function describeOperation(operation: Operation): string {
       return `leave ${operation.room} (${operation.request})`;
     case 'read':
       return `read ${operation.room} from position ${operation.from}`;
-    case 'typing':
-      return `type in ${operation.room}`;
-    case 'presence':
-      return `ask who is in ${operation.room}`;
     case 'command':
       return `do ${describePacket({ ...operation.arguments, kind: operation.name })}`;
     default:

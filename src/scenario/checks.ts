@@ -69,8 +69,6 @@ class SectionChecker {
       ['broadcasts', workload.broadcasts],
       ['reads', workload.reads],
       ['membership', workload.membership],
-      ['typing', workload.typing],
-      ['presence', workload.presence],
     ] as const;
     for (const [key, count] of counts) {
       if (count === 0 || this.#topology.clients > 0) continue;

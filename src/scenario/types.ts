@@ -99,9 +99,6 @@ export interface WorkloadPlan {
   readonly readLimit: Range;
   /** The number of joins and leaves, spread over the same time, each with a random client and room. */
   readonly membership: number;
-  /** The numbers of typing signals and of presence queries, spread over the same time. */
-  readonly typing: number;
-  readonly presence: number;
   /** Fraction of the broadcasts that may be refused. Above it, the run is vacuous. */
   readonly refusedPpm: number;
 }
@@ -113,7 +110,6 @@ export interface PlannedOperation {
   readonly operation:
     | PlannedBroadcasts
     | { readonly kind: 'join' | 'leave'; readonly room: string }
-    | { readonly kind: 'typing' | 'presence'; readonly room: string }
     | { readonly kind: 'connect' | 'disconnect' }
     | { readonly kind: 'read'; readonly room: string; readonly from: number; readonly limit: number }
     | {

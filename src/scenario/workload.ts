@@ -68,8 +68,6 @@ export const workloadSchema = mapping({
     .prefault('10%')
     .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is vacuous.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
-  typing: count(0, 1_000_000).prefault(0).describe('Number of typing signals, spread over the same time.'),
-  presence: count(0, 1_000_000).prefault(0).describe('Number of presence requests, spread over the same time.'),
 }).transform(
   (input): StatedWorkload => ({
     broadcasts: input.broadcasts,
@@ -80,8 +78,6 @@ export const workloadSchema = mapping({
     reads: input.reads,
     readLimit: input['read-limit'],
     membership: input.membership,
-    typing: input.typing,
-    presence: input.presence,
     refusedPpm: input.refused,
   }),
 );
@@ -130,7 +126,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
 });
 
 /** An operation that only names a room. */
-function roomOperation(kind: 'join' | 'leave' | 'typing' | 'presence', description: string) {
+function roomOperation(kind: 'join' | 'leave', description: string) {
   const schema: z.ZodType<PlannedOperation> = mapping({
     at,
     client,
@@ -192,8 +188,6 @@ const verbs: VerbSchemas<PlannedOperation> = new Map([
   ['connect', connect],
   ['disconnect', disconnect],
   ['read', read],
-  roomOperation('typing', 'The room in which its user types.'),
-  roomOperation('presence', 'The room whose present members it asks for.'),
   ['command', command],
 ]);
 

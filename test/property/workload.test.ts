@@ -23,8 +23,6 @@ const plans: fc.Arbitrary<WorkloadPlan> = fc.record({
   refusedPpm: fc.constant(100_000),
   alphabet: fc.constantFrom('ascii' as const, 'unicode' as const),
   membership: fc.integer({ min: 0, max: 12 }),
-  typing: fc.integer({ min: 0, max: 6 }),
-  presence: fc.integer({ min: 0, max: 6 }),
 });
 const rooms = fc
   .array(fc.uniqueArray(fc.integer({ min: 1, max: clients.length })), { minLength: 1, maxLength: 3 })

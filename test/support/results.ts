@@ -97,8 +97,6 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
       reads: 0,
       readLimit: { min: 1, max: 1 },
       membership: 0,
-      typing: 0,
-      presence: 0,
       refusedPpm: 100_000,
       alphabet: 'ascii',
     },

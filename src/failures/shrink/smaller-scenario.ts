@@ -24,8 +24,6 @@ export function fewerMessages(prepared: PreparedScenario, broadcasts: number): P
     broadcasts,
     reads: scaled(workload.reads),
     membership: scaled(workload.membership),
-    typing: scaled(workload.typing),
-    presence: scaled(workload.presence),
   };
   const every = scaleRange(workload.everyUs, workload.broadcasts / broadcasts);
   const workloadData = (prepared.data.workload ?? {}) as Section;

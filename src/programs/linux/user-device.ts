@@ -15,7 +15,7 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
-const requestKinds = ['broadcast', 'read', 'join', 'leave', 'typing', 'presence', 'connect', 'disconnect', 'command'];
+const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command'];
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),

@@ -3,7 +3,7 @@
 /** An action of the simulated user, which the client program must perform. */
 export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
-  | { readonly kind: 'join' | 'leave' | 'typing' | 'presence'; readonly room: string }
+  | { readonly kind: 'join' | 'leave'; readonly room: string }
   | { readonly kind: 'connect' | 'disconnect' }
   | {
       readonly kind: 'read';

@@ -199,6 +199,8 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
     // `lead` asks for leadership, and `voters` changes the voters.
     commands: {
+      // Both take a `room`. `typing` shows its other members that the user types, and `presence` asks who is online.
+      client: ['typing', 'presence'],
       gateway: [
         { name: 'drain', followedBy: 'serve' },
         { name: 'serve' },

@@ -1,8 +1,8 @@
 /**
- * Plans what users do, and when: broadcasts, reads of a room's history, joins and leaves, typing notices, presence
- * queries, and the scripted operations that the scenario lists. The plan is complete before the run starts and does not
- * depend on it, so the shrinker can remove single operations. Generated operations make sense if all earlier ones took
- * effect: members broadcast and read, non-members join, and the last member of a room stays.
+ * Plans what users do, and when: broadcasts, reads of a room's history, joins and leaves, and the scripted operations
+ * that the scenario lists. The plan is complete before the run starts and does not depend on it, so the shrinker can
+ * remove single operations. Generated operations make sense if all earlier ones took effect: members broadcast and
+ * read, non-members join, and the last member of a room stays.
  */
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../../contract/index.ts';
@@ -39,7 +39,7 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves, typing, presence.
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
  * that the scenario lists have `c3-s1` and `c3-join-s2`.
@@ -86,7 +86,7 @@ function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): rea
     atUs += choices.inRange(`broadcast #${nth} gap`, plan.everyUs);
     intents.push({ atUs, resolve: broadcastIntent(options, choices, nth) });
   }
-  const otherCount = plan.reads + plan.membership + plan.typing + plan.presence;
+  const otherCount = plan.reads + plan.membership;
   const spanUs = Math.max(atUs, lastScriptedUs, plan.broadcasts === 0 ? otherCount * middle(plan.everyUs) : 0);
   // A random fraction of the span, in parts per million. Without a seed, the operations are evenly spaced.
   const spreadOver = (decisionId: string, nth: number, of: number) =>
@@ -97,14 +97,6 @@ function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): rea
   for (let nth = 1; nth <= plan.membership; nth++) {
     const resolve = membershipIntent(options, choices, nth);
     intents.push({ atUs: spreadOver(`membership #${nth} at`, nth, plan.membership), resolve });
-  }
-  for (const kind of ['typing', 'presence'] as const) {
-    for (let nth = 1; nth <= plan[kind]; nth++) {
-      intents.push({
-        atUs: spreadOver(`${kind} #${nth} at`, nth, plan[kind]),
-        resolve: typingOrPresenceIntent(options, choices, kind, nth),
-      });
-    }
   }
   return intents;
 }
@@ -140,20 +132,6 @@ function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: num
       node: nodeOf(options, found.client),
       operation: { kind: 'read', read: nth, room: found.room, from, limit },
     };
-  };
-}
-
-function typingOrPresenceIntent(
-  options: WorkloadOptions,
-  choices: WorkloadChoices,
-  kind: 'typing' | 'presence',
-  nth: number,
-): Intent['resolve'] {
-  const wantedClient = choices.client(`${kind} #${nth} client`, nth);
-  const wantedRoom = choices.room(`${kind} #${nth} room`);
-  return (soFar) => {
-    const found = nearestMember(soFar.membership, options.rooms, wantedRoom, wantedClient);
-    return found && { node: nodeOf(options, found.client), operation: { kind, room: found.room } };
   };
 }
 

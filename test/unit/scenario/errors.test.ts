@@ -251,7 +251,7 @@ describe('an operation', () => {
     ['{ at: 1s, client: c1, join: general, leave: general }', '4:42: two verbs in one entry, "join" and "leave"'],
     [
       'broadcast',
-      '4:5: expected an operation with one of broadcast, join, leave, connect, disconnect, read, typing, presence or command, found "broadcast"',
+      '4:5: expected an operation with one of broadcast, join, leave, connect, disconnect, read or command, found "broadcast"',
     ],
     ['{ client: c1, join: general }', '4:5: "at" is missing'],
     ['{ at: 1s, join: general }', '4:5: "client" is missing'],

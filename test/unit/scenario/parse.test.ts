@@ -61,8 +61,6 @@ describe('a scenario file', () => {
         reads: 0,
         readLimit: { min: 1, max: 20 },
         membership: 0,
-        typing: 0,
-        presence: 0,
         refusedPpm: 100_000,
         alphabet: 'ascii',
       },
@@ -225,7 +223,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
 
 it('a workload is read in its units', () => {
   const told =
-    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, read-limit: 3, membership: 6, typing: 7, presence: 8, refused: 0.5% }';
+    'workload: { broadcasts: 4, every: 2ms..9ms, senders: [c2, c1], size: 1B..1KiB, reads: 5, read-limit: 3, membership: 6, refused: 0.5% }';
   expect(scenario(told).workload).toEqual({
     broadcasts: 4,
     everyUs: { min: 2_000, max: 9_000 },
@@ -234,8 +232,6 @@ it('a workload is read in its units', () => {
     reads: 5,
     readLimit: { min: 3, max: 3 },
     membership: 6,
-    typing: 7,
-    presence: 8,
     refusedPpm: 5_000,
     alphabet: 'ascii',
   });

@@ -124,13 +124,9 @@ export class Client implements Process<Packet>, ConnectionOwner {
         this.#reads ??= new ClientReads({ host: this.#host, nonce: this.#nonce, send: (packet) => this.#send(packet) });
         this.#reads.add(operation);
         break;
-      case 'typing':
-        this.#connection.signal('setTyping', operation.room);
-        break;
-      case 'presence':
-        this.#connection.signal('presence', operation.room);
-        break;
-      case 'command': // Operators give commands only to servers.
+      case 'command':
+        if (operation.name === 'typing') this.#connection.signal('setTyping', `${operation.arguments.room}`);
+        if (operation.name === 'presence') this.#connection.signal('presence', `${operation.arguments.room}`);
         break;
     }
   }

@@ -150,7 +150,7 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
     ...scenario,
     chaos: undefined,
     // No random requests of any kind.
-    workload: { ...workload, broadcasts: 0, reads: 0, membership: 0, typing: 0, presence: 0 },
+    workload: { ...workload, broadcasts: 0, reads: 0, membership: 0 },
     operations,
     faults: [disconnect],
     limits: { ...limits, events: 100_000 },

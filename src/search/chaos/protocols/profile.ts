@@ -104,13 +104,13 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
     atLeast: undefined,
   });
   const shards = Array.from({ length: topology.shards }, (_, nth) => nth + 1);
-  const noOtherOperations = { reads: 0, membership: 0, typing: 0, presence: 0 };
   return {
     ...scenario,
     chaos: undefined,
     workload: {
       ...workload,
-      ...noOtherOperations,
+      reads: 0,
+      membership: 0,
       broadcasts: topology.clients > 0 ? 8 : 0,
       everyUs: { min: broadcastGapUs, max: broadcastGapUs },
     },

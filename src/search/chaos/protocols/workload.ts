@@ -38,7 +38,6 @@ export function drawWorkload(
   const others = {
     ...(reads > 0 && canRead && { reads }),
     ...(membership > 0 && reports('memberJoined') && { membership }),
-    ...(random.chance(10) && reports('connected') && { typing: 20, presence: 10 }),
   };
   const workload = {
     broadcasts,

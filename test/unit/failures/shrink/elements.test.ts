@@ -3,13 +3,9 @@ import type { Operation } from '../../../../src/contract/index.ts';
 import { elementsOf, withoutElements } from '../../../../src/failures/shrink/elements.ts';
 import type { Schedule } from '../../../../src/simulator/random/index.ts';
 
-const typing = (room: string): Operation => ({ kind: 'typing', room });
-const presence = (room: string): Operation => ({ kind: 'presence', room });
 const command = (name: string, shard: number): Operation => ({ kind: 'command', name, arguments: { shard } });
 
 it.each([
-  ['typing in two rooms', typing('general'), typing('random')],
-  ['presence in two rooms', presence('general'), presence('random')],
   ['two commands', command('split', 1), command('compact', 1)],
   ['a command with different arguments', command('split', 1), command('split', 2)],
 ])('removes one of two simultaneous operations of a node: %s', (_, first, second) => {

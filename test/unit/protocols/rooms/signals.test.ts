@@ -98,7 +98,7 @@ describe('a gateway', () => {
 });
 
 /** Each delivery with its node and time. */
-function deliveries(workload: string): readonly string[] {
+function deliveries(operations: readonly object[]): readonly string[] {
   const delivered: string[] = [];
   const protocol: Protocol = {
     ...rooms,
@@ -120,14 +120,24 @@ topology: { shards: 1, replicas: 3, gateways: 2, clients: 6, rooms: 2 }
 network: { latency: zone, loss: 10%, duplicate: 3%, reorder: 3% }
 faults: [{ every: 300ms..600ms, crash: leader, restart: 50ms..200ms }, { every: 200ms..400ms, disconnect: client, for: 50ms..200ms }]
 `;
-  const [result] = runSeeds(protocol, `${world}workload: { broadcasts: 150, every: 5ms..15ms${workload} }`, 1);
+  const [result] = runSeeds(
+    protocol,
+    `${world}workload: { broadcasts: 150, every: 5ms..15ms }\noperations: ${JSON.stringify(operations)}`,
+    1,
+  );
   expect(result?.verdict).toBe('held');
-  expect(result?.sometimes.has('typing-shown')).toBe(workload !== '');
+  expect(result?.sometimes.has('typing-shown')).toBe(operations.length > 0);
   return delivered;
 }
 
 it('typing and presence change neither position nor time of any delivery', () => {
-  const quiet = deliveries('');
+  const quiet = deliveries([]);
   expect(quiet.length).toBeGreaterThanOrEqual(150);
-  expect(deliveries(', typing: 200, presence: 50')).toEqual(quiet);
+  const signals = Array.from({ length: 250 }, (_, nth) => ({
+    at: `${5 * nth}ms`,
+    node: `c${1 + (nth % 6)}`,
+    command: nth % 5 === 0 ? 'presence' : 'typing',
+    arguments: { room: 'general' },
+  }));
+  expect(deliveries(signals)).toEqual(quiet);
 });

@@ -14,8 +14,6 @@ const quiet: WorkloadPlan = {
   refusedPpm: 100_000,
   alphabet: 'ascii',
   membership: 0,
-  typing: 0,
-  presence: 0,
 };
 const general: RoomSpec = { name: 'general', members: [1, 2, 3, 4, 5, 6] };
 const random: RoomSpec = { name: 'random', members: [2, 4] };
