@@ -182,6 +182,9 @@ export function inspect(
   };
 }
 
+/** Italics mark a definition, and the glossary has the definitions. */
+const italics = /[\s(]\*[A-Za-z][A-Za-z' -]*(?<! )\*(?!\w)/;
+
 function inspectFile({ path, text }: SourceFile): Breach[] {
   const breaches: Breach[] = [];
   const report = (rule: string, at: number, what: string) => {
@@ -194,6 +197,7 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
   for (const error of errors) report('syntax', error.labels[0]?.start ?? 0, error.message);
   for (const { start, value } of comments) {
     if (/^[\s*]*(?:See|As in) [^.]*\.?[\s*]*$/.test(value)) report('comments', start, 'only points elsewhere');
+    if (italics.test(value.replace(/`[^`]*`/g, ''))) report('comments', start, 'a term in italics');
   }
   const place = posix.relative('src', path);
   const folder = folderOf(place);

@@ -162,6 +162,7 @@ describe('the checker sees', () => {
     ['src/common/x.ts', 'export {};', '1 names: "common" names nothing'],
     ['src/cli/x.ts', `const f = () => {${'\n'.repeat(80)}};`, '1 length: a function of 81 lines'],
     ['src/cli/x.ts', '/** See the head of this file. */\nconst x = 1;', '1 comments: only points elsewhere'],
+    ['src/cli/x.ts', '/** A *final read* fetches a room. */\nconst x = 1;', '1 comments: a term in italics'],
     ['src/cli/x.ts', 'const = 1;', '1 syntax: Unexpected token'],
   ])('in %s: %s', (path, text, breach) => {
     expect(said(path, text)).toContain(breach);
@@ -184,6 +185,7 @@ describe('the checker lets pass', () => {
     ['src/simulator/x.ts', 'Math.imul(Math.floor(1), Math.clz32(2));'],
     ['src/cli/x.ts', `const f = () => {${'\n'.repeat(79)}};`],
     ['src/cli/x.ts', '/** See Raft, section 5.4: a leader counts no entry of an earlier term. */\nconst x = 1;'],
+    ['src/cli/x.ts', '/**\n * Matches `a *b* c` in 2 * n * m steps.\n */\nconst x = 1;'],
   ])('in %s: %s', (path, text) => {
     expect(said(path, text)).toEqual([]);
   });
