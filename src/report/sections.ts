@@ -66,7 +66,9 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
 
 const maxCrashLines = 4;
 
-/** The errors with which programs crashed by themselves, the most common first. Errors that differ in numbers are one. */
+/**
+ * The errors with which programs crashed by themselves, the most common first. Errors that differ in numbers are one.
+ */
 export function crashesSection(runs: readonly RunResult[], colors: Colors): string[] {
   const byPattern = new Map<string, { readonly text: string; readonly runs: Set<RunResult> }>();
   for (const run of runs) {

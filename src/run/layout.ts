@@ -38,7 +38,7 @@ export class SetupError extends Error {
 
 /** The nodes of a system for one topology, checked. */
 export interface Layout extends Required<SystemLayout> {
-  /** By node: the initial files and the parser of the node's files (its disk reader), if the system has them. */
+  /** By node: the initial files and the disk reader, if the system has them. */
   readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
   readonly readers: readonly (DiskReader | undefined)[];
   /** In order of client numbers, without final readers. */

@@ -152,7 +152,9 @@ export interface RunResult {
   readonly stuck: Stuck | null;
   /** Likely mistakes in the set-up, even if the run holds. */
   readonly warnings: readonly string[];
-  /** The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold. */
+  /**
+   * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
+   */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** The program that each client runs. Empty unless the run has failed and has several client programs. */
   readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];

@@ -327,7 +327,9 @@ async function recordFailures(
   );
 }
 
-/** Records the shortest failure of each group. Only a group without any recorded failure may take time after `endMs`. */
+/**
+ * Records the shortest failure of each group. Only a group without any recorded failure may take time after `endMs`.
+ */
 async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, endMs: number): Promise<void> {
   const unrecorded = groups.filter((group) => recordedFailuresOf(group, loop).length === 0);
   const others = groups.filter((group) => !unrecorded.includes(group));

@@ -354,7 +354,7 @@ const exactTiming: ScheduleElement = {
   name: 'the exact timing of this run',
 };
 
-/** A run of programs makes thousands of random decisions. They count as one. */
+/** A run of programs makes thousands of decisions. They count as one. */
 function withTimingAsOne(all: readonly ScheduleElement[]): readonly ScheduleElement[] {
   const others = all.filter(({ kind }) => kind !== 'random');
   return others.length === all.length ? all : [...others, exactTiming];

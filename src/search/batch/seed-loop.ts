@@ -151,7 +151,10 @@ export class SeedLoop {
     return this.#runs.findLast((ran) => ran.testCase === testCase && ran.seedIndex === seedIndex)?.result;
   }
 
-  /** Records those of the failures that are not recorded yet, even after an interrupt. Gives up at `untilMs` of `Date.now()`. */
+  /**
+   * Records those of the failures that are not recorded yet, even after an interrupt. Gives up at `untilMs` of
+   * `Date.now()`.
+   */
   async record(failures: readonly FailedRun[], untilMs = Number.POSITIVE_INFINITY): Promise<void> {
     const queue = failures.filter(({ ran, signature }) => this.recorded(ran, signature) === undefined);
     await onEachWorker(this.#workers.size, (worker) => {

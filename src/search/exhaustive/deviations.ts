@@ -59,8 +59,8 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
 }
 
 /**
- * The search has its own faults, so it ignores those of the scenario, its random `event-order`, and the expectations that
- * depend on them.
+ * The search has its own faults, so it ignores those of the scenario, its random `event-order`, and the expectations
+ * that depend on them.
  */
 const ignoredSectionNames: ReadonlySet<string> = new Set(['faults', 'chaos', 'event-order', 'at-least', 'sometimes']);
 

@@ -227,8 +227,8 @@ export class NodeControl {
   }
 
   /**
-   * Ends pauses and slowdowns, and boots participants that are down, except retired ones. A process that got a disk error may
-   * stop serving, so it is restarted.
+   * Ends pauses and slowdowns, and boots participants that are down, except retired ones. A process that got a disk
+   * error may stop serving, so it is restarted.
    */
   heal(): void {
     this.#backoff.reset();

@@ -1,7 +1,7 @@
 /**
  * One file of a simulated disk: its content in the cache and its durable content, in sectors. At a power loss each
  * unsynced sector, and each unsynced truncation, is kept or lost as a whole, unless the disk tears sectors. The file
- * also keeps the *uncorrupted* content: the durable bytes as they would be without bit rot, misdirected writes and
+ * also keeps the uncorrupted content: the durable bytes as they would be without bit rot, misdirected writes and
  * rollbacks to an older state. Background write-back is left out: it looks like a sector that a power loss kept. An
  * `operationId` names a write or a truncation, and begins the ids of the random choices about it.
  */
