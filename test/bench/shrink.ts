@@ -1,5 +1,5 @@
 /**
- * Shrinking: every contrast and every mutant of the small protocols where it is pinned, down to the
+ * Shrinking: every contrast and every mutant of the small protocols in its aimed scenario, down to the
  * counterexample that it needs. Told are elements before and after, runs, and processor time. Those of `rooms`
  * take up to minutes each: `npm run mutants` has their counterexamples.
  */
@@ -7,7 +7,7 @@
 import type { Counterexample } from '../../src/failures/failure.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { contrasts, failing } from '../support/failures.ts';
-import { pins } from '../support/mutants.ts';
+import { aims } from '../support/mutants.ts';
 import { cpuUs } from './cpu.ts';
 import { median, type Row } from './table.ts';
 
@@ -21,10 +21,10 @@ interface Case {
 
 const cases: readonly Case[] = [
   ...contrasts.map((scenario) => ({ name: scenario, scenario, seed: '1' })),
-  ...Object.entries(pins).flatMap(([name, pin]): readonly Case[] => {
+  ...Object.entries(aims).flatMap(([name, aim]): readonly Case[] => {
     const [protocol, mutant = ''] = name.split(' ');
     if (protocol === 'rooms') return [];
-    return [{ name, mutant, scenario: pin.in, seed: String(pin.seed), ...(pin.set && { set: pin.set }) }];
+    return [{ name, mutant, scenario: aim.in, seed: '1', ...(aim.set && { set: aim.set }) }];
   }),
 ];
 

@@ -9,7 +9,7 @@ import type { Finding, Violation } from '../../src/contract/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
-import { mutants, pinnedRun } from '../support/mutants.ts';
+import { catchMutant, mutants } from '../support/mutants.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
 const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({
@@ -47,7 +47,7 @@ it.each(small.filter(([name]) => !/^postgres/.test(name)))('%s', (_name, file) =
 });
 
 it.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {
-  expectSameFindings({ ...pinnedRun(protocol, name).options, mutant: name, keepGoing: false });
+  expectSameFindings({ ...catchMutant(protocol, name).options, mutant: name, keepGoing: false });
 });
 
 function expectSameFindings(options: RunOptions): void {

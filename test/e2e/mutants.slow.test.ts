@@ -1,29 +1,18 @@
-/** Each mutant is caught in its pinned scenario and seed. As controls, that run holds without the bug or the fault. */
-import { describe, expect, it } from 'vitest';
+/** Each mutant is caught within a bound of seeds. As controls, the same seed holds without the bug or the fault. */
+import { expect, it } from 'vitest';
 import { run, violatedPropertiesOf } from '../../src/run/index.ts';
-import { mutants, pinnedRun, pins } from '../support/mutants.ts';
+import { aimOf, aims, catchMutant, mutants } from '../support/mutants.ts';
 
-it('every mutant has a pin, and every pin a mutant', () => {
-  expect(Object.keys(pins).sort()).toEqual(mutants.map(({ protocol, name }) => `${protocol.name} ${name}`).sort());
+it('every mutant has an aimed scenario, and every aimed scenario a mutant', () => {
+  expect(Object.keys(aims).sort()).toEqual(mutants.map(({ protocol, name }) => `${protocol.name} ${name}`).sort());
 });
 
-describe.each(mutants)('$protocol.name with $name', ({ protocol, name, mutant }) => {
-  const { pin, options } = pinnedRun(protocol, name);
-  const { without } = pin;
-
-  it('is caught by a property that it breaks', () => {
-    const result = run({ ...options, mutant: name });
-    // A run that only hangs proves nothing about a safety property.
-    expect(result.verdict).toBe(pin.by === 'liveness' ? 'stuck' : 'violated');
-    expect(violatedPropertiesOf(result).filter((property) => mutant.breaks.includes(property))).toContain(pin.by);
-  });
-
-  it('holds without the bug', () => {
-    expect(violatedPropertiesOf(run(options))).toEqual([]);
-  });
-
+it.each(mutants)('$protocol.name with $name is caught by a property that it breaks', ({ protocol, name, mutant }) => {
+  const { by, without } = aimOf(protocol, name);
+  expect(mutant.breaks).toContain(by);
+  const { seed, options } = catchMutant(protocol, name);
+  expect(violatedPropertiesOf(run(options)), `seed ${seed} without the bug`).toEqual([]);
   if (without === undefined) return;
-  it('holds without the fault', () => {
-    expect(violatedPropertiesOf(run({ ...options, scenario: without(options.scenario), mutant: name }))).toEqual([]);
-  });
+  const withoutFault = run({ ...options, scenario: without(options.scenario), mutant: name });
+  expect(violatedPropertiesOf(withoutFault), `seed ${seed} without the fault`).toEqual([]);
 });

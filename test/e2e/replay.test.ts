@@ -8,25 +8,24 @@ import { expect, it } from 'vitest';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText } from '../../src/failures/file.ts';
 import { failing, forgets, type PrepareOptions, resends, twoPeople } from '../support/failures.ts';
-import { pins } from '../support/mutants.ts';
+import { aims } from '../support/mutants.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { runProgram } from '../support/user-project.ts';
 
-/** A mutant where it is pinned. */
-function pinned(mutant: string): readonly [string, string, PrepareOptions] {
-  const pin = pins[`rooms ${mutant}`];
-  if (pin === undefined) throw new Error(`${mutant} has no pin`);
-  return [pin.in, String(pin.seed), { mutant, ...(pin.set && { set: pin.set }) }];
+/** A mutant in the scenario that is aimed at it. */
+function aimed(mutant: string): readonly [string, string, PrepareOptions] {
+  const aim = aims[`rooms ${mutant}`]!;
+  return [aim.in, '1', { mutant, ...(aim.set && { set: aim.set }) }];
 }
 
 const cases: readonly (readonly [scenario: string, seed: string, tried?: PrepareOptions])[] = [
   [forgets, '1'],
-  [resends, '3'],
+  [resends, '1'],
   ['newsfeed', '1'],
   [twoPeople, '1', { set: ['limits.events=30'] }],
-  pinned('ack-before-sync'),
-  pinned('read-without-no-op'),
-  pinned('vote-before-sync'),
+  aimed('ack-before-sync'),
+  aimed('read-without-no-op'),
+  aimed('vote-before-sync'),
 ];
 
 const program = `

@@ -10,12 +10,12 @@ import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from 
 import { expectMinimal } from '../support/minimality.ts';
 
 /**
- * Scenario, mutant and seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many
+ * Scenario, mutant and first seed; and how many elements the counterexample has at most. `npm run bench shrink` tries many
  * more.
  */
 const cases = [
   [forgets, undefined, '1', 4],
-  [resends, undefined, '3', 2],
+  [resends, undefined, '1', 2],
   ['newsfeed', undefined, '1', 2],
   ['lying-sync', undefined, '1', 2],
   ['rot-of-last-batch', undefined, '7', 4],

@@ -1,4 +1,4 @@
-/** Failures for tests, found by running a shipped scenario with a seed that is known to fail. */
+/** Failures for tests, found by running a scenario until a seed fails. */
 import { readFileSync } from 'node:fs';
 import type { Protocol } from '../../src/contract/index.ts';
 import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
@@ -19,12 +19,12 @@ export interface PrepareOptions {
 
 /** Two people use the chat server, and nothing fails. */
 export const twoPeople = 'test/fixtures/scenarios/two-people.yaml';
-/** The chat server loses power right after an acknowledgement. It holds, but not with `ackBeforeSync` and seed 1. */
+/** The chat server loses power right after an acknowledgement. It holds, but not with `ackBeforeSync`. */
 export const powerLoss = 'test/fixtures/scenarios/power-loss.yaml';
 export const ackBeforeSync = { mutant: 'ack-before-sync' };
 /** The same with `ackBeforeSync`, and expected to fail. */
 export const forgets = 'test/fixtures/scenarios/forgets.yaml';
-/** Rooms with the mutant `new-id-on-resend`: a message that is sent again is there twice, with seed 3 and others. */
+/** Rooms with the mutant `new-id-on-resend`: a message that is sent again is there twice. */
 export const resends = 'test/fixtures/scenarios/resends.yaml';
 
 /** A scenario with the protocol that tries it. Shipped ones are given by name, others by file. */
@@ -45,16 +45,20 @@ export function prepareText(
   return { input, prepared };
 }
 
-/** The failure of a seed, with what it takes to run it again. */
+const maxSeeds = 30;
+
+/** The first failure from `firstSeed` on, with what it takes to run it again. */
 export function failing(
   name: string,
-  seed: string,
+  firstSeed: string,
   tried?: PrepareOptions,
 ): { prepared: PreparedScenario; failure: Failure } {
   const prepared = preparedOf(name, tried);
-  const failure = failureOfSeed(prepared, seed, 'tutti 0');
-  if (failure === undefined) throw new Error(`${name} holds with seed ${seed}`);
-  return { prepared, failure };
+  for (let nth = 0; nth < maxSeeds; nth++) {
+    const failure = failureOfSeed(prepared, String(Number(firstSeed) + nth), 'tutti 0');
+    if (failure !== undefined) return { prepared, failure };
+  }
+  throw new Error(`${name} holds with ${maxSeeds} seeds from ${firstSeed}`);
 }
 
 export function protocolOfScenario({ chosen, scenario }: PreparedScenario): Protocol {

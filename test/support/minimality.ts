@@ -8,7 +8,7 @@ import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { failing, prepareText } from './failures.ts';
 
 /**
- * Shrinks the failure of a seed to at most `most` elements, and checks minimality without trusting the shrinker:
+ * Shrinks the first failure from a seed on to at most `most` elements, and checks minimality without trusting the shrinker:
  * removing any one fault, operation or decision makes the run pass, or fail in another way.
  */
 export function expectMinimal(name: string, mutant: string | undefined, seed: string, most: number): void {

@@ -1,29 +1,36 @@
-/** All mutants, where each is caught and by what. */
-
+/** All mutants, each with a scenario that is aimed at its bug, and the search for a seed that catches it there. */
 import type { Protocol } from '../../src/contract/index.ts';
-import { protocolSystem } from '../../src/run/index.ts';
+import { protocolSystem, type RunOptions, run, violatedPropertiesOf } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from './shipped.ts';
 
-/** Where a mutant is caught, and by what. A run that is stuck objects by what it leaves open. */
-export interface Pin {
+/**
+ * Bounds of the search. Any change of the simulator may reshuffle the seeds, so each bound has a margin: if a scenario
+ * catches its mutant with 25% of all seeds (`common`) or 3% (`rare`), fewer than 1 in 5,000 searches miss.
+ */
+const common = 30;
+const rare = 300;
+
+interface Aim {
   readonly in: string;
   readonly set?: readonly string[];
-  readonly seed: number;
+  /** The property that must be violated. */
   readonly by: string;
-  /** Without the fault under which alone it breaks anything. */
+  /** The number of seeds to try. Default: `common`. */
+  readonly within?: number;
+  /** Removes the fault that the bug needs. */
   readonly without?: (scenario: Scenario) => Scenario;
 }
 
-const without = (...faults: readonly (keyof Scenario['disk'])[]): Pick<Pin, 'without'> => ({
+const without = (...faults: readonly (keyof Scenario['disk'])[]): Pick<Aim, 'without'> => ({
   without: (scenario) => {
     const disk = { ...scenario.disk, ...Object.fromEntries(faults.map((fault) => [fault, 0])) };
     return { ...scenario, disk };
   },
 });
-const withoutActs = (...verbs: readonly string[]): Pick<Pin, 'without'> => ({
+const withoutActs = (...verbs: readonly string[]): Pick<Aim, 'without'> => ({
   without: (scenario) => ({ ...scenario, faults: scenario.faults.filter(({ verb }) => !verbs.includes(verb)) }),
 });
 
@@ -41,6 +48,19 @@ const figure8 = {
   set: [
     `faults=[${unheard('0us..5ms', '60ms..200ms')}, { every: 100ms..300ms, power-loss: leader, restart: 1ms..100ms }]`,
   ],
+} as const;
+
+/** One replica falls behind. Then all lose power and forget their commit index, so none refuses to be overwritten. */
+const staleCandidate = {
+  in: 'figure-8',
+  set: [
+    'network.loss=0%',
+    'workload={ broadcasts: 80, every: 5ms..20ms }',
+    'heal.within=2s',
+    // After the next elections, the stale replica knows a term of which no entry exists.
+    'faults=[{ at: 100ms, partition: { isolate: s1r3 }, for: 200ms }, { at: 300ms, power-loss: replicas, restart: 1ms }, { after: { observed: becameLeader }, from: 300ms, times: 2, power-loss: replicas, restart: 1ms }]',
+  ],
+  within: rare,
 } as const;
 
 /** One long file, so that what is bad or torn in it has something behind it. */
@@ -71,15 +91,14 @@ const restartedClients = (...more: readonly string[]) => ({
 });
 
 /** By protocol and mutant. */
-export const pins: Readonly<Record<string, Pin>> = {
+export const aims: Readonly<Record<string, Aim>> = {
   'chat-server ack-before-sync': {
     in: 'chat-server-forgets',
-    seed: 1,
     by: 'persisted',
     ...withoutActs('power-loss'),
   },
-  'rooms ack-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
-  'rooms rename-without-directory-sync': { in: 'small-log', seed: 1, by: 'persisted' },
+  'rooms ack-before-sync': { in: 'power-loss', by: 'persisted' },
+  'rooms rename-without-directory-sync': { in: 'small-log', by: 'persisted' },
   'rooms term-and-vote-apart': {
     in: 'test/fixtures/scenarios/votes.yaml',
     set: [
@@ -95,12 +114,11 @@ export const pins: Readonly<Record<string, Pin>> = {
       // Two stand in the first term. Who would vote for either votes for one, and its power fails as it says so.
       'faults=[{ after: { sent: requestVoteResponse, from: s1r3 }, nth: 3, power-loss: it, restart: 1ms }]',
     ],
-    seed: 18,
     by: 'one-leader',
+    within: rare,
   },
   'rooms vote-before-sync': {
     in: 'test/fixtures/scenarios/votes.yaml',
-    seed: 1,
     by: 'one-leader',
     ...withoutActs('power-loss'),
   },
@@ -113,10 +131,10 @@ export const pins: Readonly<Record<string, Pin>> = {
       // Who has lost what it had acknowledged votes for another who never had it, while the third is alone.
       'faults=[{ every: 10ms..50ms, rot: replica }, { every: 40ms..150ms, crash: replica, restart: 1ms..30ms }, { every: 60ms..200ms, partition: { isolate: leader }, for: 100ms..300ms }]',
     ],
-    seed: 6,
     by: 'persisted',
+    within: rare,
   },
-  'rooms append-after-torn-tail': { in: 'small-log', set: longFile, seed: 10, by: 'persisted' },
+  'rooms append-after-torn-tail': { in: 'small-log', set: longFile, by: 'persisted', within: rare },
   'rooms late-completion-confirms': {
     in: 'leader-isolated',
     set: [
@@ -124,24 +142,26 @@ export const pins: Readonly<Record<string, Pin>> = {
       // A leader's disk stalls, then it is cut off and deposed; of the others one has a slow disk, too.
       `faults=[${afterLed('50ms..300ms', 'disk-stall: it, for: 400ms..1s')}, ${afterLed('100ms..400ms', 'partition: { between: [it, replicas] }, for: 200ms..400ms')}, ${afterLed('0ms..5ms', 'disk-stall: replica, for: 300ms..800ms')}]`,
     ],
-    seed: 2,
     by: 'all-or-nothing',
+    within: rare,
   },
-  'rooms epoch-before-history': { ...figure8, seed: 21, by: 'all-or-nothing' },
-  'rooms keeps-uncommitted-tail': { in: 'leader-isolated', seed: 1, by: 'persisted' },
-  'rooms state-kept-over-election': { in: 'leader-isolated', seed: 2, by: 'persisted' },
-  'rooms commit-unverified-tail': { in: 'leader-isolated', seed: 1, by: 'persisted' },
-  'rooms commit-older-term-by-count': { ...figure8, seed: 1, by: 'persisted' },
+  'rooms epoch-before-history': { ...staleCandidate, by: 'persisted' },
+  'rooms keeps-uncommitted-tail': { in: 'leader-isolated', by: 'persisted' },
+  'rooms state-kept-over-election': { in: 'leader-isolated', by: 'persisted' },
+  'rooms commit-unverified-tail': { in: 'leader-isolated', by: 'persisted' },
+  'rooms commit-older-term-by-count': { ...figure8, by: 'persisted', within: rare },
   'rooms stale-append-truncates': {
-    in: 'leader-isolated',
+    in: 'figure-8',
     set: [
-      'settings.append=1',
-      'workload.broadcasts=200',
-      // Appends come late to one replica, and the others are soon without their leader.
-      'faults=[{ every: 50ms..150ms, clog: { isolate: replica }, for: 5ms..50ms }, { every: 100ms..300ms, partition: { isolate: leader }, for: 200ms..300ms }]',
+      'settings={ electionUs: 60000, heartbeatUs: 10000 }',
+      'workload={ broadcasts: 40, every: 2ms..10ms }',
+      'heal.within=2s',
+      // A copy of an append arrives after the next appends, at the only follower, which then becomes leader.
+      'network={ latency: zone, straggle: 20%, straggle-delay: 1ms..10ms }',
+      'faults=[{ at: 0ms, partition: { isolate: s1r3 }, for: 400ms }, { at: 400ms, crash: leader, restart: 500ms }]',
     ],
-    seed: 19,
-    by: 'all-or-nothing',
+    by: 'persisted',
+    within: rare,
   },
   'rooms fresh-by-empty-log': {
     in: 'test/fixtures/scenarios/compacted.yaml',
@@ -153,7 +173,6 @@ export const pins: Readonly<Record<string, Pin>> = {
       // One has just been given an entry when it is cut off; it is back, and the leader is gone.
       'faults=[{ after: { received: appendEntries, to: s1r3 }, nth: 30, times: 20, wait: 0us..1ms, partition: { isolate: it }, for: 100ms..200ms }, { every: 300ms..500ms, crash: leader, restart: 300ms..500ms }]',
     ],
-    seed: 11,
     by: 'ordered',
   },
   'rooms log-under-snapshot': {
@@ -163,16 +182,15 @@ export const pins: Readonly<Record<string, Pin>> = {
       // Clients still reach it, and it writes what the others will have under a snapshot.
       `faults=[${afterLed('0us..100ms', 'partition: { between: [it, replicas] }, for: 100ms..400ms')}]`,
     ],
-    seed: 14,
     by: 'all-or-nothing',
   },
-  'rooms config-before-own-term': { ...parted, seed: 2, by: 'persisted' },
-  'rooms failover-forgets': { in: 'leader-crash', seed: 1, by: 'persisted' },
-  'rooms change-without-joint': { ...parted, seed: 2, by: 'one-leader' },
-  'rooms one-majority-while-joint': { in: 'voters', seed: 2, by: 'all-or-nothing' },
-  'rooms change-upon-change': { ...parted, seed: 2, by: 'one-leader' },
-  'rooms read-without-no-op': { in: 'power-loss', seed: 1, by: 'no-stale-reads' },
-  'rooms staged-id-acknowledges': { in: 'leader-isolated', seed: 1, by: 'persisted' },
+  'rooms config-before-own-term': { ...parted, by: 'persisted', within: rare },
+  'rooms failover-forgets': { in: 'leader-crash', by: 'persisted' },
+  'rooms change-without-joint': { ...parted, by: 'one-leader', within: rare },
+  'rooms one-majority-while-joint': { in: 'voters', by: 'all-or-nothing', within: rare },
+  'rooms change-upon-change': { ...parted, by: 'one-leader', within: rare },
+  'rooms read-without-no-op': { in: 'power-loss', by: 'no-stale-reads' },
+  'rooms staged-id-acknowledges': { in: 'leader-isolated', by: 'persisted' },
   'rooms sessions-not-in-snapshot': {
     in: 'single-replica',
     // Responses get lost, so clients retry requests that are already in a snapshot.
@@ -183,69 +201,64 @@ export const pins: Readonly<Record<string, Pin>> = {
       'workload={ broadcasts: 100, every: 10ms..20ms, size: 500B }',
       'faults=[{ every: 100ms..300ms, partition: { from: replicas, to: gateways }, for: 100ms }, { every: 100ms..300ms, crash: replica, restart: 10ms }]',
     ],
-    seed: 1,
     by: 'exactly-once',
   },
-  'rooms dedupe-per-server': { in: 'leader-crash', seed: 1, by: 'exactly-once' },
-  'rooms new-id-on-resend': { in: 'drain', seed: 1, by: 'exactly-once' },
-  'rooms numbers-used-again': { in: 'drain', seed: 1, by: 'persisted' },
+  'rooms dedupe-per-server': { in: 'leader-crash', by: 'exactly-once' },
+  'rooms new-id-on-resend': { in: 'drain', by: 'exactly-once' },
+  'rooms numbers-used-again': { in: 'drain', by: 'persisted' },
   'rooms fetch-before-subscribe': {
     in: 'membership',
     // Joins and leaves overtake the slow response to a lookup.
     set: ['network={ latency: zone, straggle: 20%, straggle-delay: 20ms..200ms }'],
-    seed: 1,
     by: 'all-or-nothing',
   },
-  'rooms resume-from-newest': { in: 'test/fixtures/scenarios/pages.yaml', seed: 15, by: 'all-or-nothing' },
-  'rooms short-page-is-end': { in: 'test/fixtures/scenarios/pages.yaml', seed: 1, by: 'all-or-nothing' },
-  'rooms old-link-delivers': { in: 'slow-readers', seed: 2, by: 'exactly-once' },
-  'rooms two-links-share': { in: 'half-open', seed: 3, by: 'all-or-nothing' },
-  'rooms drop-when-full': { in: 'slow-readers', seed: 4, by: 'all-or-nothing' },
-  'rooms votes-for-stale-logs': { ...figure8, seed: 21, by: 'all-or-nothing' },
-  'rooms counts-before-own-sync': { in: 'leader-crash', seed: 1, by: 'persisted' },
-  'rooms acknowledges-before-sync': { in: 'power-loss', seed: 1, by: 'persisted' },
-  'rooms applies-repeats': { in: 'leader-crash', seed: 1, by: 'exactly-once' },
+  'rooms resume-from-newest': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing', within: rare },
+  'rooms short-page-is-end': { in: 'test/fixtures/scenarios/pages.yaml', by: 'all-or-nothing' },
+  'rooms old-link-delivers': { in: 'slow-readers', by: 'exactly-once' },
+  'rooms two-links-share': { in: 'half-open', by: 'all-or-nothing' },
+  'rooms drop-when-full': { in: 'slow-readers', by: 'all-or-nothing' },
+  'rooms votes-for-stale-logs': { ...staleCandidate, by: 'persisted' },
+  'rooms counts-before-own-sync': { in: 'leader-crash', by: 'persisted' },
+  'rooms acknowledges-before-sync': { in: 'power-loss', by: 'persisted' },
+  'rooms applies-repeats': { in: 'leader-crash', by: 'exactly-once' },
   'rooms ignores-sync-error': {
     ...failingDisk('fail-sync: 10%'),
-    seed: 1,
     by: 'persisted',
     ...without('failSyncPpm'),
   },
-  'rooms syncs-again': { ...failingDisk('fail-sync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
+  'rooms syncs-again': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
   'rooms ignores-write-error': {
     ...failingDisk('fail-write: 10%'),
-    seed: 1,
     by: 'persisted',
     ...without('failWritePpm'),
   },
-  'rooms believes-the-cache': { ...failingDisk('fail-sync: 10%'), seed: 1, by: 'persisted', ...without('failSyncPpm') },
+  'rooms believes-the-cache': { ...failingDisk('fail-sync: 10%'), by: 'persisted', ...without('failSyncPpm') },
   'rooms unreadable-is-empty': {
     ...failingDisk('fail-read: 10%', 'settings={ segmentBytes: 1024 }'),
-    seed: 6,
     by: 'persisted',
+    within: rare,
     ...without('failReadPpm'),
   },
-  'rooms snapshot-without-directory-sync': { in: 'small-log', seed: 1, by: 'all-or-nothing' },
+  'rooms snapshot-without-directory-sync': { in: 'small-log', by: 'all-or-nothing' },
   'rooms nonce-from-wall-clock': {
     in: 'wall-clocks',
     set: [
       'faults=[{ at: 0s, clock-freeze: c1, clock: wall, for: 3s }, { every: 400ms..900ms, crash: c1, restart: 10ms..100ms }]',
     ],
-    seed: 1,
     by: 'persisted',
     ...withoutActs('clock-freeze'),
   },
-  'rooms nonce-outlives-process': { in: 'stragglers', seed: 1, by: 'persisted', ...withoutActs('crash') },
+  'rooms nonce-outlives-process': { in: 'stragglers', by: 'persisted', ...withoutActs('crash') },
   'rooms expires-by-wall-clock': {
     in: 'wall-clocks',
-    seed: 2,
     by: 'all-or-nothing',
+    within: rare,
     ...withoutActs('clock-step'),
   },
   'rooms takes-former-answer': {
     ...restartedClients('network={ latency: zone, straggle: 20%, straggle-delay: 20ms..500ms }'),
-    seed: 3,
     by: 'persisted',
+    within: rare,
     ...withoutActs('crash'),
   },
   'rooms old-link-acknowledges': {
@@ -253,18 +266,17 @@ export const pins: Readonly<Record<string, Pin>> = {
       'network={ latency: zone, loss: 2%, straggle: 20%, straggle-delay: 20ms..500ms }',
       'settings={ window: 4, page: 2, cache: 2 }',
     ),
-    seed: 1,
     by: 'all-or-nothing',
     ...withoutActs('crash'),
   },
   'rooms gateway-numbers-repeat': {
     in: 'stragglers',
-    seed: 12,
     by: 'all-or-nothing',
+    within: rare,
     ...withoutActs('crash'),
   },
-  'rooms late-page-follows': { in: 'test/fixtures/scenarios/pages.yaml', seed: 1, by: 'ordered' },
-  'rooms waits-for-everyone': { in: 'server-replaced', seed: 1, by: 'liveness', ...withoutActs('wipe') },
+  'rooms late-page-follows': { in: 'test/fixtures/scenarios/pages.yaml', by: 'ordered' },
+  'rooms waits-for-everyone': { in: 'server-replaced', by: 'liveness', ...withoutActs('wipe') },
   'rooms waits-for-lost-entries': {
     in: 'rot',
     set: [
@@ -276,20 +288,18 @@ export const pins: Readonly<Record<string, Pin>> = {
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]',
       'faults=[{ every: 50ms..150ms, rot: replica }, { every: 300ms..600ms, power-loss: replica, restart: 20ms..100ms }, { every: 200ms..500ms, partition: { isolate: leader }, for: 50ms..200ms }]',
     ],
-    seed: 11,
     by: 'liveness',
+    within: rare,
     ...withoutActs('rot'),
   },
   'rooms answers-every-response': {
     in: 'steady',
     set: ['topology={ replicas: 3, gateways: 1, clients: 4, rooms: 1 }', 'disk.latency=hdd', 'network.duplicate=1%'],
-    seed: 1,
     by: 'contract',
   },
   'rooms change-never-ends': {
     in: 'steady',
     set: ['operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }]'],
-    seed: 1,
     by: 'contract',
   },
   'rooms drops-second-command': {
@@ -297,10 +307,9 @@ export const pins: Readonly<Record<string, Pin>> = {
     set: [
       'operations=[{ at: 300ms, node: s1r1, command: voters, arguments: { replicas: 1 2 } }, { at: 320ms, node: s1r1, command: voters, arguments: { replicas: 1 3 } }]',
     ],
-    seed: 1,
     by: 'commands-applied',
   },
-  'rooms old-voters-after-change': { in: 'grow-shrink', seed: 1, by: 'persisted' },
+  'rooms old-voters-after-change': { in: 'grow-shrink', by: 'persisted' },
 };
 
 /** Every mutant of every protocol. */
@@ -308,16 +317,26 @@ export const mutants = [...registry.values()].flatMap((protocol) =>
   Object.entries(protocol.mutants ?? {}).map(([name, mutant]) => ({ protocol, name, mutant })),
 );
 
-/** The pin of a mutant, and the options that run the sound protocol there. */
-export function pinnedRun(protocol: Protocol, mutant: string) {
-  const pin = pins[`${protocol.name} ${mutant}`];
-  if (pin === undefined) throw new Error(`${protocol.name} ${mutant} has no pin`);
-  return {
-    pin,
-    options: {
-      scenario: shipped(pin.in, pin.set),
-      system: protocolSystem(protocol),
-      schedule: scheduleOfSeed(String(pin.seed)),
-    },
-  };
+export function aimOf(protocol: Protocol, mutant: string): Aim {
+  const aim = aims[`${protocol.name} ${mutant}`];
+  if (aim === undefined) throw new Error(`${protocol.name} ${mutant} has no aimed scenario`);
+  return aim;
+}
+
+/** The first seed that catches the mutant, and the options that run the sound protocol with that seed. */
+export function catchMutant(protocol: Protocol, mutant: string): { seed: string; options: RunOptions } {
+  const { by, within = common, ...aim } = aimOf(protocol, mutant);
+  const scenario = shipped(aim.in, aim.set);
+  // A run that only hangs proves nothing about a safety property.
+  const verdict = by === 'liveness' ? 'stuck' : 'violated';
+  const outcomes = new Set<string>();
+  for (let nth = 1; nth <= within; nth++) {
+    const seed = String(nth);
+    const options = { scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed(seed) };
+    const result = run({ ...options, mutant });
+    const violated = violatedPropertiesOf(result);
+    if (result.verdict === verdict && violated.includes(by)) return { seed, options };
+    outcomes.add([result.verdict, ...new Set(violated)].join(' '));
+  }
+  throw new Error(`${by} does not catch ${mutant} within ${within} seeds; the runs were: ${[...outcomes].join(', ')}`);
 }
