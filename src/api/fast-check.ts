@@ -5,8 +5,8 @@
 import * as fc from 'fast-check';
 import { InvalidTopologyError, type Role } from '../contract/index.ts';
 import { buildNodeLayout, protocolSystem, SetupError, topologyOf } from '../run/index.ts';
-import { keywordIssue } from '../scenario/fields.ts';
 import { formatDuration } from '../scenario/index.ts';
+import { keywordIssue } from '../scenario/values/fields.ts';
 import {
   InputError,
   loadScenario,

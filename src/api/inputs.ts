@@ -17,7 +17,7 @@ import {
 } from '../scenario/loader/prepare.ts';
 import { registry } from '../scenario/loader/registry.ts';
 import { ProtocolFileError, validateProtocol } from '../scenario/loader/shape.ts';
-import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
 
 export { InputError };

@@ -4,7 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { InputError } from '../scenario/errors.ts';
 import { FileError } from '../scenario/files/file-error.ts';
 import { ignoreSandboxRejections } from '../scenario/loader/rejections.ts';
-import { nearest } from '../scenario/wording.ts';
+import { nearest } from '../scenario/values/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
 import type { CommandSetup } from './options.ts';

@@ -2,7 +2,7 @@ import type { CommanderError } from 'commander';
 import type { ErrorJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { FileError } from '../scenario/files/file-error.ts';
-import { didYouMean } from '../scenario/wording.ts';
+import { didYouMean } from '../scenario/values/wording.ts';
 import { ExitCode } from './exit-codes.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 

@@ -14,7 +14,7 @@ import {
   type PreparedScenario,
   prepare,
 } from '../scenario/loader/prepare.ts';
-import { didYouMean, quoteValue } from '../scenario/wording.ts';
+import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import { type Failure, failureFormat } from './failure.ts';
 

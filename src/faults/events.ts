@@ -4,15 +4,15 @@
  */
 import type { NodeId } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
-import type { EventPattern, FaultRule, Target } from '../scenario/types.ts';
-import { isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
+import { type EventPattern, type FaultRule, triggerEventsOf } from '../scenario/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
+import { type MatchesTarget, matchesEvent } from './kinds/match-event.ts';
 
 /** The rule with index `rule` is triggered for the `nth` time. `eventNode` is the node at which the event happened. */
 export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
 
-/** Whether any rule waits for events. A `hold` fault does: it holds packets until an event. */
 export function needsEvents(rules: readonly FaultRule[]): boolean {
-  return rules.some(({ verb, timing }) => verb === 'hold' || patternsOf(timing).length > 0);
+  return rules.some((rule) => triggerEventsOf(rule).length > 0);
 }
 
 function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
@@ -78,33 +78,6 @@ export class Triggers {
         if (nth >= timing.times) waiting.delete(rule);
         if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth, entry.node);
       }
-    }
-  }
-}
-
-/** Whether a target includes a node right now. */
-export type MatchesTarget = (target: Target, node: NodeId) => boolean;
-
-export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTarget: MatchesTarget): boolean {
-  const { what, node, other, name, detail } = entry;
-  const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
-  switch (pattern.kind) {
-    case 'observed':
-      return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
-    case 'sometimes': {
-      if (what !== 'observe' || name !== 'sometimes') return false;
-      return detail[0] === pattern.name && isAt(pattern.of, node);
-    }
-    // `detail` is the error of a failed write.
-    case 'wrote':
-      return what === 'disk' && name === 'write' && detail === undefined && isAt(pattern.of, node);
-    case 'synced':
-      return isCompletedSync(entry) && isAt(pattern.of, node);
-    default: {
-      if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
-      if (packetOf(entry)?.kind !== pattern.packet) return false;
-      const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
-      return isAt(pattern.from, from) && isAt(pattern.to, to);
     }
   }
 }

@@ -7,10 +7,12 @@ import type { NodeId } from '../contract/index.ts';
 import type { CutShape, FaultAction, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import type { FaultTime, IdTranslation, ScheduledFault } from '../simulator/random/index.ts';
-import { type EventNames, type MatchesTarget, Triggers } from './events.ts';
-import { FaultInjector } from './injector.ts';
-import type { SendMessage } from './kinds/client.ts';
-import { type BadCopyBudget, type ClusterView, drawInRange, type SimulatorControl } from './kinds/context.ts';
+import { type EventNames, Triggers } from './events.ts';
+import { disconnectedClients } from './kinds/client.ts';
+import { FaultContext, type FaultContextOptions } from './kinds/context.ts';
+import type { SimulatorControl } from './kinds/control.ts';
+import { FaultDecisions } from './kinds/decisions.ts';
+import { kindOf } from './kinds/index.ts';
 
 /** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
 export interface InjectedFault extends ScheduledFault {
@@ -19,19 +21,8 @@ export interface InjectedFault extends ScheduledFault {
   readonly until: number;
 }
 
-export interface NemesisOptions {
-  readonly simulator: SimulatorControl;
+export interface NemesisOptions extends FaultContextOptions {
   readonly rules: readonly FaultRule[];
-  /** Undefined if the protocol does not report leaders. */
-  readonly leaderOf: ClusterView['leaderOf'];
-  /** Undefined if the protocol does not report connections. */
-  readonly gatewayOf?: ClusterView['gatewayOf'];
-  /** Default: all replicas of the shard. */
-  readonly votersOf?: ClusterView['votersOf'];
-  /** Default: no bad copy is tolerated. */
-  readonly badCopies?: BadCopyBudget;
-  readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
-  readonly sendMessage?: SendMessage;
   /** The last time for a fault of an `every` rule. */
   readonly chaosEndUs: number;
   /** If given, exactly these faults happen, whatever the rules say about times. */
@@ -57,7 +48,7 @@ export class Nemesis {
   readonly #simulator: SimulatorControl;
   readonly #rules: readonly FaultRule[];
   readonly #labels: readonly string[];
-  readonly #injector: FaultInjector;
+  readonly #context: FaultContext;
   readonly #chaosEndUs: number;
   readonly #faultCounts: number[];
   readonly #triggers: Triggers;
@@ -75,17 +66,10 @@ export class Nemesis {
     this.#simulator = options.simulator;
     this.#rules = options.rules;
     this.#labels = ruleLabels(options.rules);
-    this.#injector = new FaultInjector({
-      simulator: options.simulator,
-      cluster: { leaderOf: options.leaderOf, gatewayOf: options.gatewayOf, votersOf: options.votersOf },
-      badCopies: options.badCopies ?? { allowsBadCopy: () => false },
-      nodesByRegion: options.nodesByRegion ?? new Map(),
-      sendMessage: options.sendMessage,
-    });
+    this.#context = new FaultContext(options);
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
-    const matchesTarget: MatchesTarget = (target, node) => this.#injector.matchesTarget(target, node);
-    this.#triggers = new Triggers(options.rules, matchesTarget);
+    this.#triggers = new Triggers(options.rules, (target, node) => this.#context.targets.matchesTarget(target, node));
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.#labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
@@ -101,10 +85,10 @@ export class Nemesis {
     return this.#faultCounts;
   }
 
-  /** Whether this is a `hold` rule whose event never came. */
+  /** Whether the rule waits for an event of `release-on` that never came. */
   neverTriggered(rule: number): boolean {
-    const faultRule = this.#rules[rule];
-    return faultRule?.verb === 'hold' && !this.#injector.hasOccurred(faultRule.releaseOn);
+    const faultRule = this.#rules[rule] as FaultRule;
+    return 'release-on' in faultRule && !this.#context.hasOccurred(faultRule['release-on']);
   }
 
   /** The names of the rules, as used in decision IDs. */
@@ -114,7 +98,7 @@ export class Nemesis {
 
   /** Clients that a fault has disconnected. `Simulator.heal` does not reconnect them. */
   get disconnected(): readonly NodeId[] {
-    return this.#injector.disconnected;
+    return disconnectedClients(this.#context);
   }
 
   /**
@@ -151,7 +135,7 @@ export class Nemesis {
     // Save this event's name first: injecting a fault causes newer events.
     const event = this.#eventNames?.latest ?? '';
     const scheduledName = this.#translate?.(event) ?? event;
-    this.#injector.onEvent(entry);
+    this.#context.onEvent(entry);
     if (this.#scheduled === undefined) {
       this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
     } else {
@@ -162,13 +146,13 @@ export class Nemesis {
   /** From now on no fault is injected or undone. `Simulator.heal` ends the active ones. */
   freeze(): void {
     this.#isFrozen = true;
-    this.#injector.freeze();
+    this.#context.freeze();
   }
 
   #scheduleNext(rule: number, nth: number, sinceUs: number): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'every') return;
-    const gapUs = drawInRange(this.#simulator, `${this.#decisionId(rule, nth)} gap`, timing.everyUs);
+    const gapUs = this.#decisionsOf(rule, nth).inRange('gap', timing.everyUs);
     const atUs = sinceUs + Math.max(1, gapUs);
     if (atUs > this.#workloadStartUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
     this.#simulator.schedule(atUs, () => {
@@ -207,10 +191,8 @@ export class Nemesis {
   #onTriggered(event: string, rule: number, nth: number, eventNode: NodeId): void {
     const { timing } = this.#rules[rule] as FaultRule;
     if (timing.kind !== 'after') return;
-    const decisionId = this.#decisionId(rule, nth);
-    const delayUs = drawInRange(this.#simulator, `${decisionId} delay`, timing.delayUs);
-    if (this.#simulator.decisions.decide(`${decisionId} happens`, 0, () => 1) !== 0)
-      this.#onFaultDue(event, rule, nth, eventNode, delayUs);
+    const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs);
+    if (this.#happens(rule, nth)) this.#onFaultDue(event, rule, nth, eventNode, delayUs);
   }
 
   #onFaultDue(event: string, rule: number, nth: number, eventNode: NodeId, delayUs: number): void {
@@ -223,18 +205,21 @@ export class Nemesis {
   }
 
   #injectIfDecided(rule: number, nth: number): void {
-    if (this.#simulator.decisions.decide(`${this.#decisionId(rule, nth)} happens`, 0, () => 1) === 0) return;
+    if (!this.#happens(rule, nth)) return;
     this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
   }
 
   #inject(rule: number, nth: number, eventNode: NodeId, when: FaultTime): void {
     if (this.#isFrozen) return;
     const eventCountBefore = this.#simulator.events;
-    const onInjected = () => {
+    const faultRule = this.#rules[rule] as FaultRule;
+    const kind = kindOf(faultRule);
+    const onBegin = () => {
       this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
     };
-    if (!this.#injector.inject(this.#rules[rule] as FaultRule, this.#decisionId(rule, nth), eventNode, onInjected))
-      return;
+    this.#context.targets.eventNode = eventNode;
+    if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
+    if (!kind.beginsLater) onBegin();
     this.#injectedFaults.push({
       fault: `${this.#labels[rule]} #${nth}`,
       when,
@@ -244,8 +229,12 @@ export class Nemesis {
     });
   }
 
-  #decisionId(rule: number, nth: number): string {
-    return `fault ${this.#labels[rule]} #${nth}`;
+  #happens(rule: number, nth: number): boolean {
+    return this.#decisionsOf(rule, nth).value('happens', 0, () => 1) !== 0;
+  }
+
+  #decisionsOf(rule: number, nth: number): FaultDecisions {
+    return new FaultDecisions(this.#context, `fault ${this.#labels[rule]} #${nth}`);
   }
 }
 

@@ -10,7 +10,7 @@ import {
   type Topology,
 } from '../contract/index.ts';
 import { ruleLabels, ScheduledFaults } from '../faults/index.ts';
-import { type Scenario, targetsOf, triggerTargetsOf } from '../scenario/index.ts';
+import { type Scenario, targetsOf } from '../scenario/index.ts';
 import type { SystemLayout, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
@@ -99,7 +99,7 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
   const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
   for (const [index, { node }] of scenario.operations.entries()) check(node, 'operations', index);
   for (const [index, rule] of scenario.faults.entries()) {
-    for (const [target, at] of [...targetsOf(rule), ...triggerTargetsOf(rule)]) {
+    for (const [target, at] of targetsOf(rule)) {
       if (target.kind === 'named') for (const name of target.names) check(name, 'faults', index, ...at);
     }
   }

@@ -1,5 +1,7 @@
 /** Decides what precedes the first event of a run: its layout, its operations, and the end of its chaos phase. */
+
 import type { NodeId, Topology } from '../contract/index.ts';
+import { longestFaultUs } from '../faults/index.ts';
 import { type FaultRule, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { InstanceOptions, SystemUnderTest } from '../simulator/index.ts';
 import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../simulator/random/index.ts';
@@ -103,24 +105,12 @@ export function planRun(
 /** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
 function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
   // A heal in the same microsecond would come first, and cancel a fault that takes no time.
-  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout));
+  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes.length));
   let endUs = operations.at(-1)?.atUs ?? 0;
   for (const rule of faults) {
     if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + lastsUs(rule));
   }
   return endUs;
-}
-
-/** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
-const deployStartupUs = 2_000_000;
-
-function longestFaultUs(rule: FaultRule, { nodes }: Layout): number {
-  // `roll-back` restores a disk to its state of `ageUs` ago.
-  if (rule.verb === 'roll-back') return rule.ageUs.max + rule.durationUs.max;
-  if (rule.verb !== 'deploy') return rule.durationUs.max;
-  const { target } = rule;
-  const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
-  return count * (rule.graceUs.max + rule.durationUs.max + deployStartupUs);
 }
 
 /** A fault that happens more often than this would fill the run. */

@@ -1,20 +1,9 @@
 /** The `chaos:` section: the classes of faults from which each seed may pick at random. */
 import type { z } from 'zod';
-import { keyword, list, oneOf } from './fields.ts';
-import type { FaultClass, Scenario } from './types.ts';
+import { type FaultClass, faultClasses } from '../faults/kinds/index.ts';
+import { keyword, list, oneOf } from './values/fields.ts';
 
-/** From mild to harsh. */
-export const faultClasses: readonly FaultClass[] = [
-  'network',
-  'disconnects',
-  'deploys',
-  'crashes',
-  'power-loss',
-  'disk-errors',
-  'clocks',
-];
-
-type Chaos = NonNullable<Scenario['chaos']>;
+type Chaos = 'everything' | readonly FaultClass[];
 
 const everything: z.ZodType<Chaos> = keyword<'everything'>(
   ['everything'],

@@ -4,13 +4,13 @@
  * ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
-import { triggerEventsOf } from './checks.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
-import { joinShortened } from './fields.ts';
+import { triggerEventsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
-import { clientPattern } from './targets.ts';
 import type { Expectation, FaultRule, PlannedOperation } from './types.ts';
-import { didYouMean } from './wording.ts';
+import { joinShortened } from './values/fields.ts';
+import { clientPattern } from './values/targets.ts';
+import { didYouMean } from './values/wording.ts';
 
 /** Command-line options that change how a file is parsed. */
 export interface ParseOptions {

@@ -1,12 +1,13 @@
 /** Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target is no program. */
-import { type LocatedTarget, targetsOf, triggerTargetsOf, type UncheckedScenario } from './checks.ts';
+import type { UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
-import { joinShortened } from './fields.ts';
 import { wordOf } from './programs.ts';
+import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
-import { clientPattern } from './targets.ts';
-import type { ProgramPlan, Scenario } from './types.ts';
-import { didYouMean, nearest } from './wording.ts';
+import type { ProgramPlan, Scenario, Target } from './types.ts';
+import { joinShortened } from './values/fields.ts';
+import { clientPattern } from './values/targets.ts';
+import { didYouMean, nearest } from './values/wording.ts';
 
 /** A scenario has either programs or a protocol. `keys` are those that a scenario may have. */
 export function checkProgramsOrProtocol(source: SourceDocument, keys: readonly string[]): readonly ScenarioError[] {
@@ -52,11 +53,7 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    if (rule?.verb === 'rot' && rule.exempt === 'budget') {
-      const message = 'programs do not say what damage they survive, so nothing would rot';
-      addError(['faults', index, 'rot'], message, 'add exempt: nothing, or exempt: last-batch');
-    }
-    for (const [target, at] of rule === undefined ? [] : [...targetsOf(rule), ...triggerTargetsOf(rule)]) {
+    for (const [target, at] of rule === undefined ? [] : targetsOf(rule)) {
       const problem = targetProblem(target, programs);
       if (problem !== undefined) addError(['faults', index, ...at], problem, targetRemedy(programs));
     }
@@ -100,7 +97,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
 }
 
 /** Programs have no leaders, replicas and gateways. */
-function targetProblem(target: LocatedTarget[0], programs: Programs): string | undefined {
+function targetProblem(target: Target, programs: Programs): string | undefined {
   if (target.kind === 'named') {
     const nodes = programs.flatMap((program) => [program.name, ...program.nodes]);
     const unknown = target.names.find((name) => !clientPattern.test(name) && !nodes.includes(name));

@@ -1,25 +1,17 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
 import { nameOfRoom } from '../contract/index.ts';
+import { kindOf } from '../faults/kinds/index.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
-import { joinShortened } from './fields.ts';
 import { clientNumbersOf } from './programs.ts';
+import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
-import { clientPattern, targetKeywords, targetRemedy } from './targets.ts';
 import { unknownClient } from './topology.ts';
-import type {
-  EventPattern,
-  FaultAction,
-  FaultRule,
-  NetworkPlan,
-  PlannedOperation,
-  ProgramPlan,
-  Scenario,
-  Target,
-  TopologyPlan,
-} from './types.ts';
-import { formatDuration } from './units.ts';
-import { didYouMean, nearest } from './wording.ts';
+import type { FaultRule, NetworkPlan, PlannedOperation, ProgramPlan, Scenario, Target, TopologyPlan } from './types.ts';
+import { joinShortened } from './values/fields.ts';
+import { clientPattern, targetKeywords, targetRemedy } from './values/targets.ts';
+import { formatDuration } from './values/units.ts';
+import { didYouMean, nearest } from './values/wording.ts';
 import type { StatedWorkload } from './workload.ts';
 
 /** The valid sections. Invalid entries of lists are undefined. */
@@ -132,29 +124,19 @@ class SectionChecker {
     const { timing } = rule;
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
     else if (timing.kind === 'every') this.#checkTime(timing.fromUs, [...path, 'from']);
-    for (const [target, at] of triggerTargetsOf(rule)) {
-      this.#checkTarget(target, [...path, ...at]);
-      if (target.kind !== 'it') continue;
-      const remedy = 'name the node: { synced: leader }';
-      this.#addError([...path, ...at], '"it" means the node of this same event, so it matches every node', remedy);
-    }
     for (const [target, at] of targetsOf(rule)) {
       this.#checkTarget(target, [...path, ...at]);
-      if (target.kind !== 'it' || timing.kind === 'after') continue;
-      const message = '"it" is the node of the event after which a fault happens, and this fault waits for no event';
-      this.#addError([...path, ...at], message, 'add after: { synced: leader }');
+      if (target.kind !== 'it') continue;
+      if (at[0] !== rule.verb) {
+        const remedy = 'name the node: { synced: leader }';
+        this.#addError([...path, ...at], '"it" means the node of this same event, so it matches every node', remedy);
+      } else if (timing.kind !== 'after') {
+        const message = '"it" is the node of the event after which a fault happens, and this fault waits for no event';
+        this.#addError([...path, ...at], message, 'add after: { synced: leader }');
+      }
     }
-    if ((rule.verb === 'signal' || rule.verb === 'deploy') && !this.#source.has(['programs'])) {
-      this.#addError([...path, rule.verb], 'only programs get signals, and this scenario has a protocol', 'use crash');
-    }
-    if ('isSilent' in rule && !this.#source.has(['programs'])) {
-      const remedy = 'use partition: { isolate: client }';
-      this.#addError(
-        [...path, 'silent'],
-        'only programs disconnect silently, and this scenario has a protocol',
-        remedy,
-      );
-    }
+    const issue = kindOf(rule).check?.(rule, { hasPrograms: this.#source.has(['programs']) });
+    if (issue !== undefined) this.#addError([...path, issue.key], issue.problem, issue.remedy);
     if ('cut' in rule && rule.cut.kind === 'zone') this.#checkZone(rule.cut.zone, [...path, rule.verb, 'zone']);
   }
 
@@ -226,69 +208,4 @@ class SectionChecker {
   #addError(path: Path, message: string, remedy?: string): void {
     this.errors.push(errorAt(this.#source.locationOf(path), message, remedy));
   }
-}
-
-/** A target and its path in the entry. */
-export type LocatedTarget = readonly [target: Target, at: Path];
-
-/** The targets of a fault, and the clients of `gateway-of`. */
-export function targetsOf(action: FaultAction): readonly LocatedTarget[] {
-  return directTargetsOf(action).flatMap(withClient);
-}
-
-function directTargetsOf(action: FaultAction): readonly LocatedTarget[] {
-  if (!('cut' in action)) return [[action.target, [action.verb]]];
-  const { verb, cut } = action;
-  switch (cut.kind) {
-    case 'isolate':
-    case 'bridge':
-    case 'ring':
-    case 'split':
-      return [[cut.target, [verb, cut.kind]]];
-    case 'between':
-      return [
-        [cut.a, [verb, 'between', 0]],
-        [cut.b, [verb, 'between', 1]],
-      ];
-    case 'one-way':
-      return [
-        [cut.from, [verb, 'from']],
-        [cut.to, [verb, 'to']],
-      ];
-    case 'zone':
-      return [];
-  }
-}
-
-/** The events of `after`, `between` and `release-on`, each with its path in the entry. */
-export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, Path])[] {
-  const { timing } = rule;
-  const events: (readonly [EventPattern, Path])[] = [];
-  if (timing.kind === 'after') events.push([timing.event, ['after']]);
-  if (timing.kind === 'every') {
-    for (const [nth, event] of (timing.between ?? []).entries()) events.push([event, ['between', nth]]);
-  }
-  if (rule.verb === 'hold') events.push([rule.releaseOn, ['release-on']]);
-  return events;
-}
-
-/** The targets in the events that a rule waits for. */
-export function triggerTargetsOf(rule: FaultRule): readonly LocatedTarget[] {
-  return triggerEventsOf(rule).flatMap(([event, path]) => eventTargetsOf(event, path));
-}
-
-function eventTargetsOf(event: EventPattern, path: Path): readonly LocatedTarget[] {
-  const ends: readonly (readonly [Target | undefined, string])[] =
-    'packet' in event
-      ? [
-          [event.from, 'from'],
-          [event.to, 'to'],
-        ]
-      : [[event.of, 'name' in event ? 'of' : event.kind]];
-  return ends.flatMap(([target, key]) => (target === undefined ? [] : withClient([target, [...path, key]])));
-}
-
-function withClient(located: LocatedTarget): readonly LocatedTarget[] {
-  const [target, at] = located;
-  return target.kind === 'gateway-of' ? [located, [target.client, [...at, 'gateway-of']]] : [located];
 }

@@ -1,7 +1,8 @@
 /** Parses the commands of `exec:` and of `setup:`. As in make(1), a line goes to the shell only if it needs one. */
-import { list, oneOf, text } from './fields.ts';
+
 import type { Command } from './types.ts';
-import { quoteValue } from './wording.ts';
+import { list, oneOf, text } from './values/fields.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** `-e` stops a script at the first command that fails. */
 const shell = ['/bin/sh', '-ec'] as const;

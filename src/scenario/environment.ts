@@ -1,5 +1,16 @@
 /** `network:`, `disk:`, `clocks:` and `limits:`: the environment of a run, without planned faults. */
 import type { z } from 'zod';
+import type {
+  BandwidthPlan,
+  DiskPlan,
+  LatencyPlan,
+  LatencyQuantiles,
+  LinkPlan,
+  NetworkPlan,
+  RegionMember,
+  RegionPlan,
+  RolePair,
+} from './types.ts';
 import {
   addIssue,
   count,
@@ -14,20 +25,9 @@ import {
   quantityRange,
   scalar,
   sortedKeys,
-} from './fields.ts';
-import type {
-  BandwidthPlan,
-  DiskPlan,
-  LatencyPlan,
-  LatencyQuantiles,
-  LinkPlan,
-  NetworkPlan,
-  RegionMember,
-  RegionPlan,
-  RolePair,
-} from './types.ts';
-import { duration, fraction, maxDriftPpm, rate, size } from './units.ts';
-import { didYouMean, quoteValue } from './wording.ts';
+} from './values/fields.ts';
+import { duration, fraction, maxDriftPpm, rate, size } from './values/units.ts';
+import { didYouMean, quoteValue } from './values/wording.ts';
 
 const quantileKeys = ['min', 'p50', 'p90', 'p99', 'max'];
 

@@ -4,28 +4,10 @@
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
-import { count, keyword, list, mapOf, mapping, oneOf, quantity, text } from './fields.ts';
-import type { AtLeast, Expectation } from './types.ts';
-import { fraction } from './units.ts';
-import { quoteValue } from './wording.ts';
-
-/** `fraction.max` is 100%. */
-const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
-  count: least,
-  ofPpm: fraction.max,
-}));
-
-const inSomeSeeds: z.ZodType<AtLeast> = mapping({
-  count: count(1, 1_000_000_000).prefault(1).describe('Minimum count.'),
-  of: quantity(fraction)
-    .refine((ppm) => ppm > 0, 'expected a fraction above 0%')
-    .describe('Fraction of seeds that must reach the count.'),
-}).transform((input) => ({ count: input.count, ofPpm: input.of }));
-
-/** `3`: at least 3 with every seed. `{ count: 1, of: 50% }`: at least 1 with half of the seeds. */
-export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) =>
-  typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
-).meta({ id: 'at-least' });
+import type { Expectation } from './types.ts';
+import { keyword, list, mapOf, mapping, oneOf, text } from './values/fields.ts';
+import { atLeastSchema } from './values/timing.ts';
+import { quoteValue } from './values/wording.ts';
 
 export const atLeastsSchema = mapOf('counts', atLeastSchema);
 

@@ -1,13 +1,14 @@
 /** Reads and checks scenario files. */
 
-export { allowedClasses, faultClasses } from './chaos.ts';
+export { faultClasses } from '../faults/kinds/index.ts';
+export { allowedClasses } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames, SettingBounds } from './check-names.ts';
-export { targetsOf, triggerEventsOf, triggerTargetsOf } from './checks.ts';
 export { perLinkKeys, rolePairs } from './environment.ts';
 export { formatError, type ScenarioError, type SourceLocation } from './errors.ts';
 export { type InvalidScenario, type ParsedScenario, parseScenario } from './parse.ts';
-export { type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
+export { targetsOf, triggerEventsOf } from './rule-targets.ts';
+export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
 export type { Path } from './source.ts';
 export type * from './types.ts';
-export { formatDuration, formatFraction } from './units.ts';
-export { nearest } from './wording.ts';
+export { formatDuration, formatFraction } from './values/units.ts';
+export { nearest } from './values/wording.ts';

@@ -2,11 +2,11 @@
 import { isMap } from 'yaml';
 import type { z } from 'zod';
 import { command } from './command.ts';
-import { addIssue, count, flag, keyword, list, mapOf, mapping, quantity, sortedKeys, text } from './fields.ts';
-import { mapTargets } from './map-targets.ts';
+import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import type { FaultRule, NetworkPlan, ProgramPlan, Target } from './types.ts';
-import { duration } from './units.ts';
+import { addIssue, count, flag, keyword, list, mapOf, mapping, quantity, sortedKeys, text } from './values/fields.ts';
+import { duration } from './values/units.ts';
 
 /** Reports show this in place of a protocol's name. */
 export const programsProtocol = 'programs';

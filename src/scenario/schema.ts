@@ -1,10 +1,15 @@
 /** The schema of scenario files, and its JSON Schema for editors. */
 
+import type { z } from 'zod';
 import type { Deadlines } from '../contract/index.ts';
-import { chaosSchema, faultClasses } from './chaos.ts';
+import { faultClasses, faultSchema } from '../faults/kinds/index.ts';
+import { chaosSchema } from './chaos.ts';
 import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
-import { faultSchema } from './faults.ts';
+import { guaranteesSchema } from './guarantees.ts';
+import { programDefaults, programsSchema } from './programs.ts';
+import { topologySchema } from './topology.ts';
+import type { HealPlan } from './types.ts';
 import {
   count,
   definitions,
@@ -18,13 +23,9 @@ import {
   quantity,
   text,
   textMatching,
-} from './fields.ts';
-import { guaranteesSchema } from './guarantees.ts';
-import { programDefaults, programsSchema } from './programs.ts';
-import { topologySchema } from './topology.ts';
-import type { HealPlan } from './types.ts';
-import { duration } from './units.ts';
-import { quoteValue } from './wording.ts';
+} from './values/fields.ts';
+import { duration } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
 /** A seed fits on one line of a report and of a shell. */
@@ -142,7 +143,11 @@ export interface KeyDescription {
 
 /** Every key of scenario files, without those of single faults and operations. */
 export function scenarioKeys(): readonly KeyDescription[] {
-  return keysOf(jsonSchemaOf(fileSchema), '');
+  return describeKeys(sections);
+}
+
+export function describeKeys(keys: z.core.$ZodShape): readonly KeyDescription[] {
+  return keysOf(jsonSchemaOf(mapping(keys)), '');
 }
 
 function keysOf(schema: JsonSchema, prefix: string): readonly KeyDescription[] {

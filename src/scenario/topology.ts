@@ -1,9 +1,20 @@
 /** The `topology:` section: numbers of nodes, rooms and their initial members. */
 import { z } from 'zod';
 import type { RoomSpec } from '../contract/index.ts';
-import { addIssue, count, keyword, list, mapOf, mapping, oneOf, scalar, sortedKeys, textMatching } from './fields.ts';
 import type { TopologyPlan } from './types.ts';
-import { quoteValue } from './wording.ts';
+import {
+  addIssue,
+  count,
+  keyword,
+  list,
+  mapOf,
+  mapping,
+  oneOf,
+  scalar,
+  sortedKeys,
+  textMatching,
+} from './values/fields.ts';
+import { quoteValue } from './values/wording.ts';
 
 const maxClients = 1_000_000;
 const maxRooms = 10_000;

@@ -1,6 +1,15 @@
 // The types of a parsed scenario. A `…Plan` is one section of the file, with units converted and defaults filled in.
 
 import type { Deadlines, Guarantees, Role, RoomSpec } from '../contract/index.ts';
+import type { FaultClass, FaultRule } from '../faults/kinds/index.ts';
+import type { Target } from './values/targets.ts';
+import type { AtLeast } from './values/timing.ts';
+import type { Range } from './values/units.ts';
+
+export type { FaultAction, FaultClass, FaultRule } from '../faults/kinds/index.ts';
+export type { ClientTarget, CutShape, EventPattern, Target } from './values/targets.ts';
+export type { AtLeast, RepeatedTiming, Timing, TriggeredTiming } from './values/timing.ts';
+export type { Range } from './values/units.ts';
 
 /** The latency of packets or disks: the name of a preset, or quantiles in microseconds. */
 export type LatencyPlan = string | LatencyQuantiles;
@@ -219,210 +228,6 @@ export interface Scenario {
   readonly expect: Expectation;
 }
 
-/** Inclusive bounds; equal for a fixed value. */
-export interface Range {
-  readonly min: number;
-  readonly max: number;
-}
-
-/**
- * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
- * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
- * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
- * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `copy`:
- * a random one of a program's nodes.
- */
-export type Target =
-  | { readonly kind: 'it' }
-  | { readonly kind: 'named'; readonly names: readonly string[] }
-  | { readonly kind: 'copy'; readonly program: string; readonly names: readonly string[] }
-  | { readonly kind: 'leader'; readonly shard: number | undefined }
-  | { readonly kind: 'one'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
-  | { readonly kind: 'all'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
-  | { readonly kind: 'minority' | 'majority'; readonly shard: number | undefined }
-  | { readonly kind: 'gateway-of'; readonly client: ClientTarget };
-
-export type ClientTarget =
-  | { readonly kind: 'it' }
-  | { readonly kind: 'named'; readonly names: readonly [string] }
-  | { readonly kind: 'one'; readonly role: 'client' };
-
-/** When a fault happens: once, repeatedly until the chaos ends, or after an event. */
-export type Timing = { readonly kind: 'at'; readonly atUs: number } | RepeatedTiming | TriggeredTiming;
-
-export interface RepeatedTiming {
-  readonly kind: 'every';
-  readonly everyUs: Range;
-  readonly fromUs: number;
-  readonly untilUs: number | undefined;
-  /** An event that enables the fault, and one that disables it. While disabled, the fault is skipped. */
-  readonly between: readonly [EventPattern, EventPattern] | undefined;
-}
-
-export interface TriggeredTiming {
-  readonly kind: 'after';
-  readonly event: EventPattern;
-  /** Earlier events do not count. */
-  readonly fromUs?: number;
-  /** Which of the matching events, from 1. */
-  readonly nth: number;
-  /** How many consecutive matching events trigger the fault, beginning with the nth. */
-  readonly times: number;
-  /** 0: at once, before any process learns of the event. */
-  readonly delayUs: Range;
-}
-
-/** Describes events of a run by kind and nodes. */
-export type EventPattern =
-  | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
-  | {
-      readonly kind: 'sent' | 'received';
-      readonly packet: string;
-      readonly from: Target | undefined;
-      readonly to: Target | undefined;
-    }
-  | { readonly kind: 'wrote' | 'synced'; readonly of: Target };
-
-/** One entry of `faults:`, with exactly one verb, such as `crash`. `durationUs` is the time until the fault ends. */
-export type FaultRule = {
-  readonly timing: Timing;
-  /** Minimum number of these faults; below it the run is vacuous. */
-  readonly atLeast: AtLeast | undefined;
-} & FaultAction;
-
-export type FaultAction =
-  | NodeAction
-  | WipeAction
-  | SignalAction
-  | DeployAction
-  | LinkAction
-  | ClientAction
-  | StormAction
-  | BurstAction
-  | SlowdownAction
-  | ClockAction
-  | DiskAction;
-
-/** A fault of nodes. `durationUs` is the time until it ends; unused if it never does. */
-export interface ActionOnNodes<Verb extends string> {
-  readonly verb: Verb;
-  readonly target: Target;
-  readonly durationUs: Range;
-}
-
-/** A fault of the links that cross a cut. */
-export interface ActionOnCut<Verb extends string> {
-  readonly verb: Verb;
-  readonly cut: CutShape;
-  readonly durationUs: Range;
-}
-
-export interface NodeAction extends ActionOnNodes<'crash' | 'power-loss' | 'pause'> {
-  /** The nodes never restart, not even after the chaos phase. */
-  readonly isPermanent?: true;
-}
-
-/** The nodes and their disks are permanently lost. */
-export type WipeAction = ActionOnNodes<'wipe'>;
-
-/** `durationUs` is the time until the restart, if the signal ends the process. */
-export interface SignalAction extends ActionOnNodes<'signal'> {
-  readonly name: string;
-}
-
-/** `durationUs` is the time for which each node is down. */
-export interface DeployAction extends ActionOnNodes<'deploy'> {
-  readonly graceUs: Range;
-}
-
-export type LinkAction = CutAction | HoldAction | FlapAction | GreyAction | SwizzleAction | HalfOpenAction;
-
-/** Packets over the cut are lost (`partition`), or held until the end (`clog`). */
-export type CutAction = ActionOnCut<'partition' | 'clog'>;
-
-/** Packets are held until the event, or for `durationUs` at most. */
-export interface HoldAction extends ActionOnCut<'hold'> {
-  readonly releaseOn: EventPattern;
-}
-
-/** The links are repeatedly down for `downUs` and up for `upUs`. */
-export interface FlapAction extends ActionOnCut<'flap'> {
-  readonly downUs: Range;
-  readonly upUs: Range;
-}
-
-/** All links of the target are slow and lossy, both ways. */
-export interface GreyAction extends ActionOnNodes<'grey'> {
-  readonly lossPpm: number;
-  readonly delayUs: Range;
-}
-
-/** Each node of the target is clogged with probability 1/2, one after another, and released in another order. */
-export type SwizzleAction = ActionOnNodes<'swizzle'>;
-
-/** The links of clients fail in one direction. */
-export type HalfOpenAction = ActionOnNodes<'half-open'>;
-
-/**
- * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
- * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
- * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
- * `split`: each node of the target is on a random side. `between`: `a` and `b` do not reach each other.
- */
-export type CutShape =
-  | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }
-  | { readonly kind: 'zone'; readonly zone: string | undefined }
-  | { readonly kind: 'isolate'; readonly target: Target }
-  | { readonly kind: 'between'; readonly a: Target; readonly b: Target }
-  | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
-
-/** Clients disconnect, because their users do. If `isSilent`, their machines lose every packet instead. */
-export type ClientAction = ActionOnNodes<'disconnect'> & { readonly isSilent?: true };
-
-/** Clients send extra messages. */
-export interface BurstAction extends ActionOnNodes<'burst'> {
-  /** For each client, spread evenly over `durationUs`. */
-  readonly messages: number;
-}
-
-/**
- * Many clients disconnect at once, each with probability `fractionPpm`. They return after `durationUs` plus `jitterUs`.
- */
-export interface StormAction extends ActionOnNodes<'storm'> {
-  readonly fractionPpm: number;
-  readonly jitterUs: Range;
-}
-
-/** Faults that make processes slow. `costUs` is the time per event (`slow`), or per packet (`slow-reader`). */
-export type SlowdownAction =
-  | ActionOnNodes<'stop-reading'>
-  | (ActionOnNodes<'slow' | 'slow-reader'> & { readonly costUs: Range });
-
-export type ClockAction =
-  | (ActionOnNodes<'clock-step'> & { readonly byUs: Range; readonly direction: 'forward' | 'back' | 'either' })
-  | (ActionOnNodes<'clock-freeze'> & { readonly clock: 'wall' | 'monotonic' })
-  | (ActionOnNodes<'clock-rate'> & { readonly byPpm: Range; readonly direction: 'fast' | 'slow' | 'either' });
-
-/** Faults of disks. `ageUs` is how far a file is rolled back. */
-export type DiskAction =
-  | ActionOnNodes<'disk-stall' | 'disk-full'>
-  | (ActionOnNodes<'rot'> & { readonly exempt: RotExemption })
-  | (ActionOnNodes<'roll-back'> & { readonly ageUs: Range });
-
-/**
- * Data that is exempt from bit rot. `last-batch`: the data of the last sync, because damage there looks like a torn
- * write. `budget`: also data whose corruption is more than the protocol claims to survive (its `FaultBudget`).
- * `nothing`: any byte may rot.
- */
-export type RotExemption = 'budget' | 'last-batch' | 'nothing';
-
-/** A minimum count, and the fraction of seeds that must reach it. */
-export interface AtLeast {
-  readonly count: number;
-  /** In parts per million of the seeds; 1,000,000 means every one. */
-  readonly ofPpm: number;
-}
-
 /** `count` messages of one client, `everyUs` apart. With `sizeBytes`, their bodies are generated. */
 export interface PlannedBroadcasts {
   readonly kind: 'broadcast';
@@ -432,5 +237,3 @@ export interface PlannedBroadcasts {
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
 }
-
-export type FaultClass = 'network' | 'disconnects' | 'deploys' | 'crashes' | 'power-loss' | 'disk-errors' | 'clocks';

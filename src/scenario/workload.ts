@@ -1,6 +1,10 @@
 /** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
+import { clientNumbersOf, programPattern } from './programs.ts';
+import { type SourceDocument, setDefault } from './source.ts';
+import { anyRoomName, clientNumber } from './topology.ts';
+import type { PlannedOperation, ProgramPlan, WorkloadPlan } from './types.ts';
 import {
   addIssue,
   count,
@@ -17,14 +21,10 @@ import {
   textMatching,
   type VerbSchemas,
   verbSchema,
-} from './fields.ts';
-import { clientNumbersOf, programPattern } from './programs.ts';
-import { type SourceDocument, setDefault } from './source.ts';
-import { nodeName } from './targets.ts';
-import { anyRoomName, clientNumber } from './topology.ts';
-import type { PlannedOperation, ProgramPlan, WorkloadPlan } from './types.ts';
-import { duration, fraction, size } from './units.ts';
-import { quoteValue } from './wording.ts';
+} from './values/fields.ts';
+import { nodeName } from './values/targets.ts';
+import { duration, fraction, size } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** A client by its number, or the name of a client program. */
 type Sender = number | string;

@@ -8,7 +8,7 @@ import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import { shippedScenarios } from '../scenario/loader/shipped-scenarios.ts';
-import { didYouMean } from '../scenario/wording.ts';
+import { didYouMean } from '../scenario/values/wording.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import type { MutationCheck } from './results.ts';
 import type { TestCaseSource } from './workers/tasks.ts';

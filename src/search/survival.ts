@@ -5,10 +5,11 @@
  */
 
 import { findingKinds, type Guarantees } from '../contract/index.ts';
+import { classOfFault } from '../faults/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { RecordedFailure } from './batch/records.ts';
-import { allowedClassesOfSeed, classesOfSeed, classOfFault } from './chaos/index.ts';
+import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
 import type { TestCase } from './results.ts';
 
 type TableTestCase = Pick<TestCase, 'faultClasses'>;

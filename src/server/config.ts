@@ -11,6 +11,10 @@ import {
   type Protocol,
 } from '../contract/index.ts';
 import { errorAt, InputError, sortErrors } from '../scenario/errors.ts';
+import { readText } from '../scenario/files/read.ts';
+import { describeIssues } from '../scenario/schema-errors.ts';
+import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
+import { roomName } from '../scenario/topology.ts';
 import {
   count,
   joinShortened,
@@ -21,13 +25,9 @@ import {
   scalar,
   text,
   textMatching,
-} from '../scenario/fields.ts';
-import { readText } from '../scenario/files/read.ts';
-import { describeIssues } from '../scenario/schema-errors.ts';
-import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
-import { roomName } from '../scenario/topology.ts';
-import { size } from '../scenario/units.ts';
-import { didYouMean, quoteValue } from '../scenario/wording.ts';
+} from '../scenario/values/fields.ts';
+import { size } from '../scenario/values/units.ts';
+import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import { type ClusterTopology, topologyOf } from './client/login.ts';
 
 export interface Address {

@@ -3,8 +3,9 @@
  * checks those that are counted.
  */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/faults/index.ts';
+import { catalogue, usageOf } from '../../src/faults/index.ts';
 import { protocolSystem, recordedDecisions } from '../../src/run/index.ts';
+import { scenarioKeys } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from '../support/shipped.ts';
@@ -44,10 +45,20 @@ it('the faults of the catalogue have distinct names', () => {
   expect(new Set(catalogue.map(({ name }) => name)).size).toBe(catalogue.length);
 });
 
-it('the setting of a consequence names all its causes', () => {
-  // The setting of `queued` is called `bandwidth`.
-  const omitted = catalogue.flatMap(({ name, setting, causes = [] }) =>
-    causes.filter((cause) => cause !== 'queued' && !setting.includes(cause)).map((cause) => `${name}: ${cause}`),
-  );
-  expect(omitted).toEqual([]);
+it('the catalogue names only faults and scenario keys that exist', () => {
+  const known = new Set([...catalogue.map(({ name }) => name), ...scenarioKeys().map(({ path }) => path)]);
+  const named = catalogue.flatMap(({ keys = [], causes = [] }) => [...keys, ...causes]);
+  expect(named.filter((name) => !known.has(name))).toEqual([]);
+});
+
+it('the usage of a fault has the defaults of the schema', () => {
+  const usage = (fault: string) => usageOf(catalogue.find(({ name }) => name === fault)!);
+  expect(usage('pause')).toEqual([
+    ['set by', 'faults: [{ at: 1s, pause: TARGET }]'],
+    ['for', 'Time until it continues. Default: 100ms..1s.'],
+  ]);
+  expect(usage('lost-sector')).toEqual([
+    ['follows from', 'power-loss, roll-back'],
+    ['disk.sector', expect.stringMatching(/ Default: 512B\.$/)],
+  ]);
 });

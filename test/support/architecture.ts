@@ -31,7 +31,7 @@ export interface Exemption {
 /** Longer functions do not fit on a screen. */
 const maxFunctionLines = 80;
 
-const beforeRun = ['contract', 'protocols', 'simulator', 'scenario', 'faults', 'checker'];
+const beforeRun = ['contract', 'protocols', 'simulator', 'scenario/values', 'scenario', 'faults', 'checker'];
 const beforeSearch = [...beforeRun, 'run', 'scenario/files', 'scenario/loader', 'failures'];
 
 /**
@@ -42,11 +42,13 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['contract', []],
   ['protocols', ['contract']],
   ['simulator', ['contract']],
-  ['scenario', ['contract']],
+  ['scenario/values', ['contract']],
+  ['faults/kinds', ['contract', 'simulator', 'scenario/values']],
+  ['scenario', ['contract', 'scenario/values', 'faults/kinds']],
   ['scenario/files', []],
-  ['faults', ['contract', 'simulator', 'types of scenario']],
+  ['faults', ['contract', 'simulator', 'scenario/values', 'scenario', 'faults/kinds']],
   ['checker', ['contract']],
-  ['checker/logs', ['contract', 'checker', 'scenario']],
+  ['checker/logs', ['contract', 'checker', 'scenario', 'scenario/values']],
   ['programs', ['contract', 'simulator', 'scenario', 'api/user.ts']],
   ['run', [...beforeRun, 'report/timeline']],
   ['report/timeline', [...beforeRun, 'run', 'programs/routine-output.ts']],
@@ -67,7 +69,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
     ],
   ],
   ['report/pictures', ['contract', 'simulator', 'run', 'report', 'types of failures', 'types of search']],
-  ['server', ['contract', 'protocols', 'scenario', 'scenario/files']],
+  ['server', ['contract', 'protocols', 'scenario', 'scenario/values', 'scenario/files']],
   ['cli', [...beforeSearch, 'checker/logs', 'search', 'api', 'report', 'report/pictures', 'server']],
 ]);
 
@@ -79,7 +81,9 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
     'zod',
     [
       'scenario',
+      'scenario/values',
       'scenario/loader',
+      'faults/kinds',
       'programs/linux/user-device.ts',
       'checker/logs',
       'failures',
@@ -120,7 +124,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Folders in which a second scheduler, a clock or an order of keys would make a run depend on more than its seed. */
-const pureFolders = new Set([...beforeRun, 'run', 'report/timeline']);
+const pureFolders = new Set([...beforeRun, 'faults/kinds', 'run', 'report/timeline']);
 
 const bannedGlobals = new Set([
   'Promise',

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { guaranteeValues } from '../../contract/index.ts';
-import { didYouMean, quoteValue } from '../../scenario/wording.ts';
+import { didYouMean, quoteValue } from '../../scenario/values/wording.ts';
 
 /** For lines that name no room. */
 export const defaultRoom = 'general';

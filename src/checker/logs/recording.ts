@@ -6,7 +6,7 @@ import { digest } from '../../contract/bytes/index.ts';
 import { findContradiction } from '../../contract/index.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
-import { quoteValue } from '../../scenario/wording.ts';
+import { quoteValue } from '../../scenario/values/wording.ts';
 import {
   defaultRoom,
   type EventKind,

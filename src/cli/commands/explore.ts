@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { fraction } from '../../scenario/units.ts';
+import { fraction } from '../../scenario/values/units.ts';
 import type { RecordedFailure } from '../../search/batch/records.ts';
 import type { RunRequest } from '../../search/batch/tasks.ts';
 import { type ExplorationOptions, explore } from '../../search/explore.ts';

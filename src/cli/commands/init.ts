@@ -1,10 +1,10 @@
 import { basename, dirname, join } from 'node:path';
 import { shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { keywordIssue } from '../../scenario/fields.ts';
 import { exists, readText } from '../../scenario/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../scenario/files/write.ts';
 import { linuxExamplesFolder, shippedFolder } from '../../scenario/loader/shipped-scenarios.ts';
+import { keywordIssue } from '../../scenario/values/fields.ts';
 import { usageError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand } from '../options.ts';

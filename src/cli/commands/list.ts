@@ -4,7 +4,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { commonProperties } from '../../checker/index.ts';
 import { commandName, type Protocol } from '../../contract/index.ts';
-import { catalogue } from '../../faults/index.ts';
+import { catalogue, usageOf } from '../../faults/index.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { readText } from '../../scenario/files/read.ts';
@@ -75,7 +75,8 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
     });
   },
   faults: () =>
-    catalogue.map(({ name, category, summary, setting, default: defaultValue, decisionId, budget, scenario }) => {
+    catalogue.map((entry) => {
+      const { name, category, summary, decisionId, budget, scenario } = entry;
       const decisionDetails = decisionId === undefined ? [] : [['decided by', decisionId] as const];
       const budgetDetails = budget === undefined ? [] : [['budget', faultBudgetTexts[budget]] as const];
       const columns: readonly LabeledText[] = [
@@ -86,7 +87,7 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
         name,
         columns,
         summary,
-        details: [['set by', setting], ['default', defaultValue], ...decisionDetails, ...budgetDetails],
+        details: [...usageOf(entry), ...decisionDetails, ...budgetDetails],
       };
     }),
   keys: () => scenarioKeys().map(keyItem),

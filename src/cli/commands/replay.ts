@@ -3,7 +3,7 @@ import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { commandLine, isFixed, replayText } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
-import { duration, readQuantity } from '../../scenario/units.ts';
+import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import {

@@ -1,115 +1,131 @@
-/**
- * Faults of clients: they send a burst of messages, or disconnect and reconnect later, alone or many at once (a storm).
- * A client that has restarted in between has reconnected by itself, and is left alone.
- */
-
+/** Faults of clients. A client that restarts while it is disconnected reconnects by itself, and is left alone. */
 import type { NodeId } from '../../contract/index.ts';
-import type { BurstAction, ClientAction, StormAction } from '../../scenario/types.ts';
+import { count, flag, quantity } from '../../scenario/values/fields.ts';
+import { fraction } from '../../scenario/values/units.ts';
 import { bernoulli } from '../../simulator/random/index.ts';
-import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
+import type { FaultContext } from './context.ts';
+import type { FaultTarget } from './control.ts';
+import { perNode } from './decisions.ts';
+import { defineFault, durationKey } from './define.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
 
-export type SendMessage = (client: NodeId, decisionId: string) => void;
-
-export class ClientInjector {
-  readonly #context: FaultContext;
-  readonly #sendMessage: SendMessage;
-  /** Clients disconnected by a fault, each with its incarnation at that time. */
-  readonly #disconnected = new Map<NodeId, number>();
-  readonly injectors: Injectors<ClientAction | StormAction | BurstAction> = {
-    burst: (action, decisionId) => this.#burst(action, decisionId),
-    disconnect: (action, decisionId) => this.#disconnectTargets(action, decisionId),
-    storm: (action, decisionId) => this.#storm(action, decisionId),
-  };
-
-  constructor(context: FaultContext, sendMessage: SendMessage) {
-    this.#context = context;
-    this.#sendMessage = sendMessage;
-  }
-
-  get disconnected(): readonly NodeId[] {
-    return [...this.#disconnected.keys()].filter((id) => this.#isDisconnected(this.#context.node(id)));
-  }
-
-  /** Decides `target` and `lasts`. In a group, each client has its own duration: `lasts c1`. */
-  #disconnectTargets(action: ClientAction, decisionId: string): boolean {
-    const { targets, simulator } = this.#context;
-    const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node));
-    for (const id of targetIds) this.#disconnect(this.#context.node(id), action.isSilent);
-    for (const id of targetIds) {
-      const node = this.#context.node(id);
-      const { incarnation } = node;
-      const durationId = parameterId(decisionId, 'lasts', action.target, node);
-      this.#context.runAfter(drawInRange(simulator, durationId, action.durationUs), () => this.#undo(id, incarnation));
-    }
-    return targetIds.length > 0;
-  }
-
-  /**
-   * Decides `target` and `lasts`, and for each client whether it disconnects (`joins c1`, default: no) and how much
-   * later than `lasts` it reconnects (`connect c1`).
-   */
-  #storm(action: StormAction, decisionId: string): boolean {
-    const { targets, simulator } = this.#context;
-    const isIncluded = ({ name }: FaultTarget) =>
-      simulator.decisions.decide(`${decisionId} joins ${name}`, 0, (randomBits) =>
-        bernoulli(randomBits, action.fractionPpm) ? 1 : 0,
-      ) === 1;
-    const targetIds = targets
-      .resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(node))
-      .filter((id) => isIncluded(this.#context.node(id)));
-    if (targetIds.length === 0) return false;
-    simulator.counters.count('storm');
-    for (const id of targetIds) this.#disconnect(this.#context.node(id));
-    const offlineUs = this.#context.drawDurationUs(decisionId, action.durationUs);
-    for (const id of targetIds) {
-      const { name, incarnation } = this.#context.node(id);
-      const laterUs = drawInRange(simulator, `${decisionId} connect ${name}`, action.jitterUs);
-      this.#context.runAfter(offlineUs + laterUs, () => this.#undo(id, incarnation));
-    }
-    return true;
-  }
-
-  /** Decides `target` and `lasts`. Each message has a decision too (`c1 sends 3`), so that shrinking can remove it. */
-  #burst({ target, messages, durationUs }: BurstAction, decisionId: string): boolean {
-    const { targets, simulator } = this.#context;
-    const isClient = ({ spec, state }: FaultTarget) => spec.role === 'client' && state === 'up';
-    const targetIds = targets.resolve(target, `${decisionId} target`, isClient);
-    if (targetIds.length === 0) return false;
-    simulator.counters.count('burst');
-    const spanUs = this.#context.drawDurationUs(decisionId, durationUs);
-    for (const id of targetIds) {
-      const { name } = this.#context.node(id);
-      for (let nth = 1; nth <= messages; nth++) {
-        const sends = `${decisionId} ${name} sends ${nth}`;
-        if (simulator.decisions.decide(sends, 0, () => 1) === 0) continue;
-        this.#context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () => this.#sendMessage(id, sends));
+export const clientFaults = [
+  defineFault({
+    verb: 'disconnect',
+    summary: 'A client disconnects, and connects again later.',
+    category: 'client',
+    chaosClass: 'disconnects',
+    scenario: 'reconnects',
+    keys: {
+      for: durationKey('100ms..1s', 'Time until it connects again.'),
+      silent: flag()
+        .prefault(false)
+        .describe('For programs: packets vanish and no connection is reset, as on a phone without signal.'),
+    },
+    decisions: ['lasts'],
+    check({ silent }, { hasPrograms }) {
+      if (hasPrograms || !silent) return undefined;
+      const problem = 'only programs disconnect silently, and this scenario has a protocol';
+      return { key: 'silent', problem, remedy: 'use partition: { isolate: client }' };
+    },
+    inject({ target, for: durationUs, silent }, { context, draw }) {
+      const clients = draw.nodes(target, (node) => canDisconnect(node, context));
+      for (const client of clients) disconnect(client, silent, context);
+      for (const client of clients) {
+        reconnectAfter(draw.inRange(perNode('lasts', target, client), durationUs), client, context);
       }
-    }
-    return true;
-  }
+      return clients.length > 0;
+    },
+  }),
 
-  #isEligible(node: FaultTarget): boolean {
-    return node.spec.role === 'client' && node.state === 'up' && !this.#isDisconnected(node);
-  }
+  defineFault({
+    verb: 'storm',
+    summary: 'Many clients disconnect at the same moment, and connect again within a small window.',
+    category: 'client',
+    chaosClass: 'disconnects',
+    scenario: 'reconnect-storm',
+    keys: {
+      fraction: quantity(fraction).prefault('100%').describe('Probability for each client.'),
+      for: durationKey('100ms..1s', 'Time until the first client connects again.'),
+      jitter: durationKey('0ms..50ms', 'Additional delay of each client.'),
+    },
+    decisions: ['joins NODE', 'lasts', 'connect NODE'],
+    inject({ target, fraction: fractionPpm, for: durationUs, jitter }, { context, draw }) {
+      const clients = draw
+        .nodes(target, (node) => canDisconnect(node, context))
+        .filter(({ name }) => draw.value(`joins ${name}`, 0, (word) => (bernoulli(word, fractionPpm) ? 1 : 0)) === 1);
+      if (clients.length === 0) return false;
+      context.simulator.counters.count('storm');
+      for (const client of clients) disconnect(client, false, context);
+      const offlineUs = draw.inRange('lasts', durationUs);
+      for (const client of clients) {
+        reconnectAfter(offlineUs + draw.inRange(`connect ${client.name}`, jitter), client, context);
+      }
+      return true;
+    },
+  }),
 
-  /** `isSilent`: the machine loses every packet, and the process is not notified. */
-  #disconnect({ id, incarnation }: FaultTarget, isSilent?: true): void {
-    this.#disconnected.set(id, incarnation);
-    this.#context.simulator.counters.count('disconnect');
-    this.#context.simulator.perform(id, isSilent ? { kind: 'disconnect', isSilent } : { kind: 'disconnect' });
-  }
+  defineFault({
+    verb: 'burst',
+    summary: 'A client sends many short messages, for example right when another one connects again.',
+    category: 'client',
+    scenario: 'burst-at-reconnect',
+    keys: {
+      messages: count(1, 10_000).prefault(10).describe('Number of messages of each client.'),
+      for: durationKey('0s', 'Time over which the messages are spread evenly.'),
+    },
+    decisions: ['lasts', 'NODE sends n'],
+    inject({ target, messages, for: durationUs }, { context, draw }) {
+      const clients = draw.nodes(target, isActiveClient);
+      if (clients.length === 0) return false;
+      context.simulator.counters.count('burst');
+      const spanUs = draw.inRange('lasts', durationUs);
+      for (const { id, name } of clients) {
+        for (let nth = 1; nth <= messages; nth++) {
+          // Each message has a decision, so that shrinking can remove it.
+          const sends = `${name} sends ${nth}`;
+          if (draw.value(sends, 0, () => 1) === 0) continue;
+          context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () =>
+            context.sendMessage(id, draw.idOf(sends)),
+          );
+        }
+      }
+      return true;
+    },
+  }),
+];
 
-  #undo(id: NodeId, incarnation: number): void {
-    const node = this.#context.node(id);
-    if (node.incarnation !== incarnation) return;
-    if (this.#context.simulator.perform(id, { kind: 'connect' })) this.#disconnected.delete(id);
-    else if (node.state === 'paused') this.#context.runAfter(retryDelayUs, () => this.#undo(id, incarnation));
-  }
+/** The clients that a fault has disconnected, and that have not restarted since. */
+export function disconnectedClients(context: FaultContext): readonly NodeId[] {
+  const { nodes } = context.simulator;
+  return [...context.affectedBy('disconnect').keys()].filter((id) => isDisconnected(nodes[id]!, context));
+}
 
-  #isDisconnected(node: FaultTarget): boolean {
-    return this.#disconnected.get(node.id) === node.incarnation;
-  }
+function isDisconnected({ id, incarnation }: FaultTarget, context: FaultContext): boolean {
+  return context.affectedBy('disconnect').get(id) === incarnation;
+}
+
+function isActiveClient({ spec, state }: FaultTarget): boolean {
+  return spec.role === 'client' && state === 'up';
+}
+
+function canDisconnect(node: FaultTarget, context: FaultContext): boolean {
+  return isActiveClient(node) && !isDisconnected(node, context);
+}
+
+function disconnect({ id, incarnation }: FaultTarget, isSilent: boolean, context: FaultContext): void {
+  context.affectedBy('disconnect').set(id, incarnation);
+  context.simulator.counters.count('disconnect');
+  context.simulator.perform(id, isSilent ? { kind: 'disconnect', isSilent } : { kind: 'disconnect' });
+}
+
+function reconnectAfter(delayUs: number, client: FaultTarget, context: FaultContext): void {
+  const { id, incarnation } = client;
+  context.runAfter(delayUs, () => {
+    if (client.incarnation !== incarnation) return;
+    if (context.simulator.perform(id, { kind: 'connect' })) context.affectedBy('disconnect').delete(id);
+    else if (client.state === 'paused') reconnectAfter(retryDelayUs, client, context);
+  });
 }

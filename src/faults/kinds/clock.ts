@@ -1,68 +1,103 @@
 /** Faults of clocks. A clock belongs to the machine, so the node's process need not run. */
+import { keyword, quantityRange } from '../../scenario/values/fields.ts';
+import type { Target } from '../../scenario/values/targets.ts';
+import { fraction, maxDriftPpm, type Range } from '../../scenario/values/units.ts';
+import type { FaultTarget } from './control.ts';
+import { type FaultDecisions, perNode } from './decisions.ts';
+import { defineFault, durationKey } from './define.ts';
 
-import type { NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
-import type { ClockAction } from '../../scenario/types.ts';
-import { uniformBelow } from '../../simulator/random/index.ts';
-import { drawInRange, type FaultContext, type FaultTarget, type Injectors, parameterId } from './context.ts';
+export const clockFaults = [
+  defineFault({
+    verb: 'clock-step',
+    summary: "A node's wall clock jumps forward or back, permanently. The monotonic clock is not affected.",
+    category: 'clock',
+    chaosClass: 'clocks',
+    scenario: 'wall-clocks',
+    keys: {
+      by: durationKey('1s..1m', 'Size of the jump.'),
+      direction: keyword(['forward', 'back', 'either']).prefault('either').describe('Direction.'),
+    },
+    decisions: ['direction', 'by'],
+    inject(action, { context, draw }) {
+      const nodes = draw.nodes(action.target, ({ retired }) => !retired);
+      for (const node of nodes) context.simulator.clocks.step(node.id, drawChange(action, node, draw));
+      return nodes.length > 0;
+    },
+  }),
 
-export class ClockInjector {
-  readonly #context: FaultContext;
-  /** By kind of fault, the nodes that have it now. */
-  readonly #busyByKind = new Map<string, Set<NodeId>>();
-  readonly injectors: Injectors<ClockAction> = {
-    'clock-step': (action, decisionId) => this.#inject(action, decisionId),
-    'clock-freeze': (action, decisionId) => this.#inject(action, decisionId),
-    'clock-rate': (action, decisionId) => this.#inject(action, decisionId),
-  };
+  defineFault({
+    verb: 'clock-freeze',
+    summary: 'One clock of a node stops for a while.',
+    category: 'clock',
+    chaosClass: 'clocks',
+    scenario: 'clock-speed',
+    keys: {
+      clock: keyword(['wall', 'monotonic'])
+        .prefault('wall')
+        .describe('Which clock. While the monotonic clock is stopped, no timer fires.'),
+      for: durationKey('200ms..2s', 'Time until it continues from where it stopped.'),
+    },
+    decisions: ['lasts'],
+    inject({ target, clock, for: durationUs }, { context, draw }) {
+      const { clocks } = context.simulator;
+      const frozen = context.affectedBy(`clock-freeze ${clock}`);
+      const nodes = draw.nodes(target, ({ id, retired }) => !retired && !frozen.has(id));
+      for (const node of nodes) {
+        clocks.freeze(node.id, clock);
+        frozen.set(node.id, node.incarnation);
+        context.runAfter(draw.inRange(perNode('lasts', target, node), durationUs), () => {
+          frozen.delete(node.id);
+          clocks.unfreeze(node.id, clock);
+        });
+      }
+      return nodes.length > 0;
+    },
+  }),
 
-  constructor(context: FaultContext) {
-    this.#context = context;
-  }
+  defineFault({
+    verb: 'clock-rate',
+    summary: 'Both clocks of a node, and its timers, run fast or slow for a while.',
+    category: 'clock',
+    chaosClass: 'clocks',
+    scenario: 'clock-speed',
+    keys: {
+      by: quantityRange(fraction)
+        .refine(({ max }) => max <= maxDriftPpm, 'a clock runs fast or slow by at most 40%')
+        .prefault('1%..10%')
+        .describe('Change of the rate, in addition to its drift. At most 40%.'),
+      direction: keyword(['fast', 'slow', 'either']).prefault('either').describe('Direction.'),
+      for: durationKey('500ms..3s', 'Time until the normal rate.'),
+    },
+    decisions: ['direction', 'by', 'lasts'],
+    inject(action, { context, draw }) {
+      const { clocks } = context.simulator;
+      const changed = context.affectedBy('clock-rate');
+      const nodes = draw.nodes(action.target, ({ id, retired }) => !retired && !changed.has(id));
+      for (const node of nodes) {
+        clocks.setDrift(node.id, drawChange(action, node, draw));
+        changed.set(node.id, node.incarnation);
+        context.runAfter(draw.inRange(perNode('lasts', action.target, node), action.for), () => {
+          changed.delete(node.id);
+          clocks.setDrift(node.id, 0);
+        });
+      }
+      return nodes.length > 0;
+    },
+  }),
+];
 
-  /**
-   * Decides `target`, `by`, `direction` (0 is back or slow) and `lasts`. If the fault can hit several nodes, all but
-   * `target` end with the name of the node.
-   */
-  #inject(action: ClockAction, decisionId: string): boolean {
-    const { targets } = this.#context;
-    const busy = this.#busyNodes(action);
-    const targetIds = targets.resolve(
-      action.target,
-      `${decisionId} target`,
-      ({ id, retired }) => !retired && !busy.has(id),
-    );
-    for (const id of targetIds) this.#injectOn(action, decisionId, this.#context.node(id), busy);
-    return targetIds.length > 0;
-  }
+interface ClockChange {
+  readonly target: Target;
+  readonly by: Range;
+  readonly direction: 'forward' | 'back' | 'fast' | 'slow' | 'either';
+}
 
-  #injectOn(action: ClockAction, decisionId: string, node: FaultTarget, busy: Set<NodeId>): void {
-    const { simulator } = this.#context;
-    const { clocks } = simulator;
-    const { id } = node;
-    const idOf = (parameter: string) => parameterId(decisionId, parameter, action.target, node);
-    if (action.verb === 'clock-step') {
-      clocks.step(id, this.#sign(action, idOf('direction')) * drawInRange(simulator, idOf('by'), action.byUs));
-      return;
-    }
-    if (action.verb === 'clock-freeze') clocks.freeze(id, action.clock);
-    else clocks.setDrift(id, this.#sign(action, idOf('direction')) * drawInRange(simulator, idOf('by'), action.byPpm));
-    busy.add(id);
-    this.#context.runAfter(drawInRange(simulator, idOf('lasts'), action.durationUs), () => {
-      busy.delete(id);
-      if (action.verb === 'clock-freeze') clocks.unfreeze(id, action.clock);
-      else clocks.setDrift(id, 0);
-    });
-  }
-
-  #sign({ direction }: Extract<ClockAction, { direction: string }>, decisionId: string): 1 | -1 {
-    if (direction !== 'either') return direction === 'forward' || direction === 'fast' ? 1 : -1;
-    return this.#context.simulator.decisions.decide(decisionId, 0, (word) => uniformBelow(word, 2)) === 0 ? -1 : 1;
-  }
-
-  /** Nodes that already have this fault. A clock step has no duration, so its set stays empty. */
-  #busyNodes(action: ClockAction): Set<NodeId> {
-    const what = action.verb === 'clock-freeze' ? `${action.verb} ${action.clock}` : action.verb;
-    return getOrCreate(this.#busyByKind, what, () => new Set());
-  }
+/** Negative if the clock goes back or runs slow. */
+function drawChange({ target, by, direction }: ClockChange, node: FaultTarget, draw: FaultDecisions): number {
+  const isNegative =
+    direction === 'either'
+      ? draw.below(perNode('direction', target, node), 2) === 0
+      : direction === 'back' || direction === 'slow';
+  const amount = draw.inRange(perNode('by', target, node), by);
+  return isNegative ? -amount : amount;
 }

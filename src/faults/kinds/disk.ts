@@ -1,128 +1,159 @@
 /** Faults of disks: stalls, full disks, bit rot, and rolled-back files. */
-
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
-import type { DiskAction } from '../../scenario/types.ts';
+import { keyword } from '../../scenario/values/fields.ts';
+import type { Target } from '../../scenario/values/targets.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
-import {
-  type BadCopyBudget,
-  drawInRange,
-  type FaultContext,
-  type FaultTarget,
-  type Injectors,
-  isSingleNode,
-} from './context.ts';
+import type { FaultContext } from './context.ts';
+import type { FaultTarget } from './control.ts';
+import type { FaultDecisions } from './decisions.ts';
+import { defineFault, durationKey, type Injection } from './define.ts';
+import { restartAfter } from './node.ts';
 
-type ActionWithVerb<Name extends DiskAction['verb']> = Extract<DiskAction, { verb: Name }>;
+export const diskFaults = [
+  defineFault({
+    verb: 'disk-stall',
+    summary: 'No disk operation completes until the stall ends.',
+    category: 'disk',
+    chaosClass: 'disk-errors',
+    scenario: 'overload',
+    keys: { for: durationKey('100ms..1s', 'Time until the disk continues.') },
+    decisions: ['lasts'],
+    inject({ verb, target, for: durationUs }, injection) {
+      const { context, draw } = injection;
+      const { disks, counters } = context.simulator;
+      const nodes = drawDisks(target, (id) => !disks.isStalled(id), injection);
+      for (const node of nodes) {
+        counters.count(verb);
+        disks.stall(node.id);
+        context.runAfter(draw.ofNode(target, node).inRange('lasts', durationUs), () => disks.resume(node.id));
+      }
+      return nodes.length > 0;
+    },
+  }),
 
-export class DiskInjector {
-  readonly #context: FaultContext;
-  readonly #badCopies: BadCopyBudget;
-  readonly injectors: Injectors<DiskAction> = {
-    'disk-stall': (action, decisionId) => this.#inject(action, decisionId),
-    'disk-full': (action, decisionId) => this.#inject(action, decisionId),
-    rot: (action, decisionId) => this.#inject(action, decisionId),
-    'roll-back': (action, decisionId) => this.#inject(action, decisionId),
-  };
+  defineFault({
+    verb: 'disk-full',
+    summary: 'No file on a disk can grow or be created, until there is space again.',
+    category: 'disk',
+    chaosClass: 'disk-errors',
+    scenario: 'disk-errors',
+    keys: { for: durationKey('100ms..1s', 'Time until there is space again.') },
+    decisions: ['lasts'],
+    inject({ verb, target, for: durationUs }, injection) {
+      const { context, draw } = injection;
+      const { disks, counters } = context.simulator;
+      const nodes = drawDisks(target, (id) => !disks.isFull(id), injection);
+      for (const node of nodes) {
+        counters.count(verb);
+        disks.setFull(node.id);
+        context.runAfter(draw.ofNode(target, node).inRange('lasts', durationUs), () => disks.clearFull(node.id));
+      }
+      return nodes.length > 0;
+    },
+  }),
 
-  constructor(context: FaultContext, badCopies: BadCopyBudget) {
-    this.#context = context;
-    this.#badCopies = badCopies;
-  }
-
-  /**
-   * Each decision appends a word to `decisionId`, as in `<decisionId> file`. If the target is a group, each node has
-   * its own decisions: `<decisionId> <node name> file`.
-   */
-  #inject(action: DiskAction, decisionId: string): boolean {
-    const { targets } = this.#context;
-    const targetIds = targets.resolve(action.target, `${decisionId} target`, (node) => this.#isEligible(action, node));
-    const idOf = (id: NodeId) =>
-      isSingleNode(action.target) ? decisionId : `${decisionId} ${this.#context.node(id).name}`;
-    if (action.verb === 'rot') return targetIds.filter((id) => this.#rot(id, action, idOf(id))).length > 0;
-    if (action.verb === 'roll-back') return targetIds.filter((id) => this.#rollBack(id, action, idOf(id))).length > 0;
-    for (const id of targetIds) this.#stallOrFill(id, action, idOf(id));
-    return targetIds.length > 0;
-  }
-
-  #isEligible(action: DiskAction, { id, retired, spec }: FaultTarget): boolean {
-    const { disks } = this.#context.simulator;
-    if (retired || (!storesMessages(spec.role) && disks.files(id).length === 0)) return false;
-    switch (action.verb) {
-      case 'disk-stall':
-        return !disks.isStalled(id);
-      case 'disk-full':
-        return !disks.isFull(id);
-      case 'rot':
-        return this.#rottableFiles(id, action).length > 0;
-      case 'roll-back':
-        return disks.files(id).length > 0;
-    }
-  }
-
-  #stallOrFill(id: NodeId, { verb, durationUs }: ActionWithVerb<'disk-stall' | 'disk-full'>, decisionId: string): void {
-    const { disks, counters } = this.#context.simulator;
-    counters.count(verb);
-    if (verb === 'disk-stall') disks.stall(id);
-    else disks.setFull(id);
-    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
-      if (verb === 'disk-stall') disks.resume(id);
-      else disks.clearFull(id);
-    });
-  }
-
-  #rot(id: NodeId, action: ActionWithVerb<'rot'>, decisionId: string): boolean {
-    const { disks, decisions } = this.#context.simulator;
-    const file = this.#drawFile(this.#rottableFiles(id, action), decisionId);
-    if (file === undefined) return false;
-    const target = { file, excludesLastBatch: action.exempt !== 'nothing' };
-    const bytes = disks.rottableBytes(id, target);
-    const offset = this.#drawBelow(bytes, `${decisionId} place`);
-    const bits = decisions.decide(`${decisionId} bits`, 1, (random) => 1 + uniformBelow(random, 255));
-    disks.rot(id, target, offset, bits);
-    return true;
-  }
-
-  #rottableFiles(id: NodeId, { exempt }: ActionWithVerb<'rot'>): readonly string[] {
-    const { disks } = this.#context.simulator;
-    const excludesLastBatch = exempt !== 'nothing';
-    return disks
-      .files(id)
-      .filter((file) => exempt !== 'budget' || this.#badCopies.allowsBadCopy(id, file))
-      .filter((file) => disks.rottableBytes(id, { file, excludesLastBatch }) > 0);
-  }
-
-  /** Copies the file now. After `ageUs` the node loses power, and the copy replaces the file. */
-  #rollBack(id: NodeId, { ageUs, durationUs }: ActionWithVerb<'roll-back'>, decisionId: string): boolean {
-    const { simulator } = this.#context;
-    const file = this.#drawFile(simulator.disks.files(id), decisionId);
-    const copy = file === undefined ? undefined : simulator.disks.durableBytes(id, file);
-    if (file === undefined || copy === undefined) return false;
-    this.#context.runAfter(drawInRange(simulator, `${decisionId} age`, ageUs), () => {
-      if (this.#context.node(id).retired) return;
-      simulator.nodeControl.powerLoss([id]);
-      simulator.disks.rollBack(id, file, copy);
-      const { incarnation } = this.#context.node(id);
-      this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => {
-        const node = this.#context.node(id);
-        if (node.state === 'down' && node.incarnation === incarnation) simulator.nodeControl.restart(id);
+  defineFault({
+    verb: 'rot',
+    summary: 'Bits of one stored byte flip, in any file.',
+    category: 'disk',
+    chaosClass: 'disk-errors',
+    budget: 'bad-copy',
+    scenario: 'rot',
+    keys: {
+      exempt: keyword<RotExemption>(['budget', 'last-batch', 'nothing'])
+        .prefault('budget')
+        .describe('Data that does not rot: what the fault budget protects, the last synced batch, or nothing.'),
+    },
+    decisions: ['file', 'place', 'bits'],
+    check({ verb, exempt }, { hasPrograms }) {
+      if (!hasPrograms || exempt !== 'budget') return undefined;
+      const problem = 'programs do not say what damage they survive, so nothing would rot';
+      return { key: verb, problem, remedy: 'add exempt: nothing, or exempt: last-batch' };
+    },
+    inject({ target, exempt }, injection) {
+      const { context } = injection;
+      const { disks } = context.simulator;
+      const nodes = drawDisks(target, (id) => rottableFiles(id, exempt, context).length > 0, injection);
+      const rotten = nodes.filter((node) => {
+        const draw = injection.draw.ofNode(target, node);
+        // The rot of an earlier node may have used up the budget.
+        const file = drawFile(rottableFiles(node.id, exempt, context), draw);
+        if (file === undefined) return false;
+        const part = { file, excludesLastBatch: exempt !== 'nothing' };
+        const offset = drawIndex('place', disks.rottableBytes(node.id, part), draw);
+        const bits = draw.value('bits', 1, (word) => 1 + uniformBelow(word, 255));
+        disks.rot(node.id, part, offset, bits);
+        return true;
       });
-    });
-    return true;
-  }
+      return rotten.length > 0;
+    },
+  }),
 
-  #drawFile(files: readonly string[], decisionId: string): string | undefined {
-    return files.length === 0 ? undefined : files[this.#drawBelow(files.length, `${decisionId} file`)];
-  }
+  defineFault({
+    verb: 'roll-back',
+    summary: 'A node loses power, and one of its files returns to an older state. Exceeds every fault budget.',
+    category: 'disk',
+    budget: 'beyond',
+    scenario: 'roll-back',
+    keys: {
+      age: durationKey('100ms..1s', 'Age of that state.'),
+      restart: durationKey('50ms..500ms', 'Time until power returns.'),
+    },
+    decisions: ['file', 'age', 'lasts'],
+    longestUs: ({ age, restart }) => age.max + restart.max,
+    inject({ target, age, restart }, injection) {
+      const { context } = injection;
+      const { disks, nodeControl } = context.simulator;
+      const copied = drawDisks(target, (id) => disks.files(id).length > 0, injection).filter((node) => {
+        const draw = injection.draw.ofNode(target, node);
+        const file = drawFile(disks.files(node.id), draw);
+        // The older state is that of now: the power loss comes `age` later.
+        const copy = file === undefined ? undefined : disks.durableBytes(node.id, file);
+        if (file === undefined || copy === undefined) return false;
+        context.runAfter(draw.inRange('age', age), () => {
+          if (node.retired) return;
+          nodeControl.powerLoss([node.id]);
+          disks.rollBack(node.id, file, copy);
+          restartAfter(draw.inRange('lasts', restart), node, context);
+        });
+        return true;
+      });
+      return copied.length > 0;
+    },
+  }),
+];
 
-  /**
-   * Records the random choice as a fraction, in units of 2^-32. The bound depends on other faults, and the recorded
-   * value must stay the same when shrinking removes one.
-   */
-  #drawBelow(bound: number, decisionId: string): number {
-    return uniformBelow(
-      this.#context.simulator.decisions.decide(decisionId, 0, (random) => random),
-      bound,
-    );
-  }
+/**
+ * Data that is exempt from bit rot. `last-batch`: the data of the last sync, because damage there looks like a torn
+ * write. `budget`: also data whose corruption would exceed the fault budget. `nothing`: any byte may rot.
+ */
+export type RotExemption = 'budget' | 'last-batch' | 'nothing';
+
+/** Skips retired nodes, and nodes without files whose role does not store messages. */
+function drawDisks(target: Target, isEligible: (id: NodeId) => boolean, { context, draw }: Injection) {
+  const hasDisk = ({ id, spec }: FaultTarget) =>
+    storesMessages(spec.role) || context.simulator.disks.files(id).length > 0;
+  return draw.nodes(target, (node) => !node.retired && hasDisk(node) && isEligible(node.id));
+}
+
+function rottableFiles(id: NodeId, exempt: RotExemption, { simulator, badCopies }: FaultContext): readonly string[] {
+  const excludesLastBatch = exempt !== 'nothing';
+  return simulator.disks
+    .files(id)
+    .filter((file) => exempt !== 'budget' || badCopies.allowsBadCopy(id, file))
+    .filter((file) => simulator.disks.rottableBytes(id, { file, excludesLastBatch }) > 0);
+}
+
+function drawFile(files: readonly string[], draw: FaultDecisions): string | undefined {
+  return files.length === 0 ? undefined : files[drawIndex('file', files.length, draw)];
+}
+
+/**
+ * Records the random choice as a fraction, in units of 2^-32. The bound depends on other faults, and the recorded value
+ * must stay the same when shrinking removes one.
+ */
+function drawIndex(name: string, bound: number, draw: FaultDecisions): number {
+  const word = draw.value(name, 0, (random) => random);
+  return uniformBelow(word, bound);
 }

@@ -1,355 +1,210 @@
-/**
- * Faults of links between nodes: partitions, clogs, flapping, grey and half-open links. Faults may overlap, and each
- * ends on its own.
- */
-
-import type { NodeId } from '../../contract/index.ts';
-import type {
-  CutShape,
-  FlapAction,
-  GreyAction,
-  HalfOpenAction,
-  HoldAction,
-  LinkAction,
-  SwizzleAction,
-  Target,
-} from '../../scenario/types.ts';
+/** Faults of links between nodes. They may overlap, and each ends on its own. */
+import { quantity, quantityRange } from '../../scenario/values/fields.ts';
+import { eventSchema } from '../../scenario/values/targets.ts';
+import { duration, formatDuration, fraction, type Range } from '../../scenario/values/units.ts';
 import type { LinkFault } from '../../simulator/index.ts';
-import { uniformBelow } from '../../simulator/random/index.ts';
-import {
-  anyNode,
-  drawInRange,
-  type FaultContext,
-  type FaultTarget,
-  type Injectors,
-  isRunning,
-  isSingleNode,
-} from './context.ts';
+import type { FaultContext } from './context.ts';
+import { idsOf } from './control.ts';
+import { canBeCutOff, cutDecisions, drawOtherSide, drawSide, linksOf, type OneWayLinks } from './cuts.ts';
+import { defineFault, durationKey, type Injection } from './define.ts';
 
-export class LinkInjector {
-  readonly #context: FaultContext;
-  readonly #shapes: PartitionShapes;
-  readonly injectors: Injectors<Exclude<LinkAction, SwizzleAction>> = {
-    partition: (action, decisionId) => this.#inject(action, decisionId),
-    clog: (action, decisionId) => this.#inject(action, decisionId),
-    hold: (action, decisionId) => this.#inject(action, decisionId),
-    flap: (action, decisionId) => this.#inject(action, decisionId),
-    grey: (action, decisionId) => this.#inject(action, decisionId),
-    'half-open': (action, decisionId) => this.#inject(action, decisionId),
-  };
+/** Shorter outages would end before any process notices them. */
+const minLinkStateUs = 1_000;
 
-  constructor(context: FaultContext) {
-    this.#context = context;
-    this.#shapes = new PartitionShapes(context);
-  }
+export const linkFaults = [
+  defineFault({
+    verb: 'partition',
+    takes: 'cut',
+    summary: 'Nodes are cut off from others. Packets in flight still arrive.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'partition',
+    keys: { for: linkDurationKey('200ms..2s', 'Time until the partition heals.') },
+    decisions: [...cutDecisions, 'lasts'],
+    inject(action, injection) {
+      const { links } = injection.context.simulator;
+      const cuts = linksOf(action.cut, injection).map((ends) => links.cut(...ends));
+      return countAndEndLater(cuts, action, injection);
+    },
+  }),
 
-  /** Decision IDs: `lasts`, and those that the methods below list. */
-  #inject(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
-    const isInjected = this.#begin(action, decisionId);
-    if (isInjected) this.#context.simulator.counters.count(action.verb);
-    return isInjected;
-  }
+  defineFault({
+    verb: 'clog',
+    takes: 'cut',
+    summary: 'Packets on a link are held, and all arrive when the clog is released.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'clogs',
+    keys: { for: linkDurationKey('200ms..2s', 'Time until all held packets are released at once.') },
+    decisions: [...cutDecisions, 'lasts'],
+    inject(action, injection) {
+      const { links } = injection.context.simulator;
+      const clogs = linksOf(action.cut, injection).map((ends) => links.clog(...ends));
+      return countAndEndLater(clogs, action, injection);
+    },
+  }),
 
-  /**
-   * Swizzle-clogging, as in FoundationDB. Each node of the target is clogged in both directions, or left alone. Clogs
-   * begin one by one in the first third of the time, and end one by one in the last third. `onInjected` is called with
-   * the first clog. Returns false if no node is to be clogged.
-   *
-   * Decision IDs: `clogs NODE` (default 0), `begins NODE`, `ends NODE`.
-   */
-  swizzle(action: SwizzleAction, decisionId: string, onInjected: () => void): boolean {
-    const { simulator, targets } = this.#context;
-    const isEligible = isSingleNode(action.target) ? isRunning : anyNode;
-    const nodes = targets.resolve(action.target, `${decisionId} target`, isEligible);
-    const chosen = nodes.filter((id) => {
-      const { name } = this.#context.node(id);
-      return simulator.decisions.decide(`${decisionId} clogs ${name}`, 0, (word) => uniformBelow(word, 2)) !== 0;
-    });
-    const thirdUs = Math.floor(this.#context.drawDurationUs(decisionId, action.durationUs) / 3);
-    let clogCount = 0;
-    for (const id of chosen) {
-      this.#clogNode(id, thirdUs, decisionId, () => {
-        if (clogCount++ > 0) return;
-        simulator.counters.count(action.verb);
-        onInjected();
-      });
-    }
-    return chosen.length > 0;
-  }
-
-  #clogNode(id: NodeId, thirdUs: number, decisionId: string, onClogged: () => void): void {
-    const { simulator } = this.#context;
-    const { name } = this.#context.node(id);
-    const others = simulator.participants.map((node) => node.id).filter((other) => other !== id);
-    const within = { min: 0, max: thirdUs };
-    const beginsUs = drawInRange(simulator, `${decisionId} begins ${name}`, within);
-    const endsUs = 2 * thirdUs + drawInRange(simulator, `${decisionId} ends ${name}`, within);
-    this.#context.runAfter(beginsUs, () => {
-      const clogs = [simulator.links.clog([id], others), simulator.links.clog(others, [id])];
-      onClogged();
-      this.#context.runAfter(endsUs - beginsUs, () => this.#endAll(clogs));
-    });
-  }
-
-  #begin(action: Exclude<LinkAction, SwizzleAction>, decisionId: string): boolean {
-    const { links } = this.#context.simulator;
-    switch (action.verb) {
-      case 'partition':
-        return this.#breakLinks(
-          this.#shapes.of(action.cut, decisionId),
-          (ends) => links.cut(...ends),
-          action,
-          decisionId,
-        );
-      case 'clog':
-        return this.#breakLinks(
-          this.#shapes.of(action.cut, decisionId),
-          (ends) => links.clog(...ends),
-          action,
-          decisionId,
-        );
-      case 'hold':
-        return this.#hold(action, decisionId);
-      case 'grey':
-        return this.#grey(action, decisionId);
-      case 'flap':
-        return this.#flap(action, decisionId);
-      case 'half-open':
-        return this.#halfOpen(action, decisionId);
-    }
-  }
-
-  #breakLinks(
-    oneWayLinks: readonly OneWayLinks[],
-    begin: (ends: OneWayLinks) => LinkFault,
-    { durationUs }: Pick<LinkAction, 'durationUs'>,
-    decisionId: string,
-  ): boolean {
-    if (oneWayLinks.length === 0) return false;
-    const linkFaults = oneWayLinks.map(begin);
-    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), () => this.#endAll(linkFaults));
-    return true;
-  }
-
-  /** Releases the packets once: at the first event that matches `releaseOn`, or when the duration ends. */
-  #hold({ cut, releaseOn, durationUs }: HoldAction, decisionId: string): boolean {
-    const oneWayLinks = this.#shapes.of(cut, decisionId);
-    if (oneWayLinks.length === 0) return false;
-    const clogs = oneWayLinks.map((ends) => this.#context.simulator.links.clog(...ends));
-    let isReleased = false;
-    const release = () => {
-      if (!isReleased) this.#endAll(clogs);
-      isReleased = true;
-    };
-    this.#context.runAfter(this.#context.drawDurationUs(decisionId, durationUs), release);
-    this.#context.undoOnEvent(releaseOn, release);
-    return true;
-  }
-
-  #grey(action: GreyAction, decisionId: string): boolean {
-    const { links } = this.#context.simulator;
-    const { lossPpm, delayUs } = action;
-    const oneWayLinks = this.#shapes.isolating(action.target, decisionId);
-    return this.#breakLinks(
-      oneWayLinks,
-      ([from, to]) => links.grey(from, to, { lossPpm, delayUs }),
-      action,
-      decisionId,
-    );
-  }
-
-  /** Decision IDs: `down #n` and `up #n` for the nth cut. */
-  #flap(action: FlapAction, decisionId: string): boolean {
-    const oneWayLinks = this.#shapes.of(action.cut, decisionId);
-    if (oneWayLinks.length === 0) return false;
-    const endUs = this.#context.simulator.nowUs + this.#context.drawDurationUs(decisionId, action.durationUs);
-    this.#cutOnce(action, oneWayLinks, endUs, decisionId, 1);
-    return true;
-  }
-
-  #cutOnce(
-    action: FlapAction,
-    oneWayLinks: readonly OneWayLinks[],
-    endUs: number,
-    decisionId: string,
-    nth: number,
-  ): void {
-    const { simulator } = this.#context;
-    const cuts = oneWayLinks.map((ends) => simulator.links.cut(...ends));
-    const downUs = drawInRange(simulator, `${decisionId} down #${nth}`, action.downUs);
-    this.#context.runAfter(Math.min(downUs, endUs - simulator.nowUs), () => {
-      this.#endAll(cuts);
-      const upUs = drawInRange(simulator, `${decisionId} up #${nth}`, action.upUs);
-      if (simulator.nowUs + upUs < endUs) {
-        this.#context.runAfter(upUs, () => this.#cutOnce(action, oneWayLinks, endUs, decisionId, nth + 1));
-      }
-    });
-  }
-
-  /** Decision ID: `direction NODE`. With 0 the client's packets are lost, with 1 the packets to it. */
-  #halfOpen(action: HalfOpenAction, decisionId: string): boolean {
-    const { simulator, targets } = this.#context;
-    const clients = targets.resolve(action.target, `${decisionId} target`, (node) => {
-      return node.spec.role === 'client' && (!isSingleNode(action.target) || isRunning(node));
-    });
-    const servers = targets.resolve({ kind: 'all', role: 'server' }, `${decisionId} other`, anyNode);
-    const oneWayLinks = clients.map((id): OneWayLinks => {
-      const directionId = `${decisionId} direction ${this.#context.node(id).name}`;
-      return simulator.decisions.decide(directionId, 0, (word) => uniformBelow(word, 2)) === 0
-        ? [[id], servers]
-        : [servers, [id]];
-    });
-    return this.#breakLinks(oneWayLinks, (ends) => simulator.links.cut(...ends), action, decisionId);
-  }
-
-  #endAll(linkFaults: readonly LinkFault[]): void {
-    for (const linkFault of linkFaults) this.#context.simulator.links.end(linkFault);
-  }
-}
-
-/** Packets from the first nodes to the second do not pass. */
-type OneWayLinks = readonly [from: readonly NodeId[], to: readonly NodeId[]];
-
-const allNodes: Target = { kind: 'all', role: 'node' };
-
-/** Large enough that two nodes seldom draw the same position. */
-const ringPositions = 65_536;
-
-class PartitionShapes {
-  readonly #context: FaultContext;
-
-  constructor(context: FaultContext) {
-    this.#context = context;
-  }
-
-  /**
-   * The links of a partition; empty if a side has no nodes. Sides and ring positions are drawn per node, so they stay
-   * the same when another node or fault is removed.
-   *
-   * Decision IDs: `target`, `other` for the second side, `side NODE` for a bridge or split, `place NODE` for the
-   * position in a ring, `zone` for any zone.
-   */
-  of(cut: CutShape, decisionId: string): readonly OneWayLinks[] {
-    switch (cut.kind) {
-      case 'isolate':
-        return this.#between(cut.target, allNodes, decisionId);
-      case 'between':
-        return this.#between(cut.a, cut.b, decisionId);
-      case 'one-way':
-        return this.#between(cut.from, cut.to, decisionId).slice(0, 1);
-      case 'bridge':
-        return this.#bridge(cut.target, decisionId);
-      case 'ring':
-        return this.#ring(cut.target, decisionId);
-      case 'split':
-        return this.#split(cut.target, decisionId);
-      case 'zone':
-        return this.#zone(cut.zone, decisionId);
-    }
-  }
-
-  /** Both directions between a target and all other nodes; empty if a side has no nodes. */
-  isolating(target: Target, decisionId: string): readonly OneWayLinks[] {
-    return this.#between(target, allNodes, decisionId);
-  }
-
-  #between(first: Target, second: Target, decisionId: string): readonly OneWayLinks[] {
-    const a = this.#side(first, `${decisionId} target`, new Set());
-    return bothWays(a, this.#side(second, `${decisionId} other`, new Set(a)));
-  }
-
-  /** A single node is drawn among running ones. A group includes nodes that are down. */
-  #side(target: Target, decisionId: string, others: ReadonlySet<NodeId>): readonly NodeId[] {
-    const isEligible = isSingleNode(target) ? isRunning : anyNode;
-    return this.#context.targets.resolve(target, decisionId, (node) => !others.has(node.id) && isEligible(node));
-  }
-
-  /**
-   * Jepsen's bridge: two halves that cannot reach each other, while the target reaches both. Each role is halved
-   * separately. If the side that a node draws is already full, the node goes to the other side.
-   */
-  #bridge(target: Target, decisionId: string): readonly OneWayLinks[] {
-    const bridge = this.#side(target, `${decisionId} target`, new Set());
-    if (bridge.length === 0) return [];
-    const rest = this.#side(allNodes, `${decisionId} other`, new Set(bridge)).map((id) => this.#context.node(id));
-    const sides: readonly [NodeId[], NodeId[]] = [[], []];
-    for (const role of ['server', 'replica', 'gateway', 'client'] as const) {
-      const nodes = rest.filter(({ spec }) => spec.role === role);
-      const half = Math.ceil(nodes.length / 2);
-      const counts = [0, 0];
-      for (const { id, name } of nodes) {
-        const drawn = this.#context.simulator.decisions.decide(`${decisionId} side ${name}`, 0, (word) =>
-          uniformBelow(word, 2),
-        );
-        const side = (counts[drawn === 0 ? 0 : 1] as number) < half ? drawn : 1 - drawn;
-        counts[side === 0 ? 0 : 1]!++;
-        sides[side === 0 ? 0 : 1].push(id);
-      }
-    }
-    return bothWays(...sides);
-  }
-
-  /**
-   * Jepsen's majorities ring: each node receives only from itself and its neighbours in the ring, which together are a
-   * bare majority. Nodes outside the target are not affected.
-   */
-  #ring(target: Target, decisionId: string): readonly OneWayLinks[] {
-    const nodes = this.#side(target, `${decisionId} target`, new Set()).map((id) => this.#context.node(id));
-    if (nodes.length < 3) return [];
-    const ring = this.#shuffled(nodes, decisionId);
-    const neighbours = Math.floor(nodes.length / 2);
-    const ahead = Math.floor(neighbours / 2);
-    return ring.map((id, position): OneWayLinks => {
-      const cutOff = ring.filter((_, other) => {
-        const behind = (position - other + ring.length) % ring.length;
-        return behind > neighbours - ahead && ring.length - behind > ahead;
-      });
-      return [cutOff, [id]];
-    });
-  }
-
-  /** Each node of the target draws its side. Nodes outside the target reach both sides. */
-  #split(target: Target, decisionId: string): readonly OneWayLinks[] {
-    const { decisions } = this.#context.simulator;
-    const sides: readonly [NodeId[], NodeId[]] = [[], []];
-    for (const id of this.#side(target, `${decisionId} target`, new Set())) {
-      const side = decisions.decide(`${decisionId} side ${this.#context.node(id).name}`, 0, (word) =>
-        uniformBelow(word, 2),
-      );
-      sides[side === 0 ? 0 : 1].push(id);
-    }
-    return bothWays(...sides);
-  }
-
-  #shuffled(nodes: readonly FaultTarget[], decisionId: string): readonly NodeId[] {
-    const { decisions } = this.#context.simulator;
-    const positioned = nodes.map(({ id, name }) => {
-      return {
-        id,
-        position: decisions.decide(`${decisionId} place ${name}`, 0, (word) => uniformBelow(word, ringPositions)),
+  defineFault({
+    verb: 'hold',
+    takes: 'cut',
+    summary: 'Packets are held until a chosen event happens, or for a maximum time.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'clogs',
+    keys: {
+      'release-on': eventSchema.describe('The event that releases the held packets.'),
+      for: linkDurationKey('1s..2s', 'Longest time to wait for the event.'),
+    },
+    decisions: [...cutDecisions, 'lasts'],
+    inject({ verb, cut, 'release-on': event, for: durationUs }, injection) {
+      const { context, draw } = injection;
+      let clogs = linksOf(cut, injection).map((ends) => context.simulator.links.clog(...ends));
+      if (clogs.length === 0) return false;
+      const release = () => {
+        endAll(clogs, context);
+        clogs = [];
       };
-    });
-    return positioned.sort((a, b) => a.position - b.position || a.id - b.id).map(({ id }) => id);
-  }
+      context.runAfter(draw.inRange('lasts', durationUs), release);
+      context.runOnEvent(event, release);
+      context.simulator.counters.count(verb);
+      return true;
+    },
+  }),
 
-  /** Cuts off a zone, which is one of the network's regions. */
-  #zone(zone: string | undefined, decisionId: string): readonly OneWayLinks[] {
-    const { nodesByRegion, simulator } = this.#context;
-    const names = [...nodesByRegion.keys()];
-    const nth =
-      zone === undefined
-        ? simulator.decisions.decide(`${decisionId} zone`, 0, (word) => uniformBelow(word, names.length))
-        : 0;
-    const inside = nodesByRegion.get(zone ?? names[nth] ?? '') ?? [];
-    return bothWays(inside, this.#side(allNodes, `${decisionId} other`, new Set(inside)));
-  }
+  defineFault({
+    verb: 'flap',
+    takes: 'cut',
+    summary: 'Links go down and up repeatedly.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'partition',
+    keys: {
+      down: linkDurationKey('20ms..100ms', 'Duration of each cut.'),
+      up: linkDurationKey('20ms..100ms', 'Time between two cuts.'),
+      for: linkDurationKey('500ms..2s', 'Time until the last cut ends.'),
+    },
+    decisions: [...cutDecisions, 'lasts', 'down #n', 'up #n'],
+    inject({ verb, cut, down, up, for: durationUs }, injection) {
+      const { context, draw } = injection;
+      const { simulator } = context;
+      const oneWayLinks = linksOf(cut, injection);
+      if (oneWayLinks.length === 0) return false;
+      const endUs = simulator.nowUs + draw.inRange('lasts', durationUs);
+      const cutOnce = (nth: number) => {
+        const cuts = oneWayLinks.map((ends) => simulator.links.cut(...ends));
+        context.runAfter(Math.min(draw.inRange(`down #${nth}`, down), endUs - simulator.nowUs), () => {
+          endAll(cuts, context);
+          const upUs = draw.inRange(`up #${nth}`, up);
+          if (simulator.nowUs + upUs < endUs) context.runAfter(upUs, () => cutOnce(nth + 1));
+        });
+      };
+      cutOnce(1);
+      simulator.counters.count(verb);
+      return true;
+    },
+  }),
+
+  defineFault({
+    verb: 'grey',
+    summary: 'The links of nodes are slow and lossy, not dead.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'grey-network',
+    keys: {
+      loss: quantity(fraction).prefault('20%').describe('Additional fraction of packets lost.'),
+      delay: durationKey('10ms..100ms', 'Additional latency of each packet.'),
+      for: durationKey('500ms..2s', 'Time until the links are normal.'),
+    },
+    decisions: ['lasts'],
+    inject(action, injection) {
+      const { target, loss: lossPpm, delay: delayUs } = action;
+      const { links } = injection.context.simulator;
+      const greyLinks = linksOf({ kind: 'isolate', target }, injection).map(([from, to]) =>
+        links.grey(from, to, { lossPpm, delayUs }),
+      );
+      return countAndEndLater(greyLinks, action, injection);
+    },
+  }),
+
+  // As in FoundationDB. Clogs begin in the first third of the time, and end in the last third.
+  defineFault({
+    verb: 'swizzle',
+    summary: 'Each of the nodes is clogged with probability 1/2, one by one, and released in another order.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'clogs',
+    keys: { for: linkDurationKey('500ms..2s', 'Time until the last node is released.') },
+    decisions: ['clogs NODE', 'lasts', 'begins NODE', 'ends NODE'],
+    beginsLater: true,
+    inject({ verb, target, for: durationUs }, { context, draw, onBegin }) {
+      const { links, counters } = context.simulator;
+      const chosen = drawSide(target, draw).filter(({ name }) => draw.below(`clogs ${name}`, 2) !== 0);
+      const third = { min: 0, max: Math.floor(draw.inRange('lasts', durationUs) / 3) };
+      let clogCount = 0;
+      for (const { id, name } of chosen) {
+        const others = idsOf(drawOtherSide({ kind: 'all', role: 'node' }, [id], draw));
+        const beginsUs = draw.inRange(`begins ${name}`, third);
+        const endsUs = 2 * third.max + draw.inRange(`ends ${name}`, third);
+        context.runAfter(beginsUs, () => {
+          const clogs = [links.clog([id], others), links.clog(others, [id])];
+          if (clogCount++ === 0) {
+            counters.count(verb);
+            onBegin();
+          }
+          context.runAfter(endsUs - beginsUs, () => endAll(clogs, context));
+        });
+      }
+      return chosen.length > 0;
+    },
+  }),
+
+  defineFault({
+    verb: 'half-open',
+    summary: 'The links of a client fail in one direction, chosen at random.',
+    category: 'network',
+    chaosClass: 'network',
+    scenario: 'half-open',
+    keys: { for: linkDurationKey('200ms..2s', 'Time until both directions work.') },
+    decisions: ['direction NODE', 'lasts'],
+    inject(action, injection) {
+      const { context, draw } = injection;
+      const clients = draw.nodes(
+        action.target,
+        (node) => node.spec.role === 'client' && canBeCutOff(action.target, node),
+      );
+      const servers = idsOf(draw.nodes({ kind: 'all', role: 'server' }));
+      const cuts = clients
+        .map(
+          ({ id, name }): OneWayLinks => (draw.below(`direction ${name}`, 2) === 0 ? [[id], servers] : [servers, [id]]),
+        )
+        .map((ends) => context.simulator.links.cut(...ends));
+      return countAndEndLater(cuts, action, injection);
+    },
+  }),
+];
+
+function linkDurationKey(defaultText: string, description: string) {
+  return quantityRange(duration)
+    .refine(
+      ({ min }) => min >= minLinkStateUs,
+      `expected at least ${formatDuration(minLinkStateUs)}, the shortest time that a link keeps its state`,
+    )
+    .prefault(defaultText)
+    .describe(description);
 }
 
-function bothWays(a: readonly NodeId[], b: readonly NodeId[]): readonly OneWayLinks[] {
-  return a.length === 0 || b.length === 0
-    ? []
-    : [
-        [a, b],
-        [b, a],
-      ];
+/** False if the fault has hit no link. */
+function countAndEndLater(
+  begun: readonly LinkFault[],
+  action: { readonly verb: string; readonly for: Range },
+  { context, draw }: Injection,
+): boolean {
+  if (begun.length === 0) return false;
+  context.runAfter(draw.inRange('lasts', action.for), () => endAll(begun, context));
+  context.simulator.counters.count(action.verb);
+  return true;
+}
+
+function endAll(begun: readonly LinkFault[], { simulator }: FaultContext): void {
+  for (const linkFault of begun) simulator.links.end(linkFault);
 }

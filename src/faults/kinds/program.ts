@@ -1,75 +1,102 @@
 /** Faults that apply only to programs: signals, and rolling deploys. */
-import type { NodeId } from '../../contract/index.ts';
-import type { DeployAction, SignalAction, Target } from '../../scenario/types.ts';
-import { drawInRange, type FaultContext, type FaultTarget, type Injectors, isRunning, parameterId } from './context.ts';
+import { keyword } from '../../scenario/values/fields.ts';
+import type { Target } from '../../scenario/values/targets.ts';
+import type { FaultContext } from './context.ts';
+import { type FaultTarget, isRunning } from './control.ts';
+import { perNode } from './decisions.ts';
+import { defineFault, durationKey } from './define.ts';
 
 const readinessPollUs = 10_000;
+
+/** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
+const deployStartupUs = 2_000_000;
+
+export const programFaults = [
+  defineFault({
+    verb: 'signal',
+    summary: 'A program gets a signal. If that ends the process, a new one starts.',
+    category: 'node',
+    scenario: 'deploy-drains',
+    keys: {
+      name: keyword(['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'])
+        .prefault('SIGTERM')
+        .describe('The signal. For SIGKILL use crash, for SIGSTOP use pause.'),
+      restart: durationKey('50ms..500ms', 'If the signal ends the process: time until a new one starts.'),
+    },
+    decisions: ['lasts'],
+    check: checkHasPrograms,
+    longestUs: ({ restart }) => restart.max,
+    inject({ target, name, restart }, { context, draw }) {
+      const nodes = draw.nodes(target, hasProcess);
+      for (const node of nodes) {
+        context.simulator.nodeControl.signal(node.id, name, draw.inRange(perNode('lasts', target, node), restart));
+      }
+      return nodes.length > 0;
+    },
+  }),
+
+  defineFault({
+    verb: 'deploy',
+    summary: 'Each copy of a program in turn gets SIGTERM and restarts. The next follows once it listens.',
+    category: 'node',
+    chaosClass: 'deploys',
+    scenario: 'deploy-drains',
+    keys: {
+      grace: durationKey('10s', 'Time from SIGTERM to SIGKILL.'),
+      restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
+    },
+    decisions: ['grace', 'lasts'],
+    check: checkHasPrograms,
+    longestUs({ target, grace, restart }, nodeCount) {
+      const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodeCount : 1;
+      return count * (grace.max + restart.max + deployStartupUs);
+    },
+    inject({ target, grace, restart }, { context, draw }) {
+      const deploying = context.affectedBy('deploy');
+      // For other faults, the name of a program means one random copy.
+      const allCopies: Target = target.kind === 'copy' ? { kind: 'named', names: target.names } : target;
+      const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
+      if (nodes.length === 0) return false;
+      context.simulator.counters.count('deploy');
+      const graceUs = draw.inRange('grace', grace);
+      const restartUs = draw.inRange('lasts', restart);
+      for (const { id, incarnation } of nodes) deploying.set(id, incarnation);
+      const roll = ([next, ...rest]: readonly FaultTarget[]) => {
+        if (next === undefined) for (const { id } of nodes) deploying.delete(id);
+        else replaceProcess(next, graceUs, restartUs, context, () => roll(rest));
+      };
+      roll(nodes);
+      return true;
+    },
+  }),
+];
+
+function checkHasPrograms({ verb }: { readonly verb: string }, { hasPrograms }: { readonly hasPrograms: boolean }) {
+  if (hasPrograms) return undefined;
+  return { key: verb, problem: 'only programs get signals, and this scenario has a protocol', remedy: 'use crash' };
+}
 
 /** A node can be up without a process: its program may be a one-off job that has finished. */
 function hasProcess(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.program?.isRunning === true;
 }
 
-export class ProgramInjector {
-  readonly #context: FaultContext;
-  /** The nodes of all deploys in progress. A second deploy leaves them out. */
-  readonly #deploying = new Set<NodeId>();
-  readonly injectors: Injectors<SignalAction | DeployAction> = {
-    signal: (action, decisionId) => this.#signal(action, decisionId),
-    deploy: (action, decisionId) => this.#deploy(action, decisionId),
+/** Calls `done` when a new process runs, and listens if the old one did. */
+function replaceProcess(
+  node: FaultTarget,
+  graceUs: number,
+  restartUs: number,
+  context: FaultContext,
+  done: () => void,
+) {
+  const { incarnation } = node;
+  const wasReady = node.spec.program?.isReady;
+  context.simulator.nodeControl.terminate(node.id, graceUs, restartUs);
+  const poll = () => {
+    const isReplaced = node.incarnation > incarnation && (!wasReady || node.spec.program?.isReady);
+    // A retired node never restarts.
+    if (isReplaced || node.retired) done();
+    else context.runAfter(readinessPollUs, poll);
   };
-
-  constructor(context: FaultContext) {
-    this.#context = context;
-  }
-
-  /** Decision `lasts` is the time until the restart. */
-  #signal(action: SignalAction, decisionId: string): boolean {
-    const { targets, simulator } = this.#context;
-    const targetIds = targets.resolve(action.target, `${decisionId} target`, hasProcess);
-    for (const id of targetIds) {
-      const durationId = parameterId(decisionId, 'lasts', action.target, this.#context.node(id));
-      simulator.nodeControl.signal(id, action.name, drawInRange(simulator, durationId, action.durationUs));
-    }
-    return targetIds.length > 0;
-  }
-
-  /** Restarts the target's nodes one at a time. The name of a program means all its copies. */
-  #deploy(action: DeployAction, decisionId: string): boolean {
-    const { targets, simulator } = this.#context;
-    // For other faults, a `copy` target is one random node of the program.
-    const target: Target =
-      action.target.kind === 'copy' ? { kind: 'named', names: action.target.names } : action.target;
-    const ids = targets.resolve(
-      target,
-      `${decisionId} target`,
-      (node) => hasProcess(node) && !this.#deploying.has(node.id),
-    );
-    if (ids.length === 0) return false;
-    simulator.counters.count('deploy');
-    const graceUs = drawInRange(simulator, `${decisionId} grace`, action.graceUs);
-    const restartUs = this.#context.drawDurationUs(decisionId, action.durationUs);
-    for (const id of ids) this.#deploying.add(id);
-    const roll = ([next, ...rest]: readonly NodeId[]) => {
-      if (next === undefined) for (const id of ids) this.#deploying.delete(id);
-      else this.#replace(next, graceUs, restartUs, () => roll(rest));
-    };
-    roll(ids);
-    return true;
-  }
-
-  /** Calls `done` when a new process runs, and listens if the old one did. */
-  #replace(id: NodeId, graceUs: number, restartUs: number, done: () => void): void {
-    const node = this.#context.node(id);
-    const { incarnation } = node;
-    const wasReady = node.spec.program?.isReady;
-    this.#context.simulator.nodeControl.terminate(id, graceUs, restartUs);
-    const poll = () => {
-      const isReplaced = node.incarnation > incarnation && (!wasReady || node.spec.program?.isReady);
-      // A retired node never restarts.
-      if (isReplaced || node.retired) done();
-      else this.#context.runAfter(readinessPollUs, poll);
-    };
-    poll();
-  }
+  poll();
 }

@@ -22,7 +22,7 @@ import {
   parseScenario,
   type ScenarioError,
 } from '../index.ts';
-import { didYouMean } from '../wording.ts';
+import { didYouMean } from '../values/wording.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { loadProtocol } from './load.ts';
 import { missingPartOf } from './program-files.ts';

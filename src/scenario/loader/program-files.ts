@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { findBinary, installationRemedy, whyLinuxIsUnavailable } from '../../programs/index.ts';
 import { kindOf, readFolder } from '../files/read.ts';
 import type { ProgramPlan } from '../index.ts';
-import { didYouMean } from '../wording.ts';
+import { didYouMean } from '../values/wording.ts';
 
 interface MissingPart {
   readonly key: keyof ProgramPlan;

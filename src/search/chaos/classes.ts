@@ -7,38 +7,6 @@ import { type FaultClass, faultClasses } from '../../scenario/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
 import { RandomStream } from './random-stream.ts';
 
-/** The faults of each class, by their names in scenario files and reports. */
-const faultsOfClass: Readonly<Record<FaultClass, readonly string[]>> = {
-  network: [
-    'drop',
-    'duplicate',
-    'reorder',
-    'straggler',
-    'corrupt',
-    'queued',
-    'partition',
-    'clog',
-    'hold',
-    'swizzle',
-    'flap',
-    'grey',
-    'half-open',
-    'stop-reading',
-    'slow-reader',
-  ],
-  disconnects: ['disconnect', 'storm'],
-  deploys: ['deploy'],
-  crashes: ['crash'],
-  'power-loss': ['power-loss', 'wipe'],
-  'disk-errors': ['failed-read', 'failed-write', 'failed-sync', 'disk-stall', 'disk-full', 'rot'],
-  clocks: ['clock-step', 'clock-freeze', 'clock-rate', 'pause', 'slow'],
-};
-
-/** Undefined for a name that is no fault, or only the consequence of one. */
-export function classOfFault(name: string): FaultClass | undefined {
-  return faultClasses.find((each) => faultsOfClass[each].includes(name));
-}
-
 /** The class of each seed of a round. */
 const roundPlan: readonly (FaultClass | 'none' | 'mixed')[] = [
   'none',

@@ -1,7 +1,7 @@
 /** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
-import { randomFaultRates } from '../../faults/index.ts';
+import { catalogue, classOfFault, randomFaultRates } from '../../faults/index.ts';
 import { allowedClasses, type FaultClass, type Scenario } from '../../scenario/index.ts';
-import { allowedClassesOfSeed, classOfFault } from './classes.ts';
+import { allowedClassesOfSeed } from './classes.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { measurePrograms, type ProgramProfile } from './programs/profile.ts';
 import { drawProgramRun } from './programs/scenario.ts';
@@ -52,14 +52,6 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
   return withDrawn(stated, { ...drawn, 'at-least': Object.fromEntries(optional) });
 }
 
-/** The keys that turn faults on, outside of `faults`. */
-const faultKeys: readonly (readonly [FaultClass, section: string, keys: readonly string[]])[] = [
-  ['network', 'network', ['loss', 'duplicate', 'reorder', 'straggle', 'straggle-delay', 'corrupt', 'bandwidth']],
-  ['crashes', 'heal', ['mode']],
-  ['disk-errors', 'disk', ['fail-read', 'fail-write', 'fail-sync']],
-  ['clocks', 'clocks', ['skew', 'drift']],
-];
-
 /** The generator for protocols mixes all classes in each run, so this removes those that are not allowed. */
 function withoutOtherClasses(
   drawn: ScenarioFragment,
@@ -73,10 +65,11 @@ function withoutOtherClasses(
     ...drawn,
     faults: ((drawn.faults ?? []) as ScenarioFragment[]).filter(isAllowed),
   };
-  for (const [, section, keys] of faultKeys.filter(([name]) => !allowed.includes(name))) {
-    const values = { ...(drawn[section] as ScenarioFragment) } as Record<string, unknown>;
-    for (const key of keys) delete values[key];
-    kept[section] = { ...values, ...(stated[section] as ScenarioFragment) };
+  const otherClasses = catalogue.filter(({ chaosClass }) => chaosClass !== undefined && !allowed.includes(chaosClass));
+  for (const path of otherClasses.flatMap(({ keys = [] }) => keys)) {
+    const [section = '', key = ''] = path.split('.');
+    const { [key]: _, ...others } = (kept[section] ?? {}) as ScenarioFragment;
+    kept[section] = { ...others, ...(stated[section] as ScenarioFragment) };
   }
   return kept;
 }

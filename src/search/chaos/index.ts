@@ -1,3 +1,3 @@
 /** Generates a random scenario from a seed, for the scenario key `chaos`. */
-export { allowedClassesOfSeed, classesOfSeed, classOfFault, seedsPerRound, singleClassSeeds } from './classes.ts';
+export { allowedClassesOfSeed, classesOfSeed, seedsPerRound, singleClassSeeds } from './classes.ts';
 export { classesForSeeds, drawScenario } from './draw-scenario.ts';

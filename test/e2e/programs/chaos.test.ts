@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
+import { classOfFault } from '../../../src/faults/index.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
 import { runPrepared, scenarioForSchedule } from '../../../src/scenario/loader/prepare.ts';
-import { classesOfSeed, classOfFault, seedsPerRound } from '../../../src/search/chaos/index.ts';
+import { classesOfSeed, seedsPerRound } from '../../../src/search/chaos/index.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
@@ -76,8 +77,9 @@ describe('drawn scenarios', () => {
   it("end some faults close to the client's timer of 100 ms", () => {
     const lengthsUs = scenarios
       .filter(({ summary }) => summary.includes('timers'))
-      .flatMap(({ faults }) =>
-        faults.filter(({ timing }) => timing.kind === 'at').map(({ durationUs }) => durationUs.min),
+      .flatMap(({ faults }) => faults.filter(({ timing }) => timing.kind === 'at'))
+      .map((rule) =>
+        'for' in rule ? rule.for.min : 'restart' in rule && rule.restart !== 'never' ? rule.restart.min : 0,
       );
     expect(lengthsUs.filter((us) => Math.abs(us - 100_000) <= 10_000).length).toBeGreaterThan(lengthsUs.length / 3);
   });

@@ -6,7 +6,6 @@ import { byHand, FakeSimulator } from './fake-simulator.ts';
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
 const clients: Target = { kind: 'all', role: 'client' };
 const exactly = (value: number) => ({ min: value, max: value });
-const lasts = (us: number) => ({ durationUs: exactly(us) });
 const once = (atUs: number, act: FaultAction): FaultRule => ({
   timing: { kind: 'at', atUs },
   atLeast: undefined,
@@ -21,7 +20,7 @@ function strike(simulator: FakeSimulator, ...rules: readonly FaultRule[]) {
 
 describe('slowdowns', () => {
   it('have a cost per node, and end', () => {
-    const slow: FaultAction = { verb: 'slow', target: named('s1', 'c1'), costUs: { min: 1, max: 99 }, ...lasts(50) };
+    const slow: FaultAction = { verb: 'slow', target: named('s1', 'c1'), cost: { min: 1, max: 99 }, for: exactly(50) };
     const world = new FakeSimulator(
       's1 c1',
       byHand([
@@ -39,8 +38,8 @@ describe('slowdowns', () => {
 
   it('of reading only hit clients, and no client twice', () => {
     const node: Target = { kind: 'one', role: 'node' };
-    const stop: FaultAction = { verb: 'stop-reading', target: node, ...lasts(50) };
-    const crawl: FaultAction = { verb: 'slow-reader', target: node, costUs: exactly(3), ...lasts(50) };
+    const stop: FaultAction = { verb: 'stop-reading', target: node, for: exactly(50) };
+    const crawl: FaultAction = { verb: 'slow-reader', target: node, cost: exactly(3), for: exactly(50) };
     const world = new FakeSimulator('s1 c1');
     const { log, acts } = strike(world, once(10, stop), once(20, stop), once(30, crawl));
     expect(log).toEqual([
@@ -53,8 +52,8 @@ describe('slowdowns', () => {
   });
 
   it('end with a restart, which leaves later ones alone', () => {
-    const stop: FaultAction = { verb: 'stop-reading', target: named('c1'), ...lasts(100) };
-    const crash: FaultAction = { verb: 'crash', target: named('c1'), ...lasts(5) };
+    const stop: FaultAction = { verb: 'stop-reading', target: named('c1'), for: exactly(100) };
+    const crash: FaultAction = { verb: 'crash', target: named('c1'), restart: exactly(5) };
     const { log } = strike(new FakeSimulator('c1'), once(10, stop), once(20, crash), once(50, stop));
     expect(log).toEqual([
       '10 stop-reading c1',
@@ -68,7 +67,7 @@ describe('slowdowns', () => {
 
 describe('a storm', () => {
   const storm = (fractionPpm: number): FaultAction => {
-    return { verb: 'storm', target: clients, fractionPpm, jitterUs: { min: 0, max: 20 }, ...lasts(100) };
+    return { verb: 'storm', target: clients, fraction: fractionPpm, jitter: { min: 0, max: 20 }, for: exactly(100) };
   };
 
   it('disconnects all clients at once, and connects them again within a window', () => {
@@ -105,7 +104,7 @@ describe('a storm', () => {
 describe('clock faults', () => {
   it('step forward or back, as drawn or configured', () => {
     const step = (direction: 'forward' | 'back' | 'either'): FaultAction => {
-      return { verb: 'clock-step', target: named('s1'), byUs: exactly(7), direction, ...lasts(0) };
+      return { verb: 'clock-step', target: named('s1'), by: exactly(7), direction };
     };
     const taken = ['', '/2', '/3', '/4'].map((nth) => [`fault clock-step-s1${nth} #1 happens`, 1] as const);
     const world = new FakeSimulator('s1', byHand([...taken, ['fault clock-step-s1/2 #1 direction s1', 1]]));
@@ -121,7 +120,7 @@ describe('clock faults', () => {
 
   it('freeze each clock of a node once at a time, whether the node runs or not', () => {
     const freeze = (clock: 'wall' | 'monotonic'): FaultAction => {
-      return { verb: 'clock-freeze', target: named('s1'), clock, ...lasts(50) };
+      return { verb: 'clock-freeze', target: named('s1'), clock, for: exactly(50) };
     };
     const world = new FakeSimulator('s1');
     world.named('s1').state = 'down';
@@ -139,9 +138,9 @@ describe('clock faults', () => {
     const rate: FaultAction = {
       verb: 'clock-rate',
       target: named('s1'),
-      byPpm: exactly(9),
+      by: exactly(9),
       direction: 'slow',
-      ...lasts(50),
+      for: exactly(50),
     };
     expect(strike(new FakeSimulator('s1'), once(10, rate)).log).toEqual(['10 hurry by -9 s1', '60 hurry by 0 s1']);
   });
@@ -149,8 +148,8 @@ describe('clock faults', () => {
 
 describe('a wipe', () => {
   it('hits a node once, whether it runs or not, and is never undone', () => {
-    const wipe: FaultAction = { verb: 'wipe', target: { kind: 'one', role: 'replica' }, ...lasts(0) };
-    const crash: FaultAction = { verb: 'crash', target: named('s1'), ...lasts(20) };
+    const wipe: FaultAction = { verb: 'wipe', target: { kind: 'one', role: 'replica' } };
+    const crash: FaultAction = { verb: 'crash', target: named('s1'), restart: exactly(20) };
     const { log, acts } = strike(new FakeSimulator('s1 c1'), once(5, crash), once(10, wipe), once(50, wipe));
     expect(log).toEqual(['5 crash s1', '10 wipe s1']);
     expect(acts).toEqual([1, 1, 0]);
@@ -159,16 +158,16 @@ describe('a wipe', () => {
 
 describe('a crash or a power loss with `restart: never`', () => {
   it('retires the node, and does not restart it', () => {
-    const crash: FaultAction = { verb: 'crash', target: named('c1'), isPermanent: true, ...lasts(0) };
-    const dark: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), isPermanent: true, ...lasts(0) };
+    const crash: FaultAction = { verb: 'crash', target: named('c1'), restart: 'never' };
+    const dark: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), restart: 'never' };
     const { log, acts } = strike(new FakeSimulator('s1 s2 c1'), once(5, crash), once(10, dark), once(20, crash));
     expect(log).toEqual(['5 crash c1', '5 retire c1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
     expect(acts).toEqual([1, 1, 0]);
   });
 
   it('prevents the restart of an earlier fault', () => {
-    const soon: FaultAction = { verb: 'power-loss', target: named('s1'), ...lasts(50) };
-    const never: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), isPermanent: true, ...lasts(0) };
+    const soon: FaultAction = { verb: 'power-loss', target: named('s1'), restart: exactly(50) };
+    const never: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), restart: 'never' };
     const { log } = strike(new FakeSimulator('s1 s2'), once(5, soon), once(10, never));
     expect(log).toEqual(['5 power-loss s1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
   });

@@ -10,7 +10,7 @@ const leader: Target = { kind: 'leader', shard: undefined };
 const one = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind: 'one', role });
 const all = (role: 'replica' | 'client' | 'server' | 'node'): Target => ({ kind: 'all', role });
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
-const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
+const exactly = (us: number) => ({ min: us, max: us });
 
 function once(atUs: number, act: FaultAction): FaultRule {
   return { timing: { kind: 'at', atUs }, atLeast: undefined, ...act };
@@ -33,14 +33,14 @@ function nemesis(
 describe('the time of a fault', () => {
   it('is fixed for an `at` rule', () => {
     const world = new FakeSimulator('s1 s2 s3');
-    const made = nemesis(world, [once(500, { verb: 'crash', target: named('s2'), ...lasts(100) })]);
+    const made = nemesis(world, [once(500, { verb: 'crash', target: named('s2'), restart: exactly(100) })]);
     expect(world.runUntil(90_000)).toEqual(['500 crash s2', '600 restart s2']);
     expect(made.faultCounts).toEqual([1]);
   });
 
   it('follows after a gap for an `every` rule, until the chaos or the rule ends', () => {
     const world = new FakeSimulator('s1 s2 s3');
-    const crash = { verb: 'crash', target: one('replica'), ...lasts(10) } as const;
+    const crash = { verb: 'crash', target: one('replica'), restart: exactly(10) } as const;
     const made = nemesis(world, [again({ min: 1000, max: 3000 }, crash), again({ min: 50, max: 50 }, crash, 160)]);
     world.runUntil(200_000);
     const [often = 0, brief] = made.faultCounts;
@@ -51,7 +51,7 @@ describe('the time of a fault', () => {
   });
 
   it('comes from overrides if there is no seed', () => {
-    const rules = [again({ min: 1000, max: 3000 }, { verb: 'crash', target: one('replica'), ...lasts(10) })];
+    const rules = [again({ min: 1000, max: 3000 }, { verb: 'crash', target: one('replica'), restart: exactly(10) })];
     const idle = new FakeSimulator('s1 s2 s3', byHand([]));
     expect(nemesis(idle, rules).faultCounts).toEqual([0]);
     expect(idle.runUntil(90_000)).toEqual([]);
@@ -66,9 +66,7 @@ describe('the time of a fault', () => {
   });
 
   it('does not change if other faults or rules are added or removed', () => {
-    const rules = [
-      again({ min: 1000, max: 3000 }, { verb: 'pause', target: all('replica'), durationUs: { min: 5, max: 9 } }),
-    ];
+    const rules = [again({ min: 1000, max: 3000 }, { verb: 'pause', target: all('replica'), for: { min: 5, max: 9 } })];
     const run = (more: readonly FaultRule[], overrides: readonly { decision: string; value: number }[]) => {
       const world = new FakeSimulator('s1 c1', { base: { seed: '7' }, overrides });
       nemesis(world, [...more, ...rules]);
@@ -77,16 +75,16 @@ describe('the time of a fault', () => {
     const whole = run([], []);
     const less = run([], [{ decision: 'fault pause-replicas #2 happens', value: 0 }]);
     expect(less).toEqual([...whole.slice(0, 2), ...whole.slice(4)]);
-    const more = run([once(1, { verb: 'crash', target: named('c1'), ...lasts(1) })], []);
+    const more = run([once(1, { verb: 'crash', target: named('c1'), restart: exactly(1) })], []);
     expect(more.filter((line) => !line.includes('c1'))).toEqual(whole);
   });
 
   it('never comes once faults are frozen', () => {
     const world = new FakeSimulator('s1 s2 s3 c1');
     const made = nemesis(world, [
-      once(100, { verb: 'crash', target: named('s1'), ...lasts(900) }),
-      once(100, { verb: 'disconnect', target: named('c1'), ...lasts(900) }),
-      once(600, { verb: 'crash', target: named('s2'), ...lasts(1) }),
+      once(100, { verb: 'crash', target: named('s1'), restart: exactly(900) }),
+      once(100, { verb: 'disconnect', target: named('c1'), for: exactly(900), silent: false }),
+      once(600, { verb: 'crash', target: named('s2'), restart: exactly(1) }),
     ]);
     world.runUntil(500);
     made.freeze();
@@ -103,7 +101,7 @@ describe('the target', () => {
     const made = nemesis(world, [once(0, act)], { leaderOf: () => leads });
     return { log: world.runUntil(0), acts: made.faultCounts[0], world };
   };
-  const crash = (target: Target): FaultAction => ({ verb: 'crash', target, ...lasts(1000) });
+  const crash = (target: Target): FaultAction => ({ verb: 'crash', target, restart: exactly(1000) });
 
   it('is the leader, or another replica of the shard if the leader is not eligible', () => {
     expect(strike('s1 s2 s3', crash(leader), undefined, 3).log).toEqual(['0 crash s3']);
@@ -127,7 +125,7 @@ describe('the target', () => {
     const none = strike('s1 s2 c1', crash(all('replica')), prepare);
     expect([none.log.slice(2), none.acts]).toEqual([[], 0]);
     const paused = (world: FakeSimulator) => world.nodeControl.pause(1);
-    expect(strike('s1 c1', { verb: 'pause', target: one('replica'), ...lasts(9) }, paused).acts).toBe(0);
+    expect(strike('s1 c1', { verb: 'pause', target: one('replica'), for: exactly(9) }, paused).acts).toBe(0);
     expect(strike('s1 c1', crash(one('replica')), paused).acts).toBe(1);
   });
 
@@ -148,7 +146,7 @@ describe('the target', () => {
   it('counts current voters: a minority leaves a majority of each set', () => {
     const hit = (kind: 'minority' | 'majority', sets: readonly (readonly NodeId[])[]) => {
       const world = new FakeSimulator('s1 s2 s3 s4 s5');
-      const act: FaultAction = { verb: 'power-loss', target: { kind, shard: 1 }, ...lasts(1) };
+      const act: FaultAction = { verb: 'power-loss', target: { kind, shard: 1 }, restart: exactly(1) };
       nemesis(world, [again({ min: 100, max: 100 }, act)], { votersOf: () => sets });
       const groups = world.runUntil(10_000).filter((line) => line.includes('power-loss'));
       return [...new Set(groups.map((line) => line.split(' ').slice(2).sort().join(' ')))].sort();
@@ -165,7 +163,7 @@ describe('the target', () => {
   it('can be a random replica of a random shard', () => {
     const world = new FakeSimulator('s1 s2 s3 t1 t2 t3');
     const minority: Target = { kind: 'minority', shard: undefined };
-    nemesis(world, [again({ min: 100, max: 100 }, { verb: 'crash', target: minority, ...lasts(1) })]);
+    nemesis(world, [again({ min: 100, max: 100 }, { verb: 'crash', target: minority, restart: exactly(1) })]);
     const names = world.runUntil(10_000).filter((line) => line.includes('crash'));
     expect(new Set(names.map((line) => line.split(' ')[2])).size).toBe(6);
   });
@@ -179,15 +177,15 @@ describe('undoing a fault', () => {
   it('restarts a node once after a crash and a power loss', () => {
     const world = new FakeSimulator('s1 s2');
     nemesis(world, [
-      once(100, { verb: 'crash', target: named('s1'), ...lasts(500) }),
-      once(200, { verb: 'power-loss', target: all('replica'), ...lasts(100) }),
+      once(100, { verb: 'crash', target: named('s1'), restart: exactly(500) }),
+      once(200, { verb: 'power-loss', target: all('replica'), restart: exactly(100) }),
     ]);
     expect(world.runUntil(9000)).toEqual(['100 crash s1', '200 power-loss s1 s2', '300 restart s1', '300 restart s2']);
   });
 
   it('happens at its own time for each node of a group', () => {
     const world = new FakeSimulator('s1 s2 s3 s4');
-    nemesis(world, [once(0, { verb: 'power-loss', target: all('replica'), durationUs: { min: 1, max: 1000 } })]);
+    nemesis(world, [once(0, { verb: 'power-loss', target: all('replica'), restart: { min: 1, max: 1000 } })]);
     const times = world.runUntil(9000).map((line) => line.split(' ')[0]);
     expect(new Set(times).size).toBe(5);
   });
@@ -195,9 +193,9 @@ describe('undoing a fault', () => {
   it('resumes only the process that was paused', () => {
     const world = new FakeSimulator('s1');
     nemesis(world, [
-      once(100, { verb: 'pause', target: named('s1'), ...lasts(500) }),
-      once(200, { verb: 'crash', target: named('s1'), ...lasts(50) }),
-      once(300, { verb: 'pause', target: named('s1'), ...lasts(900) }),
+      once(100, { verb: 'pause', target: named('s1'), for: exactly(500) }),
+      once(200, { verb: 'crash', target: named('s1'), restart: exactly(50) }),
+      once(300, { verb: 'pause', target: named('s1'), for: exactly(900) }),
     ]);
     expect(world.runUntil(9000)).toEqual([
       '100 pause s1',
@@ -211,10 +209,10 @@ describe('undoing a fault', () => {
   it('connects disconnected clients as soon as they run, unless they have restarted', () => {
     const world = new FakeSimulator('c1 c2 c3');
     const made = nemesis(world, [
-      once(100, { verb: 'disconnect', target: all('client'), ...lasts(500) }),
-      once(150, { verb: 'disconnect', target: one('client'), ...lasts(500) }),
-      once(200, { verb: 'crash', target: named('c1'), ...lasts(50) }),
-      once(200, { verb: 'pause', target: named('c2'), ...lasts(5000) }),
+      once(100, { verb: 'disconnect', target: all('client'), for: exactly(500), silent: false }),
+      once(150, { verb: 'disconnect', target: one('client'), for: exactly(500), silent: false }),
+      once(200, { verb: 'crash', target: named('c1'), restart: exactly(50) }),
+      once(200, { verb: 'pause', target: named('c2'), for: exactly(5000) }),
     ]);
     expect(world.runUntil(250).slice(0, 3)).toEqual(['100 disconnect c1', '100 disconnect c2', '100 disconnect c3']);
     expect(made.disconnected).toEqual([2, 3]);
@@ -228,7 +226,7 @@ describe('undoing a fault', () => {
 describe('partitions', () => {
   const cutBy = (names: string, cut: CutShape, leads?: NodeId) => {
     const world = new FakeSimulator(names);
-    const made = nemesis(world, [once(0, { verb: 'partition', cut, ...lasts(50) })], { leaderOf: () => leads });
+    const made = nemesis(world, [once(0, { verb: 'partition', cut, for: exactly(50) })], { leaderOf: () => leads });
     const log = world.runUntil(100);
     expect(made.faultCounts[0]).toBe(world.counters.of('partition'));
     return log;
@@ -258,7 +256,7 @@ describe('partitions', () => {
     for (const target of [one('replica'), named('s1')]) {
       const world = new FakeSimulator('s1 s2 c1');
       world.nodeControl.crash(1);
-      nemesis(world, [once(0, { verb: 'partition', cut: { kind: 'isolate', target }, ...lasts(50) })]);
+      nemesis(world, [once(0, { verb: 'partition', cut: { kind: 'isolate', target }, for: exactly(50) })]);
       const hit = target.kind === 'named' ? 's1 > s2 c1' : 's2 > s1 c1';
       expect(world.runUntil(0)[1]).toBe(`0 cut ${hit}`);
     }
@@ -274,7 +272,7 @@ describe('the gateway of a client', () => {
   const gatewayOf = (client: ClientTarget): Target => ({ kind: 'gateway-of', client });
   const c3 = { kind: 'named', names: ['c3'] } as const;
   const any = { kind: 'one', role: 'client' } as const;
-  const crash = (client: ClientTarget) => once(0, { verb: 'crash', target: gatewayOf(client), ...lasts(100) });
+  const crash = (client: ClientTarget) => once(0, { verb: 'crash', target: gatewayOf(client), restart: exactly(100) });
   /** `g1` to `g3` are nodes 3 to 5, `c1` to `c3` 6 to 8. */
   const hit = (client: ClientTarget, connected: Readonly<Record<number, number>>, schedule?: Schedule) => {
     const world = new FakeSimulator('s1 s2 g1 g2 g3 c1 c2 c3', schedule);

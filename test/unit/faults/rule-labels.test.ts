@@ -2,30 +2,30 @@ import { describe, expect, it } from 'vitest';
 import { ruleLabels } from '../../../src/faults/index.ts';
 import type { FaultAction, FaultRule } from '../../../src/scenario/types.ts';
 
-const durationUs = { min: 1, max: 1 };
+const some = { min: 1, max: 1 };
 const rule = (act: FaultAction): FaultRule => ({ timing: { kind: 'at', atUs: 1 }, atLeast: undefined, ...act });
 
 describe('rule labels', () => {
   it('consist of verb and target', () => {
     const labels = ruleLabels([
-      rule({ verb: 'crash', target: { kind: 'leader', shard: undefined }, durationUs }),
-      rule({ verb: 'crash', target: { kind: 'leader', shard: 2 }, durationUs }),
-      rule({ verb: 'power-loss', target: { kind: 'all', role: 'replica' }, durationUs }),
-      rule({ verb: 'pause', target: { kind: 'named', names: ['s1', 'g2'] }, durationUs }),
-      rule({ verb: 'partition', cut: { kind: 'isolate', target: { kind: 'minority', shard: undefined } }, durationUs }),
+      rule({ verb: 'crash', target: { kind: 'leader', shard: undefined }, restart: some }),
+      rule({ verb: 'crash', target: { kind: 'leader', shard: 2 }, restart: some }),
+      rule({ verb: 'power-loss', target: { kind: 'all', role: 'replica' }, restart: some }),
+      rule({ verb: 'pause', target: { kind: 'named', names: ['s1', 'g2'] }, for: some }),
+      rule({ verb: 'partition', cut: { kind: 'isolate', target: { kind: 'minority', shard: undefined } }, for: some }),
       rule({
         verb: 'partition',
         cut: { kind: 'between', a: { kind: 'one', role: 'replica' }, b: { kind: 'all', role: 'gateway' } },
-        durationUs,
+        for: some,
       }),
       rule({
         verb: 'partition',
         cut: { kind: 'one-way', from: { kind: 'one', role: 'replica' }, to: { kind: 'all', role: 'gateway' } },
-        durationUs,
+        for: some,
       }),
-      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'named', names: ['c3'] } }, durationUs }),
-      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'one', role: 'client' } }, durationUs }),
-      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'it' } }, durationUs }),
+      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'named', names: ['c3'] } }, restart: some }),
+      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'one', role: 'client' } }, restart: some }),
+      rule({ verb: 'crash', target: { kind: 'gateway-of', client: { kind: 'it' } }, restart: some }),
     ]);
     expect(labels).toEqual([
       'crash-leader',
@@ -42,8 +42,8 @@ describe('rule labels', () => {
   });
 
   it('are numbered if repeated, and do not depend on other rules', () => {
-    const crash = rule({ verb: 'crash', target: { kind: 'one', role: 'replica' }, durationUs });
-    const pause = rule({ verb: 'pause', target: { kind: 'one', role: 'replica' }, durationUs });
+    const crash = rule({ verb: 'crash', target: { kind: 'one', role: 'replica' }, restart: some });
+    const pause = rule({ verb: 'pause', target: { kind: 'one', role: 'replica' }, for: some });
     expect(ruleLabels([crash, crash, crash])).toEqual(['crash-replica', 'crash-replica/2', 'crash-replica/3']);
     expect(ruleLabels([pause, crash, crash]).slice(1)).toEqual(['crash-replica', 'crash-replica/2']);
   });

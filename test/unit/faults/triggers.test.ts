@@ -9,8 +9,8 @@ import { FakeSimulator } from './fake-simulator.ts';
 const leader: Target = { kind: 'leader', shard: undefined };
 const replica: Target = { kind: 'one', role: 'replica' };
 
-function crashing(timing: Timing, target: Target = { kind: 'it' }): FaultRule {
-  return { timing, atLeast: undefined, verb: 'crash', target, durationUs: { min: 50, max: 50 } };
+function crashing(timing: Timing, target: Target = { kind: 'it' }): Extract<FaultRule, { verb: 'crash' }> {
+  return { timing, atLeast: undefined, verb: 'crash', target, restart: { min: 50, max: 50 } };
 }
 
 function awaiting(event: EventPattern, more: Partial<Extract<Timing, { kind: 'after' }>> = {}): Timing {
@@ -158,7 +158,7 @@ describe('a window', () => {
       { kind: 'observed', name: 'applied', of: undefined },
     ] as const;
     const timing: Timing = { kind: 'every', everyUs: every, fromUs: 0, untilUs: 100, between };
-    const { world, happens } = watching({ ...crashing(timing, replica), durationUs: { min: 1, max: 1 } });
+    const { world, happens } = watching({ ...crashing(timing, replica), restart: { min: 1, max: 1 } });
     world.runUntil(25);
     happens('observe', 1, { name: 'becameLeader' });
     world.runUntil(45);
@@ -174,8 +174,8 @@ describe('a hold', () => {
     atLeast: undefined,
     verb: 'hold',
     cut: { kind: 'one-way', from: leader, to: { kind: 'named', names: ['s2'] } },
-    releaseOn: { kind: 'observed', name: 'applied', of: { kind: 'named', names: ['s2'] } },
-    durationUs: { min: 100, max: 100 },
+    'release-on': { kind: 'observed', name: 'applied', of: { kind: 'named', names: ['s2'] } },
+    for: { min: 100, max: 100 },
   };
 
   it('ends once, with its event', () => {

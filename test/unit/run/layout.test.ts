@@ -124,7 +124,7 @@ describe('checkNodeNames', () => {
     atLeast: undefined,
     verb: 'crash',
     target,
-    durationUs: { min: 1, max: 1 },
+    restart: { min: 1, max: 1 },
   });
 
   it('checks the targets and triggers of faults', () => {

@@ -8,18 +8,18 @@ import { inlineScenario } from '../../support/inline-scenario.ts';
 const nobody: Target = { kind: 'one', role: 'gateway' };
 const replica: Target = { kind: 'one', role: 'replica' };
 const some = { min: 1_000, max: 1_000 };
-const timed = { costUs: some, durationUs: some };
+const timed = { cost: some, for: some };
 
 const acts: readonly FaultAction[] = [
   { verb: 'slow', target: nobody, ...timed },
-  { verb: 'wipe', target: nobody, durationUs: some },
-  { verb: 'storm', target: replica, fractionPpm: 1_000_000, jitterUs: some, durationUs: some },
-  { verb: 'storm', target: { kind: 'all', role: 'client' }, fractionPpm: 0, jitterUs: some, durationUs: some },
-  { verb: 'stop-reading', target: replica, durationUs: some },
+  { verb: 'wipe', target: nobody },
+  { verb: 'storm', target: replica, fraction: 1_000_000, jitter: some, for: some },
+  { verb: 'storm', target: { kind: 'all', role: 'client' }, fraction: 0, jitter: some, for: some },
+  { verb: 'stop-reading', target: replica, for: some },
   { verb: 'slow-reader', target: replica, ...timed },
-  { verb: 'clock-step', target: nobody, byUs: some, direction: 'back', durationUs: some },
-  { verb: 'clock-freeze', target: nobody, clock: 'wall', durationUs: some },
-  { verb: 'clock-rate', target: nobody, byPpm: some, direction: 'fast', durationUs: some },
+  { verb: 'clock-step', target: nobody, by: some, direction: 'back' },
+  { verb: 'clock-freeze', target: nobody, clock: 'wall', for: some },
+  { verb: 'clock-rate', target: nobody, by: some, direction: 'fast', for: some },
 ];
 
 const outcome = (keys: string) =>
@@ -78,7 +78,7 @@ it('a fault that waits for the leader hits the only replica, although the protoc
 
 describe('a retired node', () => {
   it('exceeds the fault budget of a protocol with a single server, which is reported, and nothing is due', () => {
-    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica, durationUs: some });
+    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica });
     expect({ verdict, beyondBudget }).toEqual({ verdict: 'held', beyondBudget: ['wipe'] });
   });
 

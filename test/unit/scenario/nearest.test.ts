@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { didYouMean, nearest } from '../../../src/scenario/wording.ts';
+import { didYouMean, nearest } from '../../../src/scenario/values/wording.ts';
 
 const keys = ['latency', 'loss', 'duplicate', 'reorder'];
 

@@ -108,7 +108,7 @@ describe('a scenario file', () => {
       'faults:\n  - &strike { every: 1s, crash: q1, restart: &r 5ms }\n  - *strike\n  - { every: 2s, pause: q1, for: *r }',
     );
     expect(faults[1]).toEqual(faults[0]);
-    expect(faults[2]?.durationUs).toEqual({ min: 5_000, max: 5_000 });
+    expect(faults[2]).toMatchObject({ for: { min: 5_000, max: 5_000 } });
   });
 });
 
@@ -267,42 +267,41 @@ it('accepts the names of rooms that a command creates again', () => {
 
 describe('a fault of its own kind', () => {
   const rule = (told: string) => scenario(`faults: [ { at: 1s, ${told} } ]`).faults[0];
-  const atOnce = { min: 0, max: 0 };
 
   it.each([
-    ['slow: q1', { verb: 'slow', costUs: { min: 1_000, max: 5_000 }, durationUs: { min: 200_000, max: 2_000_000 } }],
-    ['wipe: q1', { verb: 'wipe', durationUs: atOnce }],
-    ['crash: q1, restart: never', { verb: 'crash', durationUs: atOnce, isPermanent: true }],
-    ['power-loss: q1, restart: never', { verb: 'power-loss', durationUs: atOnce, isPermanent: true }],
+    ['slow: q1', { verb: 'slow', cost: { min: 1_000, max: 5_000 }, for: { min: 200_000, max: 2_000_000 } }],
+    ['wipe: q1', { verb: 'wipe' }],
+    ['crash: q1, restart: never', { verb: 'crash', restart: 'never' }],
+    ['power-loss: q1, restart: never', { verb: 'power-loss', restart: 'never' }],
     [
       'storm: q1, fraction: 30%, for: 1ms, jitter: 2ms',
       {
         verb: 'storm',
-        fractionPpm: 300_000,
-        durationUs: { min: 1_000, max: 1_000 },
-        jitterUs: { min: 2_000, max: 2_000 },
+        fraction: 300_000,
+        for: { min: 1_000, max: 1_000 },
+        jitter: { min: 2_000, max: 2_000 },
       },
     ],
-    ['stop-reading: q1, for: 1ms', { verb: 'stop-reading', durationUs: { min: 1_000, max: 1_000 } }],
+    ['stop-reading: q1, for: 1ms', { verb: 'stop-reading', for: { min: 1_000, max: 1_000 } }],
     [
       'slow-reader: q1, cost: 3ms, for: 1s',
-      { verb: 'slow-reader', costUs: { min: 3_000, max: 3_000 }, durationUs: { min: 1_000_000, max: 1_000_000 } },
+      { verb: 'slow-reader', cost: { min: 3_000, max: 3_000 }, for: { min: 1_000_000, max: 1_000_000 } },
     ],
     [
       'clock-step: q1, by: 1ms, direction: back',
-      { verb: 'clock-step', byUs: { min: 1_000, max: 1_000 }, direction: 'back', durationUs: atOnce },
+      { verb: 'clock-step', by: { min: 1_000, max: 1_000 }, direction: 'back' },
     ],
     [
       'clock-freeze: q1, clock: monotonic, for: 1ms',
-      { verb: 'clock-freeze', clock: 'monotonic', durationUs: { min: 1_000, max: 1_000 } },
+      { verb: 'clock-freeze', clock: 'monotonic', for: { min: 1_000, max: 1_000 } },
     ],
     [
       'clock-rate: q1, by: 1%..2%, for: 1ms',
       {
         verb: 'clock-rate',
-        byPpm: { min: 10_000, max: 20_000 },
+        by: { min: 10_000, max: 20_000 },
         direction: 'either',
-        durationUs: { min: 1_000, max: 1_000 },
+        for: { min: 1_000, max: 1_000 },
       },
     ],
   ])('{ at: 1s, %s }', (told, act) => {
@@ -323,30 +322,30 @@ describe('a fault', () => {
   const rule = (told: string) => scenario(`topology: { shards: 2 }\nfaults: [ { ${told} } ]`).faults[0];
 
   it.each([
-    ['crash: q1, restart: 1ms..2ms', 'crash', 1_000, 2_000],
-    ['crash: q1', 'crash', 50_000, 500_000],
-    ['power-loss: q1, restart: 1ms', 'power-loss', 1_000, 1_000],
-    ['pause: q1, for: 1ms', 'pause', 1_000, 1_000],
-    ['disconnect: q1, for: 1ms', 'disconnect', 1_000, 1_000],
-    ['disk-stall: q1, for: 1ms', 'disk-stall', 1_000, 1_000],
-    ['disk-full: q1', 'disk-full', 100_000, 1_000_000],
-  ])('{ at: 1s, %s }', (told, verb, min, max) => {
+    ['crash: q1, restart: 1ms..2ms', 'crash', { restart: { min: 1_000, max: 2_000 } }],
+    ['crash: q1', 'crash', { restart: { min: 50_000, max: 500_000 } }],
+    ['power-loss: q1, restart: 1ms', 'power-loss', { restart: { min: 1_000, max: 1_000 } }],
+    ['pause: q1, for: 1ms', 'pause', { for: { min: 1_000, max: 1_000 } }],
+    ['disconnect: q1, for: 1ms', 'disconnect', { for: { min: 1_000, max: 1_000 }, silent: false }],
+    ['disk-stall: q1, for: 1ms', 'disk-stall', { for: { min: 1_000, max: 1_000 } }],
+    ['disk-full: q1', 'disk-full', { for: { min: 100_000, max: 1_000_000 } }],
+  ])('{ at: 1s, %s }', (told, verb, keys) => {
     expect(rule(`at: 1s, ${told}`)).toEqual({
       timing: { kind: 'at', atUs: 1_000_000 },
       atLeast: undefined,
       verb,
       target: { kind: 'named', names: ['q1'] },
-      durationUs: { min, max },
+      ...keys,
     });
   });
 
   it('rots a disk except for the exempt data, or rolls back a file', () => {
-    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', exempt: 'budget', durationUs: { min: 0, max: 0 } });
+    expect(rule('at: 1s, rot: q1')).toMatchObject({ verb: 'rot', exempt: 'budget' });
     expect(rule('at: 1s, rot: q1, exempt: last-batch')).toMatchObject({ exempt: 'last-batch' });
     expect(rule('at: 1s, roll-back: q1, age: 1ms..3ms, restart: 5ms')).toMatchObject({
       verb: 'roll-back',
-      ageUs: { min: 1_000, max: 3_000 },
-      durationUs: { min: 5_000, max: 5_000 },
+      age: { min: 1_000, max: 3_000 },
+      restart: { min: 5_000, max: 5_000 },
     });
   });
 

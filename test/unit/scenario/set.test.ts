@@ -38,7 +38,7 @@ describe('--set', () => {
         topology: { clients: 3, rooms: [{ name: 'one', members: [1, 2, 3] }, { name: 'two' }] },
         heal: { mode: 'all', withinUs: 3_000_000 },
         network: { 'client-server': { lossPpm: 50_000, duplicatePpm: 10_000 } },
-        faults: [{ durationUs: { min: 1_000, max: 2_000 } }, { verb: 'crash', timing: { kind: 'at' } }],
+        faults: [{ restart: { min: 1_000, max: 2_000 } }, { verb: 'crash', timing: { kind: 'at' } }],
       },
     });
   });

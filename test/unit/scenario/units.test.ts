@@ -9,7 +9,7 @@ import {
   readQuantity,
   readRange,
   size,
-} from '../../../src/scenario/units.ts';
+} from '../../../src/scenario/values/units.ts';
 
 describe('a duration', () => {
   it.each([

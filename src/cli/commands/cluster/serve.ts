@@ -4,7 +4,7 @@ import type { Protocol } from '../../../contract/index.ts';
 import { shellQuoted } from '../../../report/command.ts';
 import { InputError } from '../../../scenario/errors.ts';
 import { registry } from '../../../scenario/loader/registry.ts';
-import { didYouMean } from '../../../scenario/wording.ts';
+import { didYouMean } from '../../../scenario/values/wording.ts';
 import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
 import { initFolder } from '../../../server/data-folder.ts';
 import { HistoryFile } from '../../../server/history.ts';

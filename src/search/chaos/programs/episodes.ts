@@ -7,7 +7,7 @@
  * occur.
  */
 import { formatDuration, type Range } from '../../../scenario/index.ts';
-import { formatSize } from '../../../scenario/units.ts';
+import { formatSize } from '../../../scenario/values/units.ts';
 import { duration, type RandomStream, roundToTwoDigits, type ScenarioFragment } from '../random-stream.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
 import type { ProfiledNode, ProgramProfile } from './profile.ts';

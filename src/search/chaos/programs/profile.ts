@@ -142,7 +142,8 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
   const disconnect: FaultRule = {
     verb: 'disconnect',
     target: { kind: 'one', role: 'client' },
-    durationUs: { min: offlineUs, max: offlineUs },
+    for: { min: offlineUs, max: offlineUs },
+    silent: false,
     timing: { kind: 'at', atUs: idle.untilUs },
     atLeast: undefined,
   };

@@ -99,7 +99,7 @@ function profilingScenarioOf(scenario: Scenario, downUs: number): Scenario {
   const crash = (shard: number): FaultRule => ({
     verb: 'crash',
     target: { kind: 'leader', shard },
-    durationUs: { min: downUs, max: downUs },
+    restart: { min: downUs, max: downUs },
     timing: { kind: 'at', atUs: crashAtUs },
     atLeast: undefined,
   });

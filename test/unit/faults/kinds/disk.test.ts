@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../../src/contract/index.ts';
 import { Nemesis } from '../../../../src/faults/index.ts';
-import type { DiskAction, RotExemption, Target } from '../../../../src/scenario/types.ts';
+import type { RotExemption } from '../../../../src/faults/kinds/disk.ts';
+import type { FaultAction, Target } from '../../../../src/scenario/types.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
+
+type DiskAction = Extract<FaultAction, { target: Target }>;
 
 const s2: Target = { kind: 'named', names: ['s2'] };
 const s3: Target = { kind: 'named', names: ['s3'] };
 const replicas: Target = { kind: 'all', role: 'replica' };
-const lasts = (us: number) => ({ durationUs: { min: us, max: us } });
+const exactly = (us: number) => ({ min: us, max: us });
 
 /**
  * A world of three replicas, two of them with files, and a client; the act is planned for 500 µs, and what is decided
@@ -46,19 +49,19 @@ function strike(
 
 describe('disk faults', () => {
   it('stall a disk, or fill it, for a time', () => {
-    expect(strike({ verb: 'disk-stall', target: s2, ...lasts(300) }).log).toEqual(['500 stall s2', '800 go on s2']);
-    const full = strike({ verb: 'disk-full', target: s2, ...lasts(300) });
+    expect(strike({ verb: 'disk-stall', target: s2, for: exactly(300) }).log).toEqual(['500 stall s2', '800 go on s2']);
+    const full = strike({ verb: 'disk-full', target: s2, for: exactly(300) });
     expect(full.log).toEqual(['500 full s2', '800 room s2']);
     expect(full.world.counters.of('disk-full')).toBe(1);
   });
 
   it('do not hit nodes that use no disk', () => {
     const c1: Target = { kind: 'named', names: ['c1'] };
-    expect(strike({ verb: 'disk-full', target: c1, ...lasts(300) }).acts).toBe(0);
-    expect(strike({ verb: 'disk-full', target: s3, ...lasts(300) }).acts).toBe(1);
+    expect(strike({ verb: 'disk-full', target: c1, for: exactly(300) }).acts).toBe(0);
+    expect(strike({ verb: 'disk-full', target: s3, for: exactly(300) }).acts).toBe(1);
   });
 
-  const rot = (exempt: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, exempt, ...lasts(0) });
+  const rot = (exempt: RotExemption, target: Target = s2): DiskAction => ({ verb: 'rot', target, exempt });
 
   it('flip bits of a random byte of a random file', () => {
     const drawn = [
@@ -80,7 +83,7 @@ describe('disk faults', () => {
   });
 
   it('roll a file back to an older state, with a power loss', () => {
-    const act: DiskAction = { verb: 'roll-back', target: s2, ageUs: { min: 100, max: 100 }, ...lasts(50) };
+    const act: DiskAction = { verb: 'roll-back', target: s2, age: { min: 100, max: 100 }, restart: exactly(50) };
     expect(strike(act, [['s2 file', 2 ** 31]]).log).toEqual([
       '600 power-loss s2',
       '600 roll vote back to 5 on s2',
@@ -92,8 +95,8 @@ describe('disk faults', () => {
     const act: DiskAction = {
       verb: 'roll-back',
       target: { kind: 'named', names: ['s3'] },
-      ageUs: { min: 1, max: 1 },
-      ...lasts(1),
+      age: { min: 1, max: 1 },
+      restart: exactly(1),
     };
     expect(strike({ ...act, target: s2 }).acts).toBe(1);
     const simulator = new FakeSimulator('s1 s2 s3', byHand([['fault roll-back-s3 #1 happens', 1]]));

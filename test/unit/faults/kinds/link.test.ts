@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Nemesis } from '../../../../src/faults/index.ts';
-import type { CutShape, LinkAction, Target } from '../../../../src/scenario/types.ts';
+import type { CutShape, FaultAction, Target } from '../../../../src/scenario/types.ts';
 import type { Schedule } from '../../../../src/simulator/random/index.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
 
@@ -15,7 +15,7 @@ interface Staging {
 }
 
 /** One act at 0, and all that came of it. */
-function acted(names: string, act: LinkAction, { schedule, zones: nodesByRegion }: Staging = {}) {
+function acted(names: string, act: FaultAction, { schedule, zones: nodesByRegion }: Staging = {}) {
   const simulator = new FakeSimulator(names, schedule);
   const rule = { timing: { kind: 'at', atUs: 0 }, atLeast: undefined, ...act } as const;
   const made = new Nemesis({
@@ -45,8 +45,8 @@ function deafness(log: readonly string[]): ReadonlySet<string> {
   return deaf;
 }
 
-function partition(cut: CutShape): LinkAction {
-  return { verb: 'partition', cut, durationUs: exactly(50) };
+function partition(cut: CutShape): FaultAction {
+  return { verb: 'partition', cut, for: exactly(50) };
 }
 
 describe('a bridge', () => {
@@ -142,7 +142,7 @@ describe('a zone', () => {
 describe('a clog', () => {
   it('covers the links that a partition would cut, and is released', () => {
     const cut: CutShape = { kind: 'one-way', from: named('s1'), to: all('client') };
-    expect(acted('s1 s2 c1', { verb: 'clog', cut, durationUs: exactly(70) }).log).toEqual([
+    expect(acted('s1 s2 c1', { verb: 'clog', cut, for: exactly(70) }).log).toEqual([
       '0 clog s1 > c1',
       '70 restore s1 > c1',
     ]);
@@ -151,7 +151,7 @@ describe('a clog', () => {
 
 describe('a flapping link', () => {
   const cut: CutShape = { kind: 'one-way', from: named('s1'), to: named('s2') };
-  const flap: LinkAction = { verb: 'flap', cut, downUs: exactly(10), upUs: exactly(20), durationUs: exactly(66) };
+  const flap: FaultAction = { verb: 'flap', cut, down: exactly(10), up: exactly(20), for: exactly(66) };
 
   it('goes down and up until the fault ends, and is then up', () => {
     expect(acted('s1 s2', flap).log.map((line) => line.split(' ').slice(0, 2).join(' '))).toEqual([
@@ -165,7 +165,7 @@ describe('a flapping link', () => {
   });
 
   it('has a decision for each time that it goes down', () => {
-    const wild: LinkAction = { ...flap, downUs: { min: 1, max: 19 }, upUs: { min: 1, max: 39 } };
+    const wild: FaultAction = { ...flap, down: { min: 1, max: 19 }, up: { min: 1, max: 39 } };
     const happens = ['fault flap-s1-to-s2 #1 happens', 1] as const;
     const plain = acted('s1 s2', wild, { schedule: byHand([happens]) }).log;
     const later = acted('s1 s2', wild, { schedule: byHand([happens, ['fault flap-s1-to-s2 #1 up #2', 25]]) }).log;
@@ -176,12 +176,12 @@ describe('a flapping link', () => {
 
 describe('a grey link', () => {
   it('covers the links between the target and all other nodes', () => {
-    const act: LinkAction = {
+    const act: FaultAction = {
       verb: 'grey',
       target: named('s1'),
-      lossPpm: 200_000,
-      delayUs: exactly(1),
-      durationUs: exactly(40),
+      loss: 200_000,
+      delay: exactly(1),
+      for: exactly(40),
     };
     expect(acted('s1 s2 c1', act).log).toEqual([
       '0 grey s1 > s2 c1',
@@ -194,7 +194,7 @@ describe('a grey link', () => {
 });
 
 describe('a swizzle', () => {
-  const swizzle: LinkAction = { verb: 'swizzle', target: all('server'), durationUs: exactly(900) };
+  const swizzle: FaultAction = { verb: 'swizzle', target: all('server'), for: exactly(900) };
   const timesOf = (log: readonly string[], verb: string) =>
     new Map(
       log.filter((line) => line.includes(` ${verb} `)).map((line) => [line.split(' ')[2], Number(line.split(' ')[0])]),
@@ -251,7 +251,7 @@ describe('a swizzle', () => {
 });
 
 describe('a half-open link', () => {
-  const act: LinkAction = { verb: 'half-open', target: one('client'), durationUs: exactly(30) };
+  const act: FaultAction = { verb: 'half-open', target: one('client'), for: exactly(30) };
 
   it('loses packets in one random direction', () => {
     const cuts = seeds.map((schedule) => acted('s1 g1 c1', act, { schedule }).log.join());

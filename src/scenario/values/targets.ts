@@ -3,10 +3,55 @@
  * of the system under test.
  */
 import { z } from 'zod';
-import { observationNames } from '../contract/index.ts';
+import { observationNames } from '../../contract/index.ts';
 import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts';
-import type { ClientTarget, CutShape, EventPattern, Target } from './types.ts';
 import { didYouMean, quoteValue } from './wording.ts';
+
+/**
+ * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
+ * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
+ * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
+ * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `copy`:
+ * a random one of a program's nodes.
+ */
+export type Target =
+  | { readonly kind: 'it' }
+  | { readonly kind: 'named'; readonly names: readonly string[] }
+  | { readonly kind: 'copy'; readonly program: string; readonly names: readonly string[] }
+  | { readonly kind: 'leader'; readonly shard: number | undefined }
+  | { readonly kind: 'one'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
+  | { readonly kind: 'all'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
+  | { readonly kind: 'minority' | 'majority'; readonly shard: number | undefined }
+  | { readonly kind: 'gateway-of'; readonly client: ClientTarget };
+
+export type ClientTarget =
+  | { readonly kind: 'it' }
+  | { readonly kind: 'named'; readonly names: readonly [string] }
+  | { readonly kind: 'one'; readonly role: 'client' };
+
+/**
+ * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
+ * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
+ * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
+ * `split`: each node of the target is on a random side. `between`: `a` and `b` do not reach each other.
+ */
+export type CutShape =
+  | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }
+  | { readonly kind: 'zone'; readonly zone: string | undefined }
+  | { readonly kind: 'isolate'; readonly target: Target }
+  | { readonly kind: 'between'; readonly a: Target; readonly b: Target }
+  | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
+
+/** Describes events of a run by kind and nodes. */
+export type EventPattern =
+  | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
+  | {
+      readonly kind: 'sent' | 'received';
+      readonly packet: string;
+      readonly from: Target | undefined;
+      readonly to: Target | undefined;
+    }
+  | { readonly kind: 'wrote' | 'synced'; readonly of: Target };
 
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
@@ -164,10 +209,12 @@ export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring
   .meta({ id: 'cut' })
   .describe(`Where: ${examples}.`);
 
-const singleNodeKinds: readonly Target['kind'][] = ['one', 'copy', 'leader', 'it', 'gateway-of'];
+export function isSingleNode({ kind }: Target): boolean {
+  return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
+}
 
 function isGroup(target: Target): boolean {
-  return target.kind === 'named' ? target.names.length >= 3 : !singleNodeKinds.includes(target.kind);
+  return target.kind === 'named' ? target.names.length >= 3 : !isSingleNode(target);
 }
 
 /** Coverage points have their own schema below. */

@@ -4,8 +4,13 @@
  * never rounded.
  */
 
-import type { Range } from './types.ts';
 import { quoteValue } from './wording.ts';
+
+/** Inclusive bounds; equal for a fixed value. */
+export interface Range {
+  readonly min: number;
+  readonly max: number;
+}
 
 export type ReadResult<Value> = { readonly value: Value } | Issue;
 

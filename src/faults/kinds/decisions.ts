@@ -1,0 +1,51 @@
+/** The random decisions of one fault. The id of each is that of the fault and a name: `fault crash-leader #3 lasts`. */
+import { isSingleNode, type Target } from '../../scenario/values/targets.ts';
+import type { Range } from '../../scenario/values/units.ts';
+import { uniformBelow } from '../../simulator/random/index.ts';
+import type { FaultContext } from './context.ts';
+import type { FaultTarget } from './control.ts';
+import type { IsEligible } from './target-resolver.ts';
+
+export class FaultDecisions {
+  readonly #context: FaultContext;
+  readonly #prefix: string;
+
+  constructor(context: FaultContext, prefix: string) {
+    this.#context = context;
+    this.#prefix = prefix;
+  }
+
+  idOf(name: string): string {
+    return `${this.#prefix} ${name}`;
+  }
+
+  /** The eligible nodes that the target means now. */
+  nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
+    return this.#context.targets.resolve(target, this.idOf(name), isEligible);
+  }
+
+  /** `draw` turns a random 32-bit word into the value. */
+  value(name: string, defaultValue: number, draw: (word: number) => number): number {
+    return this.#context.simulator.decisions.decide(this.idOf(name), defaultValue, draw);
+  }
+
+  /** Default: 0. */
+  below(name: string, bound: number): number {
+    return this.value(name, 0, (word) => uniformBelow(word, bound));
+  }
+
+  /** Default: the middle of the range. */
+  inRange(name: string, { min, max }: Range): number {
+    return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
+  }
+
+  /** Separate decisions for each node of a group: `… s1 lasts`. */
+  ofNode(target: Target, { name }: FaultTarget): FaultDecisions {
+    return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.idOf(name));
+  }
+}
+
+/** The name of a decision that each node of a group makes separately: `lasts`, or `lasts s1`. */
+export function perNode(name: string, target: Target, node: FaultTarget): string {
+  return isSingleNode(target) ? name : `${name} ${node.name}`;
+}

@@ -1,0 +1,60 @@
+/** Every fault that a rule under `faults:` can inject, and the schema and types that follow from the records. */
+import type { z } from 'zod';
+import { mapping, verbSchema } from '../../scenario/values/fields.ts';
+import { cutSchema, targetSchema } from '../../scenario/values/targets.ts';
+import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../../scenario/values/timing.ts';
+import { clientFaults } from './client.ts';
+import { clockFaults } from './clock.ts';
+import type { FaultKind } from './define.ts';
+import { diskFaults } from './disk.ts';
+import { linkFaults } from './link.ts';
+import { nodeFaults } from './node.ts';
+import { programFaults } from './program.ts';
+import { slowdownFaults } from './slowdown.ts';
+
+export { type FaultClass, faultClasses } from './define.ts';
+
+const records = [
+  ...nodeFaults,
+  ...programFaults,
+  ...clientFaults,
+  ...slowdownFaults,
+  ...clockFaults,
+  ...linkFaults,
+  ...diskFaults,
+];
+
+/** A verb, its `target` or `cut`, and the values of its keys. */
+export type FaultAction = Parameters<(typeof records)[number]['inject']>[0];
+
+/** One entry of `faults:`. */
+export type FaultRule = FaultAction & {
+  readonly timing: Timing;
+  /** Minimum number of these faults; below it the run is vacuous. */
+  readonly atLeast: AtLeast | undefined;
+};
+
+export const faultKinds: readonly FaultKind<FaultAction>[] = records;
+
+export function kindOf({ verb }: FaultAction): FaultKind<FaultAction> {
+  return faultKinds.find((kind) => kind.verb === verb)!;
+}
+
+export function longestFaultUs(action: FaultAction, nodeCount: number): number {
+  return kindOf(action).longestUs?.(action, nodeCount) ?? ('for' in action ? action.for.max : 0);
+}
+
+function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAction>): z.ZodType<FaultRule> {
+  const subject =
+    takes === 'cut' ? cutSchema.describe(`${summary} ${cutSchema.description}`) : targetSchema.describe(summary);
+  const ownKeys = mapping(keys).keyof().options;
+  return mapping({ ...timingKeys, [verb]: subject, ...keys }).transform((parsed, context) => {
+    const input = parsed as TimingInput & Readonly<Record<string, unknown>>;
+    const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));
+    const timing = timingOf(input, context);
+    return { timing, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
+  });
+}
+
+/** One entry of `faults:`. */
+export const faultSchema = verbSchema('a fault', new Map(faultKinds.map((kind) => [kind.verb, ruleSchema(kind)])));

@@ -1,0 +1,84 @@
+/** Faults that slow down running processes. A restart ends each of them. */
+import { quantityRange } from '../../scenario/values/fields.ts';
+import type { Target } from '../../scenario/values/targets.ts';
+import { duration, type Range } from '../../scenario/values/units.ts';
+import { type FaultTarget, isRunning } from './control.ts';
+import { perNode } from './decisions.ts';
+import { defineFault, durationKey, type Injection } from './define.ts';
+import type { IsEligible } from './target-resolver.ts';
+
+export const slowdownFaults = [
+  defineFault({
+    verb: 'slow',
+    summary: 'Each handler of a process takes time, and events queue behind it.',
+    category: 'node',
+    chaosClass: 'clocks',
+    scenario: 'slow-nodes',
+    keys: {
+      cost: costKey('1ms..5ms', 'Time per handler.'),
+      for: durationKey('200ms..2s', 'Time until normal speed.'),
+    },
+    decisions: ['cost', 'lasts'],
+    inject: (action, injection) => slowDown(action, isRunning, injection),
+  }),
+
+  defineFault({
+    verb: 'stop-reading',
+    summary: 'A client receives no packets; its timers and requests continue.',
+    category: 'client',
+    chaosClass: 'network',
+    scenario: 'slow-readers',
+    keys: { for: durationKey('300ms..2s', 'Time until it receives all queued packets at once.') },
+    decisions: ['lasts'],
+    inject: (action, injection) => slowDown(action, isRunningClient, injection),
+  }),
+
+  defineFault({
+    verb: 'slow-reader',
+    summary: 'A client receives its packets one at a time, slowly.',
+    category: 'client',
+    chaosClass: 'network',
+    scenario: 'slow-readers',
+    keys: {
+      cost: costKey('5ms..50ms', 'Time per packet.'),
+      for: durationKey('500ms..3s', 'Time until normal speed.'),
+    },
+    decisions: ['cost', 'lasts'],
+    inject: (action, injection) => slowDown(action, isRunningClient, injection),
+  }),
+];
+
+function costKey(defaultText: string, description: string) {
+  return quantityRange(duration)
+    .refine(({ min }) => min > 0, 'expected at least 1us')
+    .prefault(defaultText)
+    .describe(description);
+}
+
+function isRunningClient(node: FaultTarget): boolean {
+  return isRunning(node) && node.spec.role === 'client';
+}
+
+type Slowdown = { readonly target: Target; readonly for: Range } & (
+  | { readonly verb: 'stop-reading' }
+  | { readonly verb: 'slow' | 'slow-reader'; readonly cost: Range }
+);
+
+function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: Injection): boolean {
+  const { verb, target } = action;
+  const { nodeControl } = context.simulator;
+  const slowed = context.affectedBy(verb);
+  const nodes = draw.nodes(target, (node) => isEligible(node) && slowed.get(node.id) !== node.incarnation);
+  for (const node of nodes) {
+    const { id, incarnation } = node;
+    slowed.set(id, incarnation);
+    if (verb === 'stop-reading') nodeControl.slowDown(id, verb);
+    else nodeControl.slowDown(id, verb, draw.inRange(perNode('cost', target, node), action.cost));
+    context.runAfter(draw.inRange(perNode('lasts', target, node), action.for), () => {
+      if (node.incarnation !== incarnation) return;
+      slowed.delete(id);
+      nodeControl.endSlowdown(id, verb);
+    });
+  }
+  return nodes.length > 0;
+}

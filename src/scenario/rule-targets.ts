@@ -1,0 +1,69 @@
+/**
+ * The targets and events of a fault rule: the nodes that it hits, the sides of its cut, and the events that it waits
+ * for. Each has its path in the entry, for errors.
+ */
+import type { FaultRule } from '../faults/kinds/index.ts';
+import type { Path } from './source.ts';
+import type { CutShape, EventPattern, Target } from './values/targets.ts';
+
+type Replace<Value> = (value: Value, at: Path) => Value;
+
+export function mapTargets(rule: FaultRule, replace: Replace<Target>): FaultRule {
+  const mapped =
+    'cut' in rule
+      ? { ...rule, cut: mapCut(rule.cut, (target, at) => replace(target, [rule.verb, ...at])) }
+      : { ...rule, target: replace(rule.target, [rule.verb]) };
+  return mapEvents(mapped, (event, path) => mapEvent(event, (target, at) => replace(target, [...path, ...at])));
+}
+
+/** Includes the client of `gateway-of`. */
+export function targetsOf(rule: FaultRule): readonly (readonly [Target, at: Path])[] {
+  const found: (readonly [Target, Path])[] = [];
+  mapTargets(rule, (target, at) => {
+    found.push([target, at]);
+    if (target.kind === 'gateway-of') found.push([target.client, [...at, 'gateway-of']]);
+    return target;
+  });
+  return found;
+}
+
+/** The events of `after`, `between` and `release-on`. */
+export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, at: Path])[] {
+  const found: (readonly [EventPattern, Path])[] = [];
+  mapEvents(rule, (event, at) => {
+    found.push([event, at]);
+    return event;
+  });
+  return found;
+}
+
+function mapEvents(rule: FaultRule, replace: Replace<EventPattern>): FaultRule {
+  let { timing } = rule;
+  if (timing.kind === 'after') timing = { ...timing, event: replace(timing.event, ['after']) };
+  if (timing.kind === 'every' && timing.between !== undefined) {
+    const [since, until] = timing.between;
+    timing = { ...timing, between: [replace(since, ['between', 0]), replace(until, ['between', 1])] };
+  }
+  if (!('release-on' in rule)) return { ...rule, timing };
+  return { ...rule, timing, 'release-on': replace(rule['release-on'], ['release-on']) };
+}
+
+function mapEvent(event: EventPattern, replace: Replace<Target>): EventPattern {
+  if ('packet' in event) {
+    return { ...event, from: event.from && replace(event.from, ['from']), to: event.to && replace(event.to, ['to']) };
+  }
+  return event.of === undefined ? event : { ...event, of: replace(event.of, ['name' in event ? 'of' : event.kind]) };
+}
+
+function mapCut(cut: CutShape, replace: Replace<Target>): CutShape {
+  switch (cut.kind) {
+    case 'between':
+      return { ...cut, a: replace(cut.a, ['between', 0]), b: replace(cut.b, ['between', 1]) };
+    case 'one-way':
+      return { ...cut, from: replace(cut.from, ['from']), to: replace(cut.to, ['to']) };
+    case 'zone':
+      return cut;
+    default:
+      return { ...cut, target: replace(cut.target, [cut.kind]) };
+  }
+}

@@ -1,0 +1,134 @@
+/** The keys that every fault has: when it happens, and how often it must. */
+import { NEVER, z } from 'zod';
+import { addIssue, count, mapping, oneOf, quantity, quantityRange } from './fields.ts';
+import { type EventPattern, eventSchema } from './targets.ts';
+import { duration, fraction, type Range } from './units.ts';
+import { quoteValue } from './wording.ts';
+
+/** When a fault happens: once, repeatedly until the chaos ends, or after an event. */
+export type Timing = { readonly kind: 'at'; readonly atUs: number } | RepeatedTiming | TriggeredTiming;
+
+export interface RepeatedTiming {
+  readonly kind: 'every';
+  readonly everyUs: Range;
+  readonly fromUs: number;
+  readonly untilUs: number | undefined;
+  /** An event that enables the fault, and one that disables it. While disabled, the fault is skipped. */
+  readonly between: readonly [EventPattern, EventPattern] | undefined;
+}
+
+export interface TriggeredTiming {
+  readonly kind: 'after';
+  readonly event: EventPattern;
+  /** Earlier events do not count. */
+  readonly fromUs?: number;
+  /** Which of the matching events, from 1. */
+  readonly nth: number;
+  /** How many consecutive matching events trigger the fault, beginning with the nth. */
+  readonly times: number;
+  /** 0: at once, before any process learns of the event. */
+  readonly delayUs: Range;
+}
+
+/** A minimum count, and the fraction of seeds that must reach it. */
+export interface AtLeast {
+  readonly count: number;
+  /** In parts per million of the seeds; 1,000,000 means every one. */
+  readonly ofPpm: number;
+}
+
+/** `fraction.max` is 100%. */
+const inEverySeed: z.ZodType<AtLeast> = count(0, 1_000_000_000).transform((least) => ({
+  count: least,
+  ofPpm: fraction.max,
+}));
+
+const inSomeSeeds: z.ZodType<AtLeast> = mapping({
+  count: count(1, 1_000_000_000).prefault(1).describe('Minimum count.'),
+  of: quantity(fraction)
+    .refine((ppm) => ppm > 0, 'expected a fraction above 0%')
+    .describe('Fraction of seeds that must reach the count.'),
+}).transform((input) => ({ count: input.count, ofPpm: input.of }));
+
+/** `3`: at least 3 with every seed. `{ count: 1, of: 50% }`: at least 1 with half of the seeds. */
+export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) =>
+  typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
+).meta({ id: 'at-least' });
+
+export const timingKeys = {
+  at: quantity(duration).optional().describe('Once, at this virtual time.'),
+  every: quantityRange(duration)
+    .refine((gap) => gap.min > 0, 'expected a gap of at least 1us')
+    .optional()
+    .describe('Repeatedly: the time between one fault and the next, such as 400ms..900ms.'),
+  from: quantity(duration).optional().describe('With every or after: not before this time. Default: 0s.'),
+  until: quantity(duration).optional().describe('With every: not after this time. Default: the end of the chaos.'),
+  between: z
+    .tuple([eventSchema, eventSchema], {
+      error: ({ input }) =>
+        `expected a list of two events, found ${Array.isArray(input) ? `one of ${input.length}` : quoteValue(input)}`,
+    })
+    .optional()
+    .describe('With every: only after the first event, until the second.'),
+  after: eventSchema.optional().describe('After an event of the run: a report, a packet or a sync.'),
+  nth: count(1, 1_000_000).optional().describe('With after: which of these events. Default: the first.'),
+  times: count(1, 1_000_000).optional().describe('With after: after how many of these events. Default: 1.'),
+  wait: quantityRange(duration).optional().describe('With after: the delay. Default: none.'),
+  'at-least': atLeastSchema
+    .optional()
+    .describe('Minimum number of these faults in a run; below it the run is vacuous. Default: 1.'),
+};
+
+export type TimingInput = z.output<z.ZodObject<typeof timingKeys>>;
+
+/** Keys that are allowed with `at`, `every` and `after`. */
+const allowedWith = {
+  at: [],
+  every: ['from', 'until', 'between'],
+  after: ['from', 'nth', 'times', 'wait'],
+} as const;
+
+const remedies = {
+  at: 'at means once, every repeatedly, after means after an event',
+  every: 'every goes with from, until and between',
+  after: 'after goes with from, nth, times and wait',
+};
+
+export function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing {
+  const kind = (['at', 'every', 'after'] as const).find((key) => input[key] !== undefined);
+  if (kind === undefined) {
+    const remedy =
+      'write at: 1s (once), every: 400ms..900ms (repeatedly) or after: { observed: becameLeader } (after an event)';
+    addIssue(context, { problem: 'this fault does not say when it happens', remedy });
+    return NEVER;
+  }
+  const allowed: readonly string[] = [kind, ...allowedWith[kind]];
+  for (const key of new Set(['every', 'after', ...allowedWith.every, ...allowedWith.after] as const)) {
+    if (input[key] === undefined || allowed.includes(key)) continue;
+    addIssue(context, { problem: `"${key}" beside "${kind}"`, remedy: remedies[kind] }, [key], true);
+  }
+  if (input.at !== undefined) {
+    checkCount(input, 1, 'a fault with at: happens once', context);
+    return { kind: 'at', atUs: input.at };
+  }
+  if (input.after !== undefined) {
+    const { nth = 1, times = 1, wait = { min: 0, max: 0 } } = input;
+    checkCount(input, times, `this fault happens at most ${times} times`, context);
+    return { kind: 'after', event: input.after, nth, times, delayUs: wait, ...(input.from && { fromUs: input.from }) };
+  }
+  const fromUs = input.from ?? 0;
+  if (input.until !== undefined && input.until <= fromUs) {
+    addIssue(context, { problem: '"until" is not later than "from"' }, ['until']);
+  }
+  return { kind: 'every', everyUs: input.every as Range, fromUs, untilUs: input.until, between: input.between };
+}
+
+function checkCount(
+  { 'at-least': atLeast }: TimingInput,
+  max: number,
+  why: string,
+  context: z.RefinementCtx<unknown>,
+): void {
+  if (atLeast === undefined || atLeast.count <= max) return;
+  addIssue(context, { problem: `${why}, not ${atLeast.count} times` }, ['at-least']);
+}
