@@ -1,8 +1,10 @@
 /** Parses the commands of `exec:` and of `setup:`. As in make(1), a line goes to the shell only if it needs one. */
 
-import type { Command } from './types.ts';
 import { list, oneOf, text } from './values/fields.ts';
 import { quoteValue } from './values/wording.ts';
+
+/** The name or path of a binary, and its arguments. */
+export type Command = readonly [string, ...string[]];
 
 /** `-e` stops a script at the first command that fails. */
 const shell = ['/bin/sh', '-ec'] as const;

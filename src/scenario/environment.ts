@@ -1,16 +1,5 @@
 /** `network:`, `disk:`, `clocks:` and `limits:`: the environment of a run, without planned faults. */
 import type { z } from 'zod';
-import type {
-  BandwidthPlan,
-  DiskPlan,
-  LatencyPlan,
-  LatencyQuantiles,
-  LinkPlan,
-  NetworkPlan,
-  RegionMember,
-  RegionPlan,
-  RolePair,
-} from './types.ts';
 import {
   addIssue,
   count,
@@ -26,18 +15,38 @@ import {
   scalar,
   sortedKeys,
 } from './values/fields.ts';
+import type { Target } from './values/targets.ts';
 import { duration, fraction, maxDriftPpm, rate, size } from './values/units.ts';
 import { didYouMean, quoteValue } from './values/wording.ts';
 
+/** The latency of packets or disks: the name of a preset, or quantiles in microseconds. */
+export type LatencyPlan = string | Readonly<z.output<typeof quantiles>>;
+
+export type NetworkPlan = Readonly<z.output<typeof networkSchema>>;
+
+/** Latency and random faults of the links between two roles. */
+export type LinkPlan = Readonly<NetworkPlan[RolePair]>;
+
+/** Nodes that share a region. For a node without a region the latency of the link's pair of roles applies. */
+export interface RegionPlan {
+  readonly name: string;
+  /** In the order of the file. A role means all its nodes that no region lists by name. */
+  readonly members: readonly RegionMember[];
+  /** Latencies to other regions. Default: `wan`. */
+  readonly to: readonly { readonly region: string; readonly latency: LatencyPlan }[];
+}
+
+export type RegionMember = Extract<Target, { kind: 'named' | 'all' }>;
+
 const quantileKeys = ['min', 'p50', 'p90', 'p99', 'max'];
 
-const quantiles: z.ZodType<LatencyPlan> = mapping({
+const quantiles = mapping({
   min: quantity(duration).optional().describe('Minimum. Default: half of p50.'),
   p50: quantity(duration).describe('Median.'),
   p90: quantity(duration).describe('90th percentile.'),
   p99: quantity(duration).describe('99th percentile.'),
   max: quantity(duration).describe('Maximum.'),
-}).transform((input, context): LatencyQuantiles => {
+}).transform((input, context) => {
   const min = input.min ?? Math.floor(input.p50 / 2);
   const ascending: readonly (readonly [string, number])[] = [
     ['min', min],
@@ -135,10 +144,13 @@ function readNodeRange(value: string, prefix: string, first: number, last: numbe
   return { value: { kind: 'named', names } as const };
 }
 
-export const rolePairs: readonly RolePair[] = ['client-server', 'gateway-replica', 'server-server'];
+/** The roles at the ends of a link. The first pair that fits applies. */
+export const rolePairs = ['client-server', 'gateway-replica', 'server-server'] as const;
+
+export type RolePair = (typeof rolePairs)[number];
 
 /** For pairs of roles that a file does not name. */
-const defaultLink: LinkPlan = {
+const defaultLink = {
   latency: 'zone',
   lossPpm: 0,
   duplicatePpm: 0,
@@ -191,7 +203,8 @@ function faultFraction(description: string) {
     .describe(`${description}, for all links or by pair of roles.`);
 }
 
-const bandwidth: z.ZodType<BandwidthPlan | undefined> = mapping({
+/** The limit of each link and direction. The queue holds at most `bufferBytes`, or a single packet. */
+const bandwidth = mapping({
   rate: quantity(rate)
     .refine((bytesPerS) => bytesPerS > 0, 'expected more than 0B/s')
     .describe('Bytes per second: 800B/s, 100KiB/s, 1MiB/s.'),
@@ -217,12 +230,12 @@ export const networkSchema = mapping({
     .prefault('plain')
     .describe("encoded: every packet passes through the protocol's codec. plain: packets stay objects."),
   corrupt: faultFraction('Fraction of packets in which one to three bits flip; needs wire: encoded'),
-  bandwidth: perRolePair(bandwidth, undefined, ['rate', 'buffer'])
+  bandwidth: perRolePair<z.output<typeof bandwidth> | undefined>(bandwidth, undefined, ['rate', 'buffer'])
     .optional()
     .describe('Bandwidth of each link and direction: { rate, buffer }, for all links or by pair of roles.'),
   regions: regionsSchema(linkLatency).prefault({}).describe('Regions by name: { nodes, to }.'),
-}).transform((input, context): NetworkPlan => {
-  const plan = (link: RolePair): LinkPlan => ({
+}).transform((input, context) => {
+  const plan = (link: RolePair) => ({
     latency: input.latency.get(link)!,
     lossPpm: input.loss.get(link)!,
     duplicatePpm: input.duplicate.get(link)!,
@@ -272,19 +285,17 @@ export const diskSchema = mapping({
   lie: diskFraction('Fraction of syncs that report success but write nothing.'),
   misdirect: diskFraction('Fraction of writes that go to a wrong offset in the file.'),
   tear: diskFraction('Fraction of unsynced sectors that a power loss leaves half written.'),
-}).transform(
-  (input): DiskPlan => ({
-    latency: input.latency,
-    sectorBytes: input.sector,
-    failReadPpm: input['fail-read'],
-    failWritePpm: input['fail-write'],
-    failSyncPpm: input['fail-sync'],
-    ...(input['max-errors'] !== undefined && { maxErrors: input['max-errors'] }),
-    liePpm: input.lie,
-    misdirectPpm: input.misdirect,
-    tearPpm: input.tear,
-  }),
-);
+}).transform((input) => ({
+  latency: input.latency,
+  sectorBytes: input.sector,
+  failReadPpm: input['fail-read'],
+  failWritePpm: input['fail-write'],
+  failSyncPpm: input['fail-sync'],
+  ...(input['max-errors'] !== undefined && { maxErrors: input['max-errors'] }),
+  liePpm: input.lie,
+  misdirectPpm: input.misdirect,
+  tearPpm: input.tear,
+}));
 
 function diskFraction(description: string) {
   return quantity(fraction).prefault('0%').describe(description);

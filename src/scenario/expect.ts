@@ -4,10 +4,16 @@
  */
 import type { z } from 'zod';
 import { findingKinds } from '../contract/index.ts';
-import type { Expectation } from './types.ts';
 import { keyword, list, mapOf, mapping, oneOf, text } from './values/fields.ts';
 import { atLeastSchema } from './values/timing.ts';
 import { quoteValue } from './values/wording.ts';
+
+/** The expected verdict. */
+export type Expectation =
+  | { readonly kind: 'held' }
+  | { readonly kind: 'stuck' }
+  /** `names` are kinds of findings, such as `lost`, and checked properties, such as `persisted`. */
+  | { readonly kind: 'violated'; readonly names: readonly string[] };
 
 export const atLeastsSchema = mapOf('counts', atLeastSchema);
 

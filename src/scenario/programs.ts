@@ -1,11 +1,13 @@
 /** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
 import { isMap } from 'yaml';
 import type { z } from 'zod';
+import type { FaultRule } from '../faults/kinds/index.ts';
 import { command } from './command.ts';
+import type { NetworkPlan } from './environment.ts';
 import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
-import type { FaultRule, NetworkPlan, ProgramPlan, Target } from './types.ts';
 import { addIssue, count, flag, keyword, list, mapOf, mapping, quantity, sortedKeys, text } from './values/fields.ts';
+import type { Target } from './values/targets.ts';
 import { duration } from './values/units.ts';
 
 /** Reports show this in place of a protocol's name. */
@@ -60,15 +62,27 @@ const programSchema = mapping({
     .describe('Packages with native code that may be loaded, because it only computes.'),
 });
 
+type StatedProgram = z.output<typeof programSchema>;
+
+/** A program that runs on one node, or on several. It has either `run` or `exec`. */
+export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'files' | 'restart' | 'reliable'>> {
+  /** Its host name. */
+  readonly name: string;
+  /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients are `c1`, `c2`, … over all programs. */
+  readonly nodes: readonly string[];
+  /** Paths and contents, in the order of the paths. */
+  readonly files: readonly (readonly [string, string])[];
+  readonly restartUs: number | undefined;
+  readonly isReliable: boolean;
+}
+
 export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs', programSchema)
   .refine((programs) => Object.keys(programs).length > 0, 'expected at least one program, found none')
   .transform((programs, context) => {
     const taken = new Set<string>();
     let clients = 0;
     return sortedKeys(programs).map((name): ProgramPlan => {
-      const { restart, env, files, role, count, reliable, ...program } = programs[name] as z.output<
-        typeof programSchema
-      >;
+      const { restart, env, files, role, count, reliable, ...program } = programs[name]!;
       const isClient = role === 'client';
       const copies = Array.from({ length: count }, (_, nth) => `${name}${nth + 1}`);
       const nodes = isClient ? copies.map(() => `c${++clients}`) : count === 1 ? [name] : copies;

@@ -9,7 +9,6 @@ import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
 import { programDefaults, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
-import type { HealPlan } from './types.ts';
 import {
   count,
   definitions,
@@ -62,7 +61,7 @@ const healSchema = mapping({
     .describe(
       'all: everything is healed, except nodes that never return. quorum: only clients, gateways and a quorum of each shard are healed; all other replicas stay broken or crash, and must not be needed.',
     ),
-}).transform((input): HealPlan => ({ mode: input.mode, withinUs: input.within }));
+}).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
 /** The sections of a file. A missing section counts as empty. */
 export const sections = {

@@ -1,7 +1,6 @@
 /** The `topology:` section: numbers of nodes, rooms and their initial members. */
 import { z } from 'zod';
 import type { RoomSpec } from '../contract/index.ts';
-import type { TopologyPlan } from './types.ts';
 import {
   addIssue,
   count,
@@ -22,7 +21,7 @@ const maxRooms = 10_000;
 const maxMemberships = 10_000_000;
 
 /** A room as the file describes it, before its members are resolved to client numbers. */
-interface RoomInput {
+export interface RoomInput {
   readonly name: string;
   readonly members: MembersInput | undefined;
   /** Path within `rooms`, for errors. */
@@ -119,7 +118,7 @@ const retention = scalar<number>(
 );
 
 /** `topology:` with every member resolved to a client number. */
-export const topologySchema: z.ZodType<TopologyPlan> = mapping({
+export const topologySchema = mapping({
   shards: count(1, 64).prefault(1).describe('Number of shards. Each room belongs to one.'),
   replicas: replicas.prefault(3).describe('Replicas per shard.'),
   gateways: count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
@@ -137,7 +136,7 @@ export const topologySchema: z.ZodType<TopologyPlan> = mapping({
       'Initial members of each room: all, none, skewed (1/n of all clients in the nth room), a number (the first clients), or a list of clients.',
     ),
   retention: retention.prefault('all').describe('Messages that the protocol must keep per room; or all.'),
-}).transform(({ members: defaultMembers, ...input }, context): TopologyPlan => {
+}).transform(({ members: defaultMembers, ...input }, context) => {
   const memberships = input.rooms.reduce(
     (sum, { members = defaultMembers }, nth) => sum + countMembers(members, input.clients, nth + 1),
     0,
@@ -149,7 +148,7 @@ export const topologySchema: z.ZodType<TopologyPlan> = mapping({
   }
   const allClients = firstNumbers(input.clients);
   const seen = new Set<string>();
-  const resolved = input.rooms.map(({ name, members = defaultMembers, path }, nth): RoomSpec => {
+  const resolved: readonly RoomSpec[] = input.rooms.map(({ name, members = defaultMembers, path }, nth): RoomSpec => {
     const at = ['rooms', ...path];
     if (seen.has(name)) addIssue(context, { problem: `the room "${name}" is listed twice` }, at);
     seen.add(name);
@@ -163,6 +162,9 @@ export const topologySchema: z.ZodType<TopologyPlan> = mapping({
   if (resolved.length === 0) addIssue(context, { problem: 'expected at least one room, found none' }, ['rooms']);
   return { ...input, rooms: resolved };
 });
+
+/** `retention` is `Infinity` for `all`. Settings of the protocol may add nodes. */
+export type TopologyPlan = Readonly<z.output<typeof topologySchema>>;
 
 /** The error for a client beyond `topology.clients`. */
 export function unknownClient(client: number, clients: number) {

@@ -1,10 +1,9 @@
 /** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
-import { clientNumbersOf, programPattern } from './programs.ts';
+import { clientNumbersOf, type ProgramPlan, programPattern } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import { anyRoomName, clientNumber } from './topology.ts';
-import type { PlannedOperation, ProgramPlan, WorkloadPlan } from './types.ts';
 import {
   addIssue,
   count,
@@ -31,8 +30,37 @@ type Sender = number | string;
 type Senders = 'even' | 'skewed' | readonly Sender[];
 
 /** The workload as the file states it. `resolveSenders` replaces names of programs by numbers of clients. */
-export interface StatedWorkload extends Omit<WorkloadPlan, 'senders'> {
-  readonly senders: Senders;
+export type StatedWorkload = Readonly<z.output<typeof workloadSchema>>;
+
+export interface WorkloadPlan extends StatedWorkload {
+  /** In a list of clients, 1 is `c1`. */
+  readonly senders: 'even' | 'skewed' | readonly number[];
+}
+
+/** A scripted operation. `node` is a node's name. */
+export interface PlannedOperation {
+  readonly atUs: number;
+  readonly node: string;
+  readonly operation:
+    | PlannedBroadcasts
+    | { readonly kind: 'join' | 'leave'; readonly room: string }
+    | { readonly kind: 'connect' | 'disconnect' }
+    | { readonly kind: 'read'; readonly room: string; readonly from: number; readonly limit: number }
+    | {
+        readonly kind: 'command';
+        readonly name: string;
+        readonly arguments: Readonly<Record<string, string | number | boolean>>;
+      };
+}
+
+/** `count` messages of one client, `everyUs` apart. With `sizeBytes`, their bodies are generated. */
+export interface PlannedBroadcasts {
+  readonly kind: 'broadcast';
+  readonly room: string;
+  readonly text: string;
+  readonly sizeBytes?: number | undefined;
+  readonly count?: number | undefined;
+  readonly everyUs?: number | undefined;
 }
 
 const senderNumber: z.ZodType<Sender> = clientNumber();
@@ -68,19 +96,17 @@ export const workloadSchema = mapping({
     .prefault('10%')
     .describe('Largest fraction of broadcasts that the protocol may refuse. Beyond it the run is vacuous.'),
   membership: count(0, 1_000_000).prefault(0).describe('Number of joins and leaves, spread over the same time.'),
-}).transform(
-  (input): StatedWorkload => ({
-    broadcasts: input.broadcasts,
-    everyUs: input.every,
-    senders: input.senders,
-    sizeBytes: input.size,
-    alphabet: input.alphabet,
-    reads: input.reads,
-    readLimit: input['read-limit'],
-    membership: input.membership,
-    refusedPpm: input.refused,
-  }),
-);
+}).transform((input) => ({
+  broadcasts: input.broadcasts,
+  everyUs: input.every,
+  senders: input.senders,
+  sizeBytes: input.size,
+  alphabet: input.alphabet,
+  reads: input.reads,
+  readLimit: input['read-limit'],
+  membership: input.membership,
+  refusedPpm: input.refused,
+}));
 
 /** Among the senders, the name of a program means all its copies that the topology has. */
 export function resolveSenders(

@@ -58,7 +58,7 @@ export function mapping<Shape extends z.core.$ZodShape>(shape: Shape) {
   });
 }
 
-export function list<Item extends z.ZodType>(noun: string, item: Item) {
+export function list<Item extends z.ZodType>(noun: string, item: Item): z.ZodType<readonly z.output<Item>[]> {
   return z.array(item, { error: (issue) => `expected a list of ${noun}, found ${quoteValue(issue.input)}` });
 }
 
