@@ -113,3 +113,14 @@ describe('a retired node', () => {
     expect(heard.get('1>3')).toBe(110);
   });
 });
+
+it('a standby node is no participant, and heal does not boot it', () => {
+  const { simulator } = testSimulator([silent, silent], { standbyNodes: [2] });
+  simulator.schedule(10, () => {
+    for (const id of [1, 2]) simulator.nodeControl.crash(id);
+    simulator.heal();
+  });
+  simulator.run();
+  expect(simulator.participants.map(({ id }) => id)).toEqual([1]);
+  expect([1, 2].map((id) => simulator.node(id).state)).toEqual(['up', 'down']);
+});
