@@ -24,7 +24,7 @@ import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator
 import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 
 /** Incremented when the format changes. */
-export const failureFormat = 2;
+export const failureFormat = 3;
 
 /** `nodes` are names. */
 export interface FailureViolation extends Omit<Finding, 'nodes'> {

@@ -16,6 +16,7 @@ import {
 } from '../scenario/loader/prepare.ts';
 import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import type { Schedule } from '../simulator/random/index.ts';
+import { decisionSchema, faultIdSchema } from './decision-schema.ts';
 import { type Failure, failureFormat } from './failure.ts';
 
 const countSchema = z.int().nonnegative();
@@ -52,9 +53,9 @@ const operationSchema = z.discriminatedUnion('kind', [
 
 const scheduleSchema = z.strictObject({
   base: z.union([z.literal('defaults'), z.strictObject({ seed: z.string() })]),
-  overrides: z.array(z.strictObject({ decision: z.string(), value: z.union([integerSchema, z.string()]) })),
+  overrides: z.array(z.strictObject({ decision: decisionSchema, value: z.union([integerSchema, z.string()]) })),
   operations: z.array(z.strictObject({ atUs: countSchema, node: z.string(), operation: operationSchema })).optional(),
-  faults: z.array(z.strictObject({ fault: z.string(), when: faultTimeSchema })).optional(),
+  faults: z.array(z.strictObject({ fault: faultIdSchema, when: faultTimeSchema })).optional(),
   healAtUs: countSchema.optional(),
 });
 
@@ -142,7 +143,18 @@ export function failureText(failure: Failure): string {
     schedule: scheduleToJson(failure.schedule),
     ...(found && { found: { ...found, schedule: scheduleToJson(found.schedule) } }),
   };
-  return `${JSON.stringify(json, undefined, 2)}\n`;
+  return `${jsonText(JSON.parse(JSON.stringify(json)), '')}\n`;
+}
+
+/** Indented JSON in which each decision and each fault takes one line. */
+function jsonText(value: unknown, indent: string, isOneLine = false): string {
+  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0) return JSON.stringify(value);
+  const members = Object.entries(value).map(([key, inner]) => {
+    const text = jsonText(inner, `${indent}  `, isOneLine || key === 'decision' || key === 'fault');
+    return Array.isArray(value) ? text : `${JSON.stringify(key)}: ${text}`;
+  });
+  const inside = isOneLine ? ` ${members.join(', ')} ` : `\n${indent}  ${members.join(`,\n${indent}  `)}\n${indent}`;
+  return Array.isArray(value) ? `[${inside}]` : `{${inside}}`;
 }
 
 function scheduleToJson({ operations, ...rest }: Schedule): object {

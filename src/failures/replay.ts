@@ -8,7 +8,7 @@ import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
-import { type Decisions, wildcardPatternOf } from '../simulator/random/index.ts';
+import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
   compressCheckpoints,
@@ -189,18 +189,18 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
   const { schedule } = options;
   const { faults = [], base, overrides } = schedule;
   const made = recordedDecisionIds(simulator.decisions);
-  const unmatched = overrides.filter(({ decision }) => !made.has(decision));
-  const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => fault));
-  const unusedFaults = faults.map(({ fault }) => fault).filter((fault) => !injectedFaults.has(fault));
+  const unmatched = overrides.filter(({ decision }) => !made.has(idOf(decision)));
+  const injectedFaults = new Set(nemesis.injectedFaults.map(({ fault }) => faultName(fault)));
+  const unusedFaults = faults.map(({ fault }) => faultName(fault)).filter((fault) => !injectedFaults.has(fault));
   if (unmatched.length === 0 || base === 'defaults')
-    return [...unmatched.map(({ decision }) => decision), ...unusedFaults];
+    return [...unmatched.map(({ decision }) => idOf(decision)), ...unusedFaults];
   // An override may restore the default where the seed draws something else. Only a run without it shows that.
   const scheduleWithout = { ...schedule, overrides: overrides.filter((override) => !unmatched.includes(override)) };
   const madeWithout = recordedDecisionIds(
     execute({ ...options, schedule: scheduleWithout }, { recordDecisions: true }).simulator.decisions,
   );
   return [
-    ...unmatched.map(({ decision }) => decision).filter((decision) => !madeWithout.has(decision)),
+    ...unmatched.map(({ decision }) => idOf(decision)).filter((decision) => !madeWithout.has(decision)),
     ...unusedFaults,
   ];
 }
@@ -211,5 +211,7 @@ function unusedDecisionsIn(options: RunOptions, { simulator, nemesis }: Executio
  * leader" hit.
  */
 function recordedDecisionIds({ recorded = [], determined = [] }: Decisions): ReadonlySet<string> {
-  return new Set([...recorded, ...determined].flatMap(({ decisionId }) => [decisionId, wildcardPatternOf(decisionId)]));
+  return new Set(
+    [...recorded, ...determined].flatMap(({ decision, decisionId }) => [decisionId, idOf(patternOf(decision))]),
+  );
 }

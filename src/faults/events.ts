@@ -89,6 +89,8 @@ export class Triggers {
 export class EventNames {
   /** The name of the latest event. */
   latest = '';
+  /** That name without its count. */
+  latestSeries = '';
   readonly #nameOf: (node: NodeId) => string;
   readonly #counts = new Map<string, number>();
 
@@ -100,6 +102,7 @@ export class EventNames {
     const words = this.#describe(entry);
     const count = (this.#counts.get(words) ?? 0) + 1;
     this.#counts.set(words, count);
+    this.latestSeries = words;
     this.latest = `${words} #${count}`;
   }
 

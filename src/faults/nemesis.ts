@@ -4,9 +4,16 @@
  */
 
 import type { NodeId } from '../contract/index.ts';
-import type { CutShape, FaultAction, FaultRule, Target } from '../scenario/types.ts';
+import type { CutShape, FaultRule, Target } from '../scenario/types.ts';
 import type { TraceEntry } from '../simulator/index.ts';
-import type { FaultTime, IdTranslation, ScheduledFault } from '../simulator/random/index.ts';
+import {
+  type FaultTime,
+  faultName,
+  type IdTranslation,
+  type RuleId,
+  ruleName,
+  type ScheduledFault,
+} from '../simulator/random/index.ts';
 import { type EventNames, Triggers } from './events.ts';
 import { disconnectedClients } from './kinds/client.ts';
 import { FaultContext, type FaultContextOptions } from './kinds/context.ts';
@@ -33,7 +40,7 @@ export interface NemesisOptions extends FaultContextOptions {
 }
 
 /**
- * The IDs of the decisions about a rule's nth fault begin with `fault LABEL #n`, and end with:
+ * The decisions about each fault are:
  *
  * - `gap`: the time since the previous fault
  * - `delay`: the time since the event that triggered it
@@ -47,7 +54,7 @@ export interface NemesisOptions extends FaultContextOptions {
 export class Nemesis {
   readonly #simulator: SimulatorControl;
   readonly #rules: readonly FaultRule[];
-  readonly #labels: readonly string[];
+  readonly #ruleIds: readonly RuleId[];
   readonly #context: FaultContext;
   readonly #chaosEndUs: number;
   readonly #faultCounts: number[];
@@ -65,12 +72,12 @@ export class Nemesis {
   constructor(options: NemesisOptions) {
     this.#simulator = options.simulator;
     this.#rules = options.rules;
-    this.#labels = ruleLabels(options.rules);
+    this.#ruleIds = ruleIdsOf(options.rules);
     this.#context = new FaultContext(options);
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
     this.#triggers = new Triggers(options.rules, (target, node) => this.#context.targets.matchesTarget(target, node));
-    this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.#labels);
+    this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
   }
@@ -93,7 +100,7 @@ export class Nemesis {
 
   /** The names of the rules, as used in decision IDs. */
   get labels(): readonly string[] {
-    return this.#labels;
+    return this.#ruleIds.map(ruleName);
   }
 
   /** Clients that a fault has disconnected. `Simulator.heal` does not reconnect them. */
@@ -134,7 +141,7 @@ export class Nemesis {
     if (isStartup) return;
     // Save this event's name first: injecting a fault causes newer events.
     const event = this.#eventNames?.latest ?? '';
-    const scheduledName = this.#translate?.(event) ?? event;
+    const scheduledName = this.#translate?.(event, this.#eventNames?.latestSeries ?? '') ?? event;
     this.#context.onEvent(entry);
     if (this.#scheduled === undefined) {
       this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
@@ -221,7 +228,7 @@ export class Nemesis {
     if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
     if (!kind.beginsLater) onBegin();
     this.#injectedFaults.push({
-      fault: `${this.#labels[rule]} #${nth}`,
+      fault: { ...this.#ruleIds[rule]!, nth },
       when,
       atUs: this.#simulator.nowUs,
       after: eventCountBefore,
@@ -234,26 +241,22 @@ export class Nemesis {
   }
 
   #decisionsOf(rule: number, nth: number): FaultDecisions {
-    return new FaultDecisions(this.#context, `fault ${this.#labels[rule]} #${nth}`);
+    return new FaultDecisions(this.#context, { ...this.#ruleIds[rule]!, nth });
   }
 }
 
 /**
- * Stable names for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ones get a
+ * Stable ids for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ones get a
  * number: `crash-leader/2`. The position in the file does not matter, so a new rule changes no other.
  */
-export function ruleLabels(rules: readonly FaultRule[]): readonly string[] {
+export function ruleIdsOf(rules: readonly FaultRule[]): readonly RuleId[] {
   const counts = new Map<string, number>();
   return rules.map((rule) => {
-    const words = ruleLabel(rule);
-    const count = (counts.get(words) ?? 0) + 1;
-    counts.set(words, count);
-    return count === 1 ? words : `${words}/${count}`;
+    const id = { verb: rule.verb, target: 'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target) };
+    const copy = (counts.get(ruleName(id)) ?? 0) + 1;
+    counts.set(ruleName(id), copy);
+    return copy === 1 ? id : { ...id, copy };
   });
-}
-
-function ruleLabel(rule: FaultAction): string {
-  return `${rule.verb}-${'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target)}`;
 }
 
 function cutLabel(cut: CutShape): string {
@@ -303,19 +306,20 @@ export class ScheduledFaults {
   /** @throws Error for a fault of an unknown rule. */
   constructor(faults: readonly ScheduledFault[], labels: readonly string[]) {
     for (const { fault, when } of faults) {
-      const parsed = parseFault(fault, labels);
-      if (parsed === undefined) throw new Error(`fault "${fault}" names no rule of the fault plan`);
-      if ('atUs' in when) this.#timed.push({ atUs: when.atUs, ...parsed });
+      const rule = labels.indexOf(ruleName(fault));
+      const { nth } = fault;
+      if (rule < 0) throw new Error(`fault "${faultName(fault)}" names no rule of the fault plan`);
+      if ('atUs' in when) this.#timed.push({ atUs: when.atUs, rule, nth });
       else {
         const waiting = this.#waiting.get(when.after) ?? [];
-        this.#waiting.set(when.after, [...waiting, { ...parsed, delayUs: when.delayUs }]);
+        this.#waiting.set(when.after, [...waiting, { rule, nth, delayUs: when.delayUs }]);
       }
     }
   }
 
   /** The index of the first fault of an unknown rule; -1 if there is none. */
   static findUnknown(faults: readonly ScheduledFault[], labels: readonly string[]): number {
-    return faults.findIndex(({ fault }) => parseFault(fault, labels) === undefined);
+    return faults.findIndex(({ fault }) => !labels.includes(ruleName(fault)));
   }
 
   /** Whether any fault waits for an event. */
@@ -331,14 +335,4 @@ export class ScheduledFaults {
   onEvent(event: string, node: NodeId, due: OnFaultDue): void {
     for (const { rule, nth, delayUs } of this.#waiting.get(event) ?? []) due(rule, nth, node, delayUs);
   }
-}
-
-/** Splits `crash-leader #3` into its rule and number. */
-function parseFault(
-  fault: string,
-  labels: readonly string[],
-): { readonly rule: number; readonly nth: number } | undefined {
-  const [, label = '', nth] = /^(.*) #([1-9]\d*)$/.exec(fault) ?? [];
-  const rule = labels.indexOf(label);
-  return rule < 0 ? undefined : { rule, nth: Number(nth) };
 }

@@ -107,7 +107,7 @@ export interface ExecutionOptions {
   /** Records the decisions that differ from their defaults, and the events that faults waited for. */
   readonly recordDecisions?: boolean;
   /** An `IdTranslation` for decisions and events, which also gets the virtual time. */
-  readonly translateAt?: ((id: string, nowUs: number) => string) | undefined;
+  readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
   /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */

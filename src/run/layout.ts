@@ -9,11 +9,11 @@ import {
   roles,
   type Topology,
 } from '../contract/index.ts';
-import { ruleLabels, ScheduledFaults } from '../faults/index.ts';
+import { ruleIdsOf, ScheduledFaults } from '../faults/index.ts';
 import { type Scenario, targetsOf } from '../scenario/index.ts';
 import type { SystemLayout, SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../simulator/index.ts';
-import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
+import { faultName, ruleName, type Schedule, type TimedOperation } from '../simulator/random/index.ts';
 
 /**
  * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` is a key path in the scenario
@@ -257,10 +257,10 @@ export function resolveOperations(
 
 /** @throws ScheduleError for a fault of an unknown rule. */
 export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario['faults']): void {
-  const labels = ruleLabels(rules);
+  const labels = ruleIdsOf(rules).map(ruleName);
   const unknown = ScheduledFaults.findUnknown(faults, labels);
   if (unknown < 0) return;
   const rulesAre = labels.length === 0 ? 'it has none' : `its rules are ${labels.join(', ')}`;
-  const message = `fault "${faults[unknown]?.fault}" of the schedule names no rule of the fault plan; ${rulesAre}`;
+  const message = `fault "${faultName(faults[unknown]!.fault)}" of the schedule names no rule of the fault plan; ${rulesAre}`;
   throw new ScheduleError(message, ['faults', unknown, 'fault']);
 }

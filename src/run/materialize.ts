@@ -1,12 +1,16 @@
 /** Turns the run of a seed into a schedule that lists its faults, operations and decisions, and so can be edited. */
-import type { Schedule, ScheduledOperation } from '../simulator/random/index.ts';
+import { type Decision, idOf, type Schedule, type ScheduledOperation } from '../simulator/random/index.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
 
 /**
  * Decisions about when faults happen, and about the workload. A schedule that lists faults and operations does not need
  * them.
  */
-const replacedDecisions = [/^fault .* #\d+ (gap|delay|happens)$/, /^(broadcast|read|membership) #\d+ /] as const;
+function isReplaced(decision: Decision): boolean {
+  return (
+    decision.about === 'workload' || (decision.about === 'fault' && ['gap', 'delay', 'happens'].includes(decision.what))
+  );
+}
 
 /**
  * A schedule for the same run that needs no seed. It lists every fault and operation with its time, and every other
@@ -21,12 +25,13 @@ export function materializeExecution({ simulator, nemesis, operations, chaosEndU
   // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;
   // An override may fix many decisions by a wildcard `pattern`. These collapse into that one override again.
-  const values = new Map(
-    [...recorded, ...determined].map(({ decisionId, pattern = decisionId, value }) => [pattern, value]),
+  const byId = new Map(
+    [...recorded, ...determined].map(({ decision, decisionId, pattern, value }) => [
+      pattern === undefined ? decisionId : idOf(pattern),
+      { decision: pattern ?? decision, value },
+    ]),
   );
-  const overrides = [...values]
-    .filter(([decisionId]) => !replacedDecisions.some((replaced) => replaced.test(decisionId)))
-    .map(([decision, value]) => ({ decision, value }));
+  const overrides = [...byId.values()].filter(({ decision }) => !isReplaced(decision));
   const nameOf = (id: number) => simulator.nodes[id]?.name ?? '';
   return {
     base: 'defaults',

@@ -45,7 +45,7 @@ interface PlanOptions extends InstanceOptions {
 interface DecisionOptions {
   readonly nowUs: () => number;
   readonly recordDecisions?: boolean;
-  readonly translateAt?: ((id: string, nowUs: number) => string) | undefined;
+  readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
 }
 
 /** @throws SetupError when protocol, scenario and schedule do not fit each other. */
@@ -64,7 +64,7 @@ export function planRun(
   const topology = topologyOf(scenario, system);
   const layout = buildNodeLayout(system, topology, setupMs);
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
-  const translate = translateAt && ((id: string) => translateAt(id, nowUs()));
+  const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
   checkNodeNames(scenario, layout);
   checkCommands(scenario, layout, system);

@@ -451,9 +451,8 @@ function excludedFromShard(shard: number, options: HealQuorumOptions): readonly 
     const isDispensable = (id: NodeId) => quorum.includes(id) && status.isQuorum(without(id), shard);
     const defaultId = [...unhealthy, ...healthy].find(isDispensable);
     if (defaultId === undefined) return remaining.filter((id) => !quorum.includes(id));
-    const decisionId = `heal quorum of ${shard} without${nth === 1 ? '' : ` ${nth}`}`;
     const drawnId = simulator.decisions.decideNode(
-      decisionId,
+      { about: 'heal', shard, nth },
       (randomWord) => replicas[uniformBelow(randomWord, replicas.length)]?.id ?? 0,
     );
     const from = replicas.findIndex(({ id }) => id === drawnId);

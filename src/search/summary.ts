@@ -7,7 +7,6 @@
 import { getOrCreate } from '../contract/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { elementsOf } from '../failures/shrink/elements.ts';
-import { faultCounterNames } from '../faults/index.ts';
 import { type Batch, type FailureReport, type RunResult, signatureOf } from '../run/index.ts';
 import type { RecordedFailure, RunRecord } from './batch/records.ts';
 import { batchOf, eventsToFailure, unexpectedSignature } from './batch/records.ts';
@@ -252,16 +251,7 @@ export function distinctCounterexamples(recorded: readonly RecordedFailure[]): r
 /** The kinds of elements that a failure needs, without numbers, nodes and times. */
 function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
   const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
-  return [...new Set(elements.map((element) => elementKindOf(element.category)))].sort().join(', ');
-}
-
-/** For a fault, its kind (`crash`) at the start of its label. Otherwise the label without numbers. */
-function elementKindOf(label: string): string {
-  const faultKinds = faultCounterNames.filter((name) => label === name || label.startsWith(`${name}-`));
-  return (
-    faultKinds.reduce((longest, name) => (name.length > longest.length ? name : longest), '') ||
-    label.replace(/\b\d+\b/g, 'n')
-  );
+  return [...new Set(elements.map(({ fault, category }) => fault?.verb ?? category))].sort().join(', ');
 }
 
 /** The coverage points that a protocol reached in all its scenarios. */

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { replay, type SimulateOptions, shrink, simulate } from '../../src/api/index.ts';
 import { protocolTemplate } from '../../src/cli/commands/init.ts';
 import { signatureOf } from '../../src/run/index.ts';
+import { ruleName } from '../../src/simulator/random/index.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 function firstViolation(scenario: Parameters<typeof simulate>[0], property: string, options: SimulateOptions = {}) {
@@ -29,7 +30,7 @@ it('a failure has the drawn scenario, and shrinking takes its lines away', () =>
   expect(run.failure()?.scenario).toEqual(run.generatedScenario);
   const small = shrink(run);
   expect(replay(small).outcome).toBe('reproduced');
-  const usedRules = new Set(small.schedule.faults?.map(({ fault }) => fault.split(' ')[0]));
+  const usedRules = new Set(small.schedule.faults?.map(({ fault }) => ruleName(fault)));
   expect(small.scenario.faults).toHaveLength(usedRules.size);
   for (const key of ['chaos', 'at-least']) expect(small.scenario).not.toHaveProperty(key);
   expect(Object.keys(small.scenario.settings ?? {}).length).toBeLessThanOrEqual(

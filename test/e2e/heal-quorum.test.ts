@@ -17,7 +17,10 @@ function failureWith(...acts: readonly string[]): string | undefined {
     'heal.within=20s',
     `faults=[${faults.join(', ')}]`,
   ]);
-  const schedule = { ...scheduleOfSeed('1'), overrides: [{ decision: 'heal quorum of 1 without', value: 's1r1' }] };
+  const schedule = {
+    ...scheduleOfSeed('1'),
+    overrides: [{ decision: { about: 'heal', shard: 1, nth: 1 } as const, value: 's1r1' }],
+  };
   const result = run({ scenario, system: protocolSystem(rooms), schedule });
   expect(result.unmet).toEqual([]);
   return signatureOf(result);
@@ -40,8 +43,8 @@ it('spare replicas are no quorum, also before the first entry is on a disk', () 
     'faults=[]',
   ]);
   const overrides = [
-    { decision: 'heal quorum of 1 without', value: 's1r2' },
-    { decision: 'heal quorum of 1 without 2', value: 's1r3' },
+    { decision: { about: 'heal', shard: 1, nth: 1 } as const, value: 's1r2' },
+    { decision: { about: 'heal', shard: 1, nth: 2 } as const, value: 's1r3' },
   ];
   const schedule = { base: 'defaults', overrides, healAtUs: 0 } as const;
   expect(signatureOf(run({ scenario, system: protocolSystem(rooms), schedule }))).toBeUndefined();

@@ -1,8 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { packetDecisionKinds } from '../../src/simulator/random/decision-id.ts';
-import { Decisions, PacketDecisionKind, type Schedule, scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import {
+  type Decision,
+  Decisions,
+  idOf,
+  PacketDecisionKind,
+  packetDecisionKinds,
+  packetName,
+  type Schedule,
+  scheduleOfSeed,
+} from '../../src/simulator/random/index.ts';
 import { OccurrenceCounter } from '../../src/simulator/random/packet-decisions.ts';
+import { overrideOf } from '../support/decisions.ts';
 import { runs } from './runs.ts';
 
 const nameOf = (node: number) => `n${node}`;
@@ -63,14 +72,15 @@ function decideAll(
       const word = decisions.packets.word(decisionKind);
       const drawn = word % 3 === 0 ? plainOf(decisionKind) : word;
       values.set(
-        `${decisions.packets.packetId()} ${name}`,
+        `${packetName(decisions.packets.packetId())} ${name}`,
         decisions.packets.resolve(decisionKind, plainOf(decisionKind), drawn),
       );
     });
-    const decisionId = `crash after ${decisions.packets.packetId()}`;
+    const name = packetName(decisions.packets.packetId());
+    const decision: Decision = { about: 'random', node: 'n1', incarnation: 1, name, nth: 1 };
     values.set(
-      decisionId,
-      decisions.decide(decisionId, 1, (word) => (word % 3 === 0 ? 1 : word)),
+      idOf(decision),
+      decisions.decide(decision, 1, (word) => (word % 3 === 0 ? 1 : word)),
     );
   }
   return { values, decisions };
@@ -128,7 +138,7 @@ describe('decisions', () => {
         for (const [decisionId, value] of values) {
           const decisionKind = packetDecisionKinds.findLast((name) => decisionId.endsWith(` ${name}`));
           expect(value).toBe(
-            decisionId.startsWith('crash') || decisionKind === undefined
+            decisionId.startsWith('random') || decisionKind === undefined
               ? 1
               : plainOf(packetDecisionKinds.indexOf(decisionKind)),
           );
@@ -149,7 +159,7 @@ describe('decisions', () => {
           const base = plain ? 'defaults' : { seed };
           const { values } = decideAll({ base, overrides: [] }, packets);
           const decision = [...values.keys()][which % values.size] as string;
-          const overridden = decideAll({ base, overrides: [{ decision, value: 7_000_000_007 }] }, packets).values;
+          const overridden = decideAll({ base, overrides: [overrideOf(decision, 7_000_000_007)] }, packets).values;
           expect(overridden).toEqual(new Map(values).set(decision, 7_000_000_007));
         },
       ),
@@ -165,7 +175,7 @@ describe('decisions', () => {
           expect(values.get(decisionId)).toBe(value);
           expect(value).not.toBe(defaultValue);
         }
-        const overrides = recorded.map(({ decisionId, value }) => ({ decision: decisionId, value }));
+        const overrides = recorded.map(({ decision, value }) => ({ decision, value }));
         const again = decideAll({ base: 'defaults', overrides }, packets);
         expect(again.values).toEqual(values);
         expect(again.decisions.recorded).toEqual(recorded);
@@ -175,7 +185,7 @@ describe('decisions', () => {
           ([decisionId, value]) => values.get(decisionId) !== value,
         );
         expect(differing.map(([decisionId]) => decisionId)).toEqual(
-          overrides.slice(0, 1).map(({ decision }) => decision),
+          overrides.slice(0, 1).map(({ decision }) => idOf(decision)),
         );
       }),
     );

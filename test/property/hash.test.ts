@@ -67,9 +67,15 @@ function* families(length: number): Generator<[label: string, words: Uint32Array
   ];
   yield ['names', fill((n) => hashText(`c${n}`))];
   const base = new Decisions({ base: 'defaults', overrides: [] }, { nameOf });
-  yield ['plain words', fill((n) => base.word(`random s1 election #${n}`))];
+  yield [
+    'plain words',
+    fill((n) => base.word({ about: 'random', node: 's1', incarnation: 1, name: 'election', nth: n })),
+  ];
   const spelled = new Decisions(scheduleOfSeed('1'), { nameOf });
-  yield ['decision IDs', fill((n) => spelled.decide(`crash #${n}`, -1, (word) => word))];
+  yield [
+    'decision IDs',
+    fill((n) => spelled.decide({ about: 'workload', operation: 'read', nth: n, what: 'at' }, -1, (word) => word)),
+  ];
 }
 
 /** The number that undoes multiplication by an odd one, modulo 2^32: Newton's steps double the right bits. */

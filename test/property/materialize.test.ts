@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../../src/api/index.ts';
 import { materialize, protocolSystem, type RunOptions, run } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
-import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { idOf, scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { faultOf, overrideOf } from '../support/decisions.ts';
 import { prepareText } from '../support/failures.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 import { isThorough } from './runs.ts';
@@ -79,10 +80,7 @@ describe('a materialized schedule', () => {
 
   it('lists a default value that is an exception to its pattern', () => {
     const options = optionsOf('flaky-network', '7', ['topology.gateways=1', 'workload.broadcasts=20']);
-    const overrides = [
-      { decision: 'send c1>gw1 hello * loss', value: 1 },
-      { decision: 'send c1>gw1 hello #1 loss', value: 0 },
-    ];
+    const overrides = [overrideOf('send c1>gw1 hello * loss', 1), overrideOf('send c1>gw1 hello #1 loss', 0)];
     const schedule: Schedule = { ...materialize(options), overrides };
     const all = run({ ...options, schedule: { ...schedule, overrides: overrides.slice(0, 1) } });
     const [first, told] = [run({ ...options, schedule }), materialize({ ...options, schedule })];
@@ -95,7 +93,7 @@ describe('a materialized schedule', () => {
     const schedule = materialize(options);
     const byId = ({ overrides = [], ...rest }: Schedule) => ({
       ...rest,
-      overrides: new Map(overrides.map(({ decision, value }) => [decision, value])),
+      overrides: new Map(overrides.map(({ decision, value }) => [idOf(decision), value])),
     });
     expect(byId(materialize({ ...options, schedule }))).toEqual(byId(schedule));
   });
@@ -124,7 +122,7 @@ describe('a materialized schedule', () => {
   it('rejects a fault of an unknown rule, and an operation of an unknown node', () => {
     const options = optionsOf('partition', '1');
     const schedule = materialize(options);
-    const faults = [{ fault: 'crash-nobody #1', when: { atUs: 5 } }];
+    const faults = [{ fault: faultOf('crash-nobody #1'), when: { atUs: 5 } }];
     expect(() => run({ ...options, schedule: { ...schedule, faults } })).toThrow(
       'fault "crash-nobody #1" of the schedule names no rule of the fault plan',
     );

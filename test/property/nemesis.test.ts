@@ -9,6 +9,7 @@ import type { Schedule } from '../../src/api/index.ts';
 import { protocolSystem, type RunOptions, recordedDecisions, run } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { overrideOf } from '../support/decisions.ts';
 import { shipped } from '../support/shipped.ts';
 import { runs } from './runs.ts';
 
@@ -52,7 +53,7 @@ describe('faults of the nemesis', () => {
         const happening = [...whole.keys()].filter((decisionId) => decisionId.endsWith(' happens'));
         const decision = happening[which % happening.length] as string;
         const act = decision.slice(0, -' happens'.length);
-        const less = faultsOf({ ...scheduleOfSeed(String(seed)), overrides: [{ decision, value: 0 }] });
+        const less = faultsOf({ ...scheduleOfSeed(String(seed)), overrides: [overrideOf(decision, 0)] });
         expect(
           [...less.keys()].filter((decisionId) => decisionId.startsWith(`${act} `) && !decisionId.endsWith(' gap')),
         ).toEqual([]);
@@ -71,8 +72,8 @@ describe('faults of the nemesis', () => {
     fc.assert(
       fc.property(fc.nat(1_000), (seed) => {
         const schedule = scheduleOfSeed(String(seed));
-        const overrides = recordedDecisions(options(schedule)).map(({ decisionId, value }) => ({
-          decision: decisionId,
+        const overrides = recordedDecisions(options(schedule)).map(({ decision, value }) => ({
+          decision,
           value,
         }));
         expect(overrides.length).toBeGreaterThan(100);

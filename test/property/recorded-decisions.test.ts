@@ -5,6 +5,7 @@ import { protocolSystem, type RunOptions, recordedDecisions, run } from '../../s
 import { registry } from '../../src/scenario/loader/registry.ts';
 import type { RecordedDecision } from '../../src/simulator/random/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { overrideOf } from '../support/decisions.ts';
 import { shipped } from '../support/shipped.ts';
 import { runs } from './runs.ts';
 
@@ -47,7 +48,7 @@ describe('a run', () => {
     fc.assert(
       fc.property(cases, ({ scenario, seed }) => {
         const original = optionsFor(scenario, scheduleOfSeed(seed));
-        const overrides = recordedDecisions(original).map(({ decisionId, value }) => ({ decision: decisionId, value }));
+        const overrides = recordedDecisions(original).map(({ decision, value }) => ({ decision, value }));
         const told = optionsFor(scenario, { base: 'defaults', overrides });
         expect(run(told).digest).toBe(run(original).digest);
       }),
@@ -60,7 +61,7 @@ describe('a run', () => {
       fc.property(cases, fc.nat(), ({ scenario, seed }, pick) => {
         const all = recordedDecisions(optionsFor(scenario, scheduleOfSeed(seed)));
         const suppressed = all[pick % all.length] as RecordedDecision;
-        const overrides = [{ decision: suppressed.decisionId, value: suppressed.defaultValue }];
+        const overrides = [{ decision: suppressed.decision, value: suppressed.defaultValue }];
         const others = recordedDecisions(optionsFor(scenario, { base: { seed }, overrides }));
         const values = new Map(all.map(({ decisionId, value }) => [decisionId, value]));
         for (const { decisionId, value } of others) {
@@ -82,7 +83,9 @@ describe('a run', () => {
       for (const decision of [...values.keys()]
         .filter((decisionId) => /^fault .*leader.* happens$/.test(decisionId))
         .slice(0, 4)) {
-        const others = recordedDecisions(optionsFor(scenario, { base: { seed }, overrides: [{ decision, value: 0 }] }));
+        const others = recordedDecisions(
+          optionsFor(scenario, { base: { seed }, overrides: [overrideOf(decision, 0)] }),
+        );
         const changed = others.filter(
           ({ decisionId, value }) => values.has(decisionId) && values.get(decisionId) !== value,
         );

@@ -55,7 +55,7 @@ describe('a workload', () => {
       fc.property(cases, fc.string(), (one, seed) => {
         const { operations, recorded } = planned(one, { base: { seed }, overrides: [] });
         expect(planned(one, { base: { seed }, overrides: [] }).operations).toEqual(operations);
-        const overrides = recorded.map(({ decisionId, value }) => ({ decision: decisionId, value }));
+        const overrides = recorded.map(({ decision, value }) => ({ decision, value }));
         expect(planned(one, { base: 'defaults', overrides }).operations).toEqual(operations);
       }),
     );
@@ -67,7 +67,7 @@ describe('a workload', () => {
         const { recorded } = planned(one, { base: { seed }, overrides: [] });
         const chosen = recorded[which % recorded.length];
         fc.pre(chosen !== undefined);
-        const override = { decision: chosen.decisionId, value: otherwise ?? chosen.defaultValue };
+        const override = { decision: chosen.decision, value: otherwise ?? chosen.defaultValue };
         const changed = planned(one, { base: { seed }, overrides: [override] });
         const others = (all: readonly RecordedDecision[]) =>
           all

@@ -11,8 +11,9 @@ import { protocolSystem } from '../../src/run/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { Sealer } from '../../src/simulator/digest/seal.ts';
 import type { TraceEntry } from '../../src/simulator/engine/trace.ts';
-import { packetId } from '../../src/simulator/random/decision-id.ts';
+import { packetName } from '../../src/simulator/random/decision.ts';
 import { hashText, scheduleOfSeed, uniformBelow } from '../../src/simulator/random/index.ts';
+import { overrideOf } from './decisions.ts';
 import { shipped } from './shipped.ts';
 
 /** What remains of the faults of one run. */
@@ -58,7 +59,7 @@ function remains(subject: Pick<RunOptions, 'scenario' | 'system'>, seed: string)
   const whole = faultsOf({ ...subject, schedule: scheduleOfSeed(seed) });
   const decisionIds = [...whole.faults.keys()];
   const taken = decisionIds[uniformBelow(hashText(`which of ${seed}`) >>> 0, decisionIds.length)] as string;
-  const overrides = [{ decision: taken, value: whole.faults.get(taken)?.plain ?? 0 }];
+  const overrides = [overrideOf(taken, whole.faults.get(taken)?.plain ?? 0)];
   const less = faultsOf({ ...subject, schedule: { ...scheduleOfSeed(seed), overrides } });
   const fractionOf = (others: readonly string[]) => {
     const same = others.filter((decisionId) => less.faults.get(decisionId)?.hit === whole.faults.get(decisionId)?.hit);
@@ -114,10 +115,11 @@ function contentsOf(sent: readonly TraceEntry[], { system }: RunOptions, nameOf:
   for (const { node, other, detail } of sent) {
     const packet = detail as AnyPacket;
     const key = system.codec?.key?.(packet);
-    const like = packetId(nameOf(node), nameOf(other), packet.kind, key, 0);
+    const id = { from: nameOf(node), to: nameOf(other), kind: packet.kind, key };
+    const like = packetName({ ...id, nth: 0 });
     const occurrence = (occurrences.get(like) ?? 0) + 1;
     occurrences.set(like, occurrence);
-    const decisionId = packetId(nameOf(node), nameOf(other), packet.kind, key, occurrence);
+    const decisionId = packetName({ ...id, nth: occurrence });
     contents.set(decisionId, sealer.seal(packet));
   }
   return contents;

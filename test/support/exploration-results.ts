@@ -3,6 +3,7 @@
 import type { RunResult } from '../../src/api/index.ts';
 import type { RecordedFailure, RunRecord } from '../../src/search/batch/records.ts';
 import type { ExplorationResults, TestCase } from '../../src/search/results.ts';
+import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
 
 export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
@@ -63,7 +64,11 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
   const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
   const signature = `${property}/${check}`;
   const shrunk = acts && {
-    schedule: { base: 'defaults' as const, overrides: [], faults: acts.map((fault) => ({ fault, when: { atUs: 1 } })) },
+    schedule: {
+      base: 'defaults' as const,
+      overrides: [],
+      faults: acts.map((name) => ({ fault: faultOf(name), when: { atUs: 1 } })),
+    },
     counterexample: {
       elements: acts.map((act) => ({ kind: 'fault' as const, description: `${act} happens`, resultWithout: 'held' })),
       sizeBeforeShrinking: 120,
@@ -79,7 +84,7 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     groupKey: `${testCase} ${signature}`,
     events: event,
     failure: {
-      format: 2,
+      format: 3,
       toolVersion: 'tutti 0.1.0',
       scenario: { name: 'leader-crash' },
       fingerprint: '0123456789abcdef',

@@ -5,6 +5,7 @@ import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
 import { run } from '../../src/run/index.ts';
 import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
+import { faultName, isOfFault } from '../../src/simulator/random/index.ts';
 import { failing, prepareText } from './failures.ts';
 
 /**
@@ -46,12 +47,14 @@ function less({ faults = [], operations = [], overrides, ...rest }: Schedule): r
   const gone = <Item>(items: readonly Item[], place: number) => items.filter((_, nth) => nth !== place);
   return [
     ...faults.map(({ fault }, nth) => {
-      const others = overrides.filter(({ decision }) => !decision.startsWith(`fault ${fault} `));
+      const others = overrides.filter(
+        ({ decision }) => !('fault' in decision && faultName(decision.fault) === faultName(fault)),
+      );
       return { ...rest, faults: gone(faults, nth), operations, overrides: others };
     }),
     ...operations.map((_, nth) => ({ ...rest, faults, operations: gone(operations, nth), overrides })),
     ...overrides.flatMap(({ decision }, nth) =>
-      decision.startsWith('fault ') ? [] : [{ ...rest, faults, operations, overrides: gone(overrides, nth) }],
+      isOfFault(decision) ? [] : [{ ...rest, faults, operations, overrides: gone(overrides, nth) }],
     ),
   ];
 }

@@ -35,7 +35,7 @@ export class TestNetwork {
         setTimer: (name, delayUs, fire) => this.after(delayUs, fire, `${id} ${name}`),
         clearTimer: (name) => this.#due.delete(`${id} ${name}`),
         monotonicUs: () => this.nowUs,
-        decide: (_name, draw) => (this.nextWord === undefined ? 0 : draw(this.nextWord())),
+        decide: (_name, _connection, draw) => (this.nextWord === undefined ? 0 : draw(this.nextWord())),
       },
       hosts: this.#hosts,
       socketFiles: { create: () => ({ errno: 'EROFS' }), find: () => ({ errno: 'ENOENT' }) },

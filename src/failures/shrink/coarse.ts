@@ -2,6 +2,8 @@
  * The first passes of the shrinker remove categories of elements, fault rules, and spans of time. The passes that gain
  * most per run come first.
  */
+
+import { faultName } from '../../simulator/random/index.ts';
 import { type ScheduleElement, withoutElements } from './elements.ts';
 import type { Shrinker } from './shrinker.ts';
 
@@ -110,7 +112,7 @@ export function categoriesOf({ elements }: Shrinker, ...kinds: readonly Schedule
 /** The times of all faults and operations, ascending. */
 function plannedTimesUs({ failing: { schedule, timesUs } }: Shrinker): number[] {
   const { faults = [], operations = [] } = schedule;
-  const all = [...faults.map(({ fault }) => timesUs.get(fault) ?? 0), ...operations.map(({ atUs }) => atUs)];
+  const all = [...faults.map(({ fault }) => timesUs.get(faultName(fault)) ?? 0), ...operations.map(({ atUs }) => atUs)];
   return all.sort((a, b) => a - b);
 }
 

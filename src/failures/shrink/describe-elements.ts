@@ -4,6 +4,14 @@ import { isTcpPacket } from '../../report/timeline/mentions.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
+import {
+  type Decision,
+  type DiskDecision,
+  faultName,
+  idOf,
+  type PacketDecision,
+  packetName,
+} from '../../simulator/random/index.ts';
 import { elementOf, operationName, type ScheduleElement } from './elements.ts';
 import { traceUntilHeal } from './shrinker.ts';
 import type { Candidate, FailingCandidate } from './trials.ts';
@@ -25,8 +33,9 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
     // A burst has no event of its own.
-    const description = effects.join(', ') || fault.replace(/^burst-([^/ ]+).*/, 'a burst of messages from $1');
-    descriptions.set(fault, `${description} (${formatDuration(atUs)})`);
+    const description =
+      effects.join(', ') || (fault.verb === 'burst' ? `a burst of messages from ${fault.target}` : faultName(fault));
+    descriptions.set(faultName(fault), `${description} (${formatDuration(atUs)})`);
   }
   const describeOperation = (name: string, client: string, detail: Operation, atUs: number) => {
     const entry = { event: 0, cause: 0, atUs, node: 1, other: 0, what: 'operation', detail } as const;
@@ -40,7 +49,7 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
   // Several overrides may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
-    if (element !== undefined && !descriptions.has(element.name))
+    if (!descriptions.has(element.name))
       descriptions.set(
         element.name,
         (segments && describeOfProgram(decision, value, segments)) ?? describeDecision(decision, value),
@@ -49,34 +58,35 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
   return ({ name }) => descriptions.get(name) ?? name;
 }
 
-/** The TCP segments that were sent, by the prefix of their decisions' ids: `send c1>server data 2.1 #9`. */
+/** The TCP segments that were sent, by `packetName`: `send c1>server data 2.1 #9`. */
 function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): ReadonlyMap<string, string> {
   const counts = new Map<string, number>();
   const segments = new Map<string, string>();
   for (const { what, node, other, detail } of entries) {
     if (what !== 'send' || !isTcpPacket(detail)) continue;
     const { kind, connection, summary } = detail;
-    const stream = `send ${nodeName(node)}>${nodeName(other)} ${kind} ${connection}`;
+    const packet = { from: nodeName(node), to: nodeName(other), kind, key: connection };
+    const stream = `${node} ${other} ${kind} ${connection}`;
     const nth = (counts.get(stream) ?? 0) + 1;
     counts.set(stream, nth);
-    segments.set(`${stream} #${nth}`, `the packet "${summary}" from ${nodeName(node)} to ${nodeName(other)}`);
+    segments.set(packetName({ ...packet, nth }), `the packet "${summary}" from ${packet.from} to ${packet.to}`);
   }
   return segments;
 }
 
 /** Undefined if the decision has the same meaning as for a protocol. */
 function describeOfProgram(
-  decision: string,
+  decision: Decision,
   value: number | string,
   segments: ReadonlyMap<string, string>,
 ): string | undefined {
-  const [, packetId = '', decisionKind = ''] = /^(send .+ #\d+) ([^#]+)$/.exec(decision) ?? [];
-  const segment = segments.get(packetId);
-  if (segment !== undefined) return describePacketDecision(segment, decisionKind, value);
-  const [, node, name] = /^(?:kernel|random) (\S+)\/\d+ (\S+) /.exec(decision) ?? [];
+  if (decision.about === 'packet') {
+    const segment = segments.get(packetName(decision));
+    return segment && describePacketDecision(segment, decision.what, value);
+  }
+  if (decision.about !== 'kernel' && decision.about !== 'random') return undefined;
+  const { node, name } = decision;
   switch (name) {
-    case undefined:
-      return undefined;
     case 'join':
       return `TCP on ${node} puts consecutive writes into one packet`;
     case 'split':
@@ -90,51 +100,38 @@ function describeOfProgram(
   }
 }
 
-/**
- * Describes a decision from its id, such as `send s1>s3 append #1 loss`. The last words are its `decisionKind`. A
- * pattern (an id with `*`) describes all decisions that it matches.
- */
-function describeDecision(decision: string, value: number | string): string {
-  const packet = /^send (\S+)>(\S+) (.+) (?:#(\d+)|\*) ([^#*]+)$/.exec(decision);
-  if (packet !== null) {
-    const [, from, to, what, nth, decisionKind = ''] = packet;
-    const which = nth === undefined || nth === '1' ? '' : ` (the ${ordinal(Number(nth))})`;
-    return describePacketDecision(
-      `${nth === undefined ? 'every ' : ''}${what} from ${from} to ${to}${which}`,
-      decisionKind,
-      value,
-    );
+/** A pattern describes all decisions that it matches. */
+function describeDecision(decision: Decision, value: number | string): string {
+  switch (decision.about) {
+    case 'packet': {
+      const { from, to, kind, key, nth, what } = decision;
+      const packet = `${key === undefined ? kind : `${kind} ${key}`} from ${from} to ${to}`;
+      if (nth === '*') return describePacketDecision(`every ${packet}`, what, value);
+      return describePacketDecision(nth === 1 ? packet : `${packet} (the ${ordinal(nth)})`, what, value);
+    }
+    case 'disk':
+      return describeDiskDecision(decision, value);
+    case 'random': {
+      const { node, name, nth } = decision;
+      const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(nth)} "${name}"`;
+      return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
+    }
+    case 'timer':
+      return `the timer ${decision.name} of ${decision.node} fires after other events of its microsecond`;
+    case 'clock':
+      return decision.what === 'drift'
+        ? `${decision.node}'s clock drifts by ${value}ppm`
+        : `${decision.node}'s wall clock is off by ${value}us`;
+    default:
+      // The messages that a burst does send are described like operations.
+      return decision.about === 'burst' && decision.nth !== '*'
+        ? `message ${decision.nth} of a burst from ${decision.client}, which is never sent`
+        : `${idOf(decision)} = ${value}`;
   }
-  const disk = /^(\w+) (\S+) (.+) #(\d+|\*) ([^#]+)$/.exec(decision);
-  if (disk !== null) {
-    const [, operation, node, file, nth, decisionKind = ''] = disk;
-    const which =
-      nth === '*'
-        ? `every ${operation} of ${file} by ${node}`
-        : `${node}'s ${operation} of ${file}, its ${ordinal(Number(nth))},`;
-    return describeDiskDecision(which, decisionKind, value);
-  }
-  const random = /^random (\S+)\/(\d+) (.+) #(\d+|\*)$/.exec(decision);
-  if (random !== null) {
-    const [, node, , name, nth] = random;
-    const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(Number(nth))} "${name}"`;
-    return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
-  }
-  // The messages that a burst does send are described like operations.
-  const [, client, nth] = /^fault .* (\S+) sends (\d+)$/.exec(decision) ?? [];
-  if (client !== undefined) return `message ${nth} of a burst from ${client}, which is never sent`;
-  const clock = /^clock (\S+) (\w+)$/.exec(decision);
-  if (clock !== null) {
-    const [, node, decisionKind] = clock;
-    return decisionKind === 'drift'
-      ? `${node}'s clock drifts by ${value}ppm`
-      : `${node}'s wall clock is off by ${value}us`;
-  }
-  return `${decision} = ${value}`;
 }
 
-function describePacketDecision(packet: string, decisionKind: string, value: number | string): string {
-  switch (decisionKind) {
+function describePacketDecision(packet: string, what: PacketDecision['what'], value: number | string): string {
+  switch (what) {
     case 'loss':
     case 'grey loss':
       return `the network loses ${packet}`;
@@ -156,10 +153,16 @@ function describePacketDecision(packet: string, decisionKind: string, value: num
   }
 }
 
-function describeDiskDecision(operation: string, decisionKind: string, value: number | string): string {
-  switch (decisionKind) {
+function describeDiskDecision(decision: DiskDecision, value: number | string): string {
+  const { operation: kind, node, file, nth, sector, what } = decision;
+  const operation =
+    nth === '*' ? `every ${kind} of ${file} by ${node}` : `${node}'s ${kind} of ${file}, its ${ordinal(nth)},`;
+  const part = sector === undefined ? 'all of it' : sector === '*' ? 'sectors, all' : `sector ${sector}`;
+  switch (what) {
     case 'latency':
       return `${operation} takes ${formatDuration(Number(value))}`;
+    case 'order':
+      return `${operation} completes after other events of its microsecond`;
     case 'failure':
       return `${operation} fails`;
     case 'lie':
@@ -168,10 +171,12 @@ function describeDiskDecision(operation: string, decisionKind: string, value: nu
       return `${operation} writes to the wrong place of the file`;
     case 'landed': // Whether the operation reached the disk.
       return `${operation} was in progress at a crash and never takes effect`;
-    default:
-      if (decisionKind.endsWith('torn'))
-        return `${operation} is torn by the power loss: ${decisionKind.replace(' torn', '')}`;
-      return `${operation} is undone by the power loss: ${decisionKind.replace(/ ?kept$/, '').replace(' *', 's, all') || 'all of it'}`;
+    case 'torn':
+      return `${operation} is torn by the power loss: ${part}`;
+    case 'kept':
+      return `${operation} is undone by the power loss: ${part}`;
+    case 'name kept':
+      return `${operation} is undone by the power loss: name`;
   }
 }
 

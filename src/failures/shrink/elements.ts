@@ -2,7 +2,16 @@
  * Divides a schedule into elements: faults with their decisions, operations of clients, and decisions about packets,
  * disks, clocks and random numbers.
  */
-import { isBurstMessage, type Schedule } from '../../simulator/random/index.ts';
+import {
+  type Decision,
+  type FaultId,
+  faultName,
+  idOf,
+  type PacketDecision,
+  packetName,
+  ruleName,
+  type Schedule,
+} from '../../simulator/random/index.ts';
 
 export interface ScheduleElement {
   /** `random` is a choice that is no fault, such as a latency. */
@@ -10,70 +19,69 @@ export interface ScheduleElement {
   /** Elements of a category are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
   readonly category: string;
   /** For packets: `c1>s1`. */
-  readonly link: string | undefined;
+  readonly link?: string;
+  /** For a fault of a rule. */
+  readonly fault?: FaultId;
+  /** For an element that is only a decision, or a few about one packet. */
+  readonly decision?: Decision;
   /** Unique in the schedule, and stable when other elements are removed. */
   readonly name: string;
 }
 
-/**
- * Groups the decisions about one packet: a duplicate (`copy 2`) and its latency are one element. `decisionKind` is the
- * end of a decision's id, such as `loss` in `send s1>s3 append #1 loss`.
- */
-function packetElement(decisionKind: string): {
-  readonly category: string;
-  readonly kind: ScheduleElement['kind'];
-} {
-  if (decisionKind === 'duplicate' || decisionKind.startsWith('copy 2'))
-    return { category: 'duplicate', kind: 'fault' };
-  if (decisionKind === 'latency' || decisionKind === 'reorder') return { category: 'latency', kind: 'random' };
-  if (decisionKind === 'grey delay' || decisionKind === 'order')
-    return { category: decisionKind.replace(' ', '-'), kind: 'random' };
-  return { category: decisionKind.replaceAll(' ', '-'), kind: 'fault' };
-}
+/** A duplicate and the decisions about that copy are one element. So are a packet's latency and its reordering. */
+const packetElements: Readonly<Record<PacketDecision['what'], Pick<ScheduleElement, 'kind' | 'category'>>> = {
+  loss: { kind: 'fault', category: 'loss' },
+  latency: { kind: 'random', category: 'latency' },
+  reorder: { kind: 'random', category: 'latency' },
+  order: { kind: 'random', category: 'order' },
+  straggle: { kind: 'fault', category: 'straggle' },
+  corrupt: { kind: 'fault', category: 'corrupt' },
+  'grey loss': { kind: 'fault', category: 'grey-loss' },
+  'grey delay': { kind: 'random', category: 'grey-delay' },
+  duplicate: { kind: 'fault', category: 'duplicate' },
+  'copy 2 latency': { kind: 'fault', category: 'duplicate' },
+  'copy 2 reorder': { kind: 'fault', category: 'duplicate' },
+  'copy 2 corrupt': { kind: 'fault', category: 'duplicate' },
+  'copy 2 order': { kind: 'fault', category: 'duplicate' },
+};
 
-/** The element that a decision belongs to. Undefined for a `fault` id that names no single fault. */
-export function elementOf(decisionId: string): ScheduleElement | undefined {
-  const [first = ''] = decisionId.split(' ', 1);
-  switch (first) {
-    case 'fault': {
-      if (isBurstMessage(decisionId))
-        return { kind: 'operation', category: 'broadcast', link: undefined, name: decisionId };
-      const [, name, rule] = /^fault ((\S+) #\d+) /.exec(decisionId) ?? [];
-      return name === undefined ? undefined : { kind: 'fault', category: rule ?? '', link: undefined, name };
+/** The element that a decision belongs to. */
+export function elementOf(decision: Decision): ScheduleElement {
+  switch (decision.about) {
+    case 'fault':
+      return elementOfFault(decision.fault);
+    case 'burst':
+      return { kind: 'operation', category: 'broadcast', decision, name: idOf(decision) };
+    case 'packet': {
+      const { kind, category } = packetElements[decision.what];
+      const link = `${decision.from}>${decision.to}`;
+      return { kind, category, link, decision, name: `${packetName(decision)} ${category}` };
     }
-    case 'send': {
-      const [, packet, link, decisionKind = ''] = /^(send (\S+) .*(?:#\d+|\*)) ([^#*]+)$/.exec(decisionId) ?? [];
-      const { category, kind } = packetElement(decisionKind);
-      return { kind, category: category, link, name: `${packet} ${category}` };
+    case 'disk': {
+      const kind = decision.what === 'latency' || decision.what === 'order' ? 'random' : 'fault';
+      return { kind, category: `disk ${decision.what}`, decision, name: idOf(decision) };
     }
-    case 'clock':
-      return { kind: 'fault', category: 'clock', link: undefined, name: decisionId };
-    // `random` and `kernel` are random numbers for protocols and for the kernel. `probe` and `read-back` pick a client.
-    case 'random':
-    case 'kernel':
-    case 'probe':
-    case 'read-back':
-      return { kind: 'random', category: first, link: undefined, name: decisionId };
-    case 'heal':
-    case 'timer':
-      return { kind: 'random', category: first, link: undefined, name: decisionId };
-    default: {
-      // Disk operations: `sync s2 log #5 latency`, `write s2 log #7 sector 1 kept` (at a power loss).
-      const decisionKind = /#[\d*]+ ([^#]+)$/.exec(decisionId)?.[1] ?? '';
-      const kind = decisionKind === 'latency' || decisionKind === 'order' ? 'random' : 'fault';
+    default:
       return {
-        kind,
-        category: `disk ${decisionKind.replace(/ sector (\d+|\*)/, '')}`,
-        link: undefined,
-        name: decisionId,
+        kind: decision.about === 'clock' ? 'fault' : 'random',
+        category: decision.about,
+        decision,
+        name: idOf(decision),
       };
-    }
   }
 }
 
-/** Whether this names a fault that only makes clients send messages. Each of those is an operation. */
-export function isBurst(fault: string): boolean {
-  return fault.startsWith('burst-');
+export function elementOfFault(fault: FaultId): ScheduleElement {
+  return { kind: 'fault', category: ruleName(fault), fault, name: faultName(fault) };
+}
+
+/** Whether this is a fault that only makes clients send messages. Each of those is an operation. */
+export function isBurst({ fault }: Pick<ScheduleElement, 'fault'>): boolean {
+  return fault?.verb === 'burst';
+}
+
+export function isBurstMessage({ decision }: Pick<ScheduleElement, 'decision'>): boolean {
+  return decision?.about === 'burst';
 }
 
 /** Faults first, then operations, then decisions. */
@@ -82,15 +90,11 @@ export function elementsOf({ faults = [], operations = [], overrides }: Schedule
   const add = (element: ScheduleElement) => {
     if (!elements.has(element.name)) elements.set(element.name, element);
   };
-  for (const { fault } of faults)
-    add({ kind: 'fault', category: fault.replace(/ #\d+$/, ''), link: undefined, name: fault });
+  for (const { fault } of faults) add(elementOfFault(fault));
   for (const operation of operations) {
-    add({ kind: 'operation', category: operation.operation.kind, link: undefined, name: operationName(operation) });
+    add({ kind: 'operation', category: operation.operation.kind, name: operationName(operation) });
   }
-  for (const { decision } of overrides) {
-    const element = elementOf(decision);
-    if (element !== undefined) add(element);
-  }
+  for (const { decision } of overrides) add(elementOf(decision));
   return [...elements.values()];
 }
 
@@ -103,8 +107,8 @@ export function withoutElements(schedule: Schedule, removed: ReadonlySet<string>
   const { faults, operations, overrides, ...rest } = schedule;
   return {
     ...rest,
-    overrides: overrides.filter(({ decision }) => !removed.has(elementOf(decision)?.name ?? '')),
-    ...(faults && { faults: faults.filter(({ fault }) => !removed.has(fault)) }),
+    overrides: overrides.filter(({ decision }) => !removed.has(elementOf(decision).name)),
+    ...(faults && { faults: faults.filter(({ fault }) => !removed.has(faultName(fault))) }),
     ...(operations && { operations: operations.filter((operation) => !removed.has(operationName(operation))) }),
   };
 }

@@ -350,7 +350,6 @@ function dropPairs(shrinker: Shrinker): boolean {
 const exactTiming: ScheduleElement = {
   kind: 'random',
   category: 'timing',
-  link: undefined,
   name: 'the exact timing of this run',
 };
 

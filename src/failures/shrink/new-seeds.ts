@@ -4,7 +4,7 @@
  */
 
 import type { PreparedScenario } from '../../scenario/loader/prepare.ts';
-import { burstMessagePattern, type Schedule, scheduleOfSeed } from '../../simulator/random/index.ts';
+import { burstPattern, isOfFault, type Schedule, scheduleOfSeed } from '../../simulator/random/index.ts';
 import { countFaultsAndOperations, isBurst } from './elements.ts';
 import { Shrinker } from './shrinker.ts';
 import { fewerMessages, noNetworkFaults, reduceTopology, smallerWindows } from './smaller-scenario.ts';
@@ -128,9 +128,9 @@ function shrinkWindows(shrinker: Shrinker): void {
 
 /** Keeps the operations and faults, and draws all other random choices from the seed. */
 export function withNewSeed(schedule: Schedule, seed: number): Schedule {
-  const overrides = schedule.overrides.filter(({ decision }) => decision.startsWith('fault '));
+  const overrides = schedule.overrides.filter(({ decision }) => isOfFault(decision));
   // With a seed, a burst sends all its messages, even those that shrinking has removed.
-  if (schedule.faults?.some(({ fault }) => isBurst(fault))) overrides.push({ decision: burstMessagePattern, value: 0 });
+  if (schedule.faults?.some(isBurst)) overrides.push({ decision: burstPattern, value: 0 });
   return { ...schedule, base: { seed: String(seed) }, overrides };
 }
 

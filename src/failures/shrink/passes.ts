@@ -1,8 +1,23 @@
 /** Passes of the shrinker that make a schedule simpler, rather than shorter. */
 
 import { makeMessage } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
 import { EventNames } from '../../faults/index.ts';
-import { type Override, type Schedule, wildcardPatternOf } from '../../simulator/random/index.ts';
+import {
+  type Decision,
+  type DiskDecision,
+  type FaultId,
+  faultName,
+  idOf,
+  isOfFault,
+  isPattern,
+  type Override,
+  type PacketDecision,
+  type ProcessDecision,
+  patternOf,
+  type Schedule,
+  type ScheduledFault,
+} from '../../simulator/random/index.ts';
 import { elementOf } from './elements.ts';
 import { type Shrinker, traceUntilHeal } from './shrinker.ts';
 
@@ -17,12 +32,13 @@ export function simplify(shrinker: Shrinker): void {
 }
 
 /** Everything but the target of a fault, which must not change. */
-function isDetail(decision: string): boolean {
-  return !(decision.startsWith('fault ') && / target( |$)/.test(decision));
+function isDetail(decision: Decision): boolean {
+  return decision.about !== 'fault' || decision.what !== 'target';
 }
 
-function withoutOverride({ overrides, ...rest }: Schedule, removed: string): Schedule {
-  return { ...rest, overrides: overrides.filter(({ decision }: Override) => decision !== removed) };
+function withoutOverride({ overrides, ...rest }: Schedule, removed: Decision): Schedule {
+  const removedId = idOf(removed);
+  return { ...rest, overrides: overrides.filter(({ decision }) => idOf(decision) !== removedId) };
 }
 
 function emptyMessages(shrinker: Shrinker): void {
@@ -68,9 +84,10 @@ export function makeFaultTimesRelativeToEvents(shrinker: Shrinker): void {
   }
 }
 
-function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
+function pinFaultToEvent(shrinker: Shrinker, fault: FaultId): void {
+  const isIt = (one: ScheduledFault) => faultName(one.fault) === faultName(fault);
   const { schedule } = shrinker.failing;
-  const planned = schedule.faults?.find((one) => one.fault === fault);
+  const planned = schedule.faults?.find(isIt);
   if (planned === undefined || 'after' in planned.when) return;
   const namedEvents: NamedEvent[] = [];
   const { execution, entries } = traceUntilHeal(shrinker.failing);
@@ -80,7 +97,7 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
     namedEvents.push({ event: entry.event, atUs: entry.atUs, node: entry.node, name: names.latest });
   }
   // The events of this fault have numbers above `after`, up to `until`.
-  const injectedFault = execution.nemesis.injectedFaults.find((one) => one.fault === fault);
+  const injectedFault = execution.nemesis.injectedFaults.find(isIt);
   if (injectedFault === undefined) return;
   const { atUs, after, until } = injectedFault;
   const nodes = new Set(entries.filter(({ event }) => event > after && event <= until).map(({ node }) => node));
@@ -88,7 +105,7 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
   const cause = before.findLast(({ node }) => node !== 0 && nodes.has(node)) ?? before.at(-1);
   if (cause === undefined) return;
   const when = { after: cause.name, delayUs: atUs - cause.atUs };
-  const faults = schedule.faults?.map((one) => (one.fault === fault ? { fault, when } : one));
+  const faults = schedule.faults?.map((one) => (isIt(one) ? { fault, when } : one));
   shrinker.tryCandidate({ schedule: { ...schedule, ...(faults && { faults }) } });
 }
 
@@ -96,33 +113,27 @@ function pinFaultToEvent(shrinker: Shrinker, fault: string): void {
  * Replaces decisions by one pattern with their most common value, such as "every packet of this kind on this link is
  * lost". The pattern fits any number of packets, so more operations can be removed.
  */
-export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: (decision: string) => boolean): void {
+export function mergePatterns(shrinker: Shrinker, minCount: number, isIncluded: (decision: Decision) => boolean): void {
   const patterns = new Map<string, Override[]>();
   for (const override of shrinker.failing.schedule.overrides) {
     const { decision } = override;
-    if (
-      decision.includes('*') ||
-      decision.startsWith('fault ') ||
-      elementOf(decision) === undefined ||
-      !isIncluded(decision)
-    )
-      continue;
-    const pattern = wildcardPatternOf(decision);
-    patterns.set(pattern, [...(patterns.get(pattern) ?? []), override]);
+    if (isPattern(decision) || isOfFault(decision) || !isIncluded(decision)) continue;
+    getOrCreate(patterns, idOf(patternOf(decision)), () => []).push(override);
   }
-  for (const [pattern, matches] of patterns) {
-    if (matches.length < minCount || pattern === matches[0]?.decision) continue;
-    const merged = new Set(matches.map(({ decision }) => decision));
+  for (const matches of patterns.values()) {
+    const pattern = patternOf(matches[0]!.decision);
+    if (matches.length < minCount || !isPattern(pattern)) continue;
+    const merged = new Set(matches.map(({ decision }) => idOf(decision)));
     const { schedule } = shrinker.failing;
-    const rest = schedule.overrides.filter(({ decision }) => !merged.has(decision));
+    const rest = schedule.overrides.filter(({ decision }) => !merged.has(idOf(decision)));
     shrinker.tryCandidate({
       schedule: { ...schedule, overrides: [...rest, { decision: pattern, value: mostCommonValue(matches) }] },
     });
   }
 }
 
-export function isDiskFault(decision: string): boolean {
-  return elementOf(decision)?.kind === 'fault' && elementOf(decision)?.category.startsWith('disk ') === true;
+export function isDiskFault(decision: Decision): boolean {
+  return decision.about === 'disk' && elementOf(decision).kind === 'fault';
 }
 
 /** This many of a pattern's last decisions are tried one by one, and then as many of its first. */
@@ -135,7 +146,7 @@ export function splitPatterns(shrinker: Shrinker): void {
     for (const decision of candidates) {
       const { schedule } = shrinker.failing;
       const overrides = schedule.overrides.map((override) =>
-        override.decision === pattern ? { ...override, decision } : override,
+        idOf(override.decision) === pattern ? { ...override, decision } : override,
       );
       if (shrinker.tryCandidate({ schedule: { ...schedule, overrides } })) break;
     }
@@ -144,18 +155,16 @@ export function splitPatterns(shrinker: Shrinker): void {
 
 /** For latencies, the largest value. */
 function mostCommonValue(matches: readonly Override[]): Override['value'] {
-  const [first] = matches;
-  if (first?.decision.endsWith(' latency') === true) return Math.max(...matches.map(({ value }) => Number(value)));
+  const { decision } = matches[0]!;
+  const isLatency = 'what' in decision && (decision.what === 'latency' || decision.what === 'copy 2 latency');
+  if (isLatency) return Math.max(...matches.map(({ value }) => Number(value)));
   const counts = new Map<Override['value'], number>();
   for (const { value } of matches) counts.set(value, (counts.get(value) ?? 0) + 1);
   return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0] ?? 0;
 }
 
-/** Values to try, both for the number of operations to keep and for the lowest number in a decision id. */
+/** Values to try, both for the number of operations to keep and for the lowest number of a decision. */
 const smallNumbers = [1, 2, 3, 5, 8, 13] as const;
-
-/** Such as the 17 in `sync s2 log #17`. */
-const numberPattern = /#(\d+)/g;
 
 /** With more nodes and links than these, trying them one by one rarely helps. */
 const maxNodesAndLinks = 8;
@@ -184,17 +193,17 @@ export function readFromStartOfHistory(shrinker: Shrinker): void {
 
 /** Nodes and links that have decisions with numbers above 1. */
 function numberedNodesAndLinks({ overrides }: Schedule): readonly string[] {
-  return [...new Set(overrides.filter(({ decision }) => lowestNumber(decision) > 1).map(nodeOrLinkOf))];
+  return [...new Set(overrides.filter(({ decision }) => countOf(decision) > 1).map(nodeOrLinkOf))];
 }
 
 function lowerNumbers(shrinker: Shrinker, nodeOrLink: string): boolean {
   const isAffected = (override: Override) => nodeOrLinkOf(override) === nodeOrLink;
   const { schedule } = shrinker.failing;
   const { operations = [], overrides } = schedule;
-  const lowest = Math.min(...overrides.filter(isAffected).map(({ decision }) => lowestNumber(decision)));
+  const lowest = Math.min(...overrides.filter(isAffected).map(({ decision }) => countOf(decision)));
   for (const operationCount of smallNumbers.filter((count) => count < operations.length)) {
     for (const newLowest of smallNumbers.filter((number) => number < lowest)) {
-      const lowered = overrides.map((one) => (isAffected(one) ? shiftNumbers(one, lowest - newLowest) : one));
+      const lowered = overrides.map((one) => (isAffected(one) ? lowerCount(one, lowest - newLowest) : one));
       for (const part of [operations.slice(-operationCount), operations.slice(0, operationCount)]) {
         if (shrinker.tryCandidate({ schedule: { ...schedule, overrides: lowered, operations: part } })) return true;
       }
@@ -204,24 +213,29 @@ function lowerNumbers(shrinker: Shrinker, nodeOrLink: string): boolean {
 }
 
 function nodeOrLinkOf({ decision }: Override): string {
-  return decision.split(' ', 2)[1] ?? '';
+  switch (decision.about) {
+    case 'packet':
+      return `${decision.from}>${decision.to}`;
+    case 'random':
+    case 'kernel':
+    case 'timer':
+      return `${decision.node}/${decision.incarnation}`;
+    default:
+      return 'node' in decision ? decision.node : '';
+  }
 }
 
-/** The lowest number above 1 in a decision id, or 1. */
-function lowestNumber(decision: string): number {
-  if (decision.includes('*') || decision.startsWith('fault ') || elementOf(decision) === undefined) return 1;
-  const above = [...decision.matchAll(numberPattern)]
-    .map(([, number]) => Number(number))
-    .filter((number) => number > 1);
-  return above.length === 0 ? 1 : Math.min(...above);
+/** Whether the count of this decision shifts when earlier operations are removed. */
+function isCounted(decision: Decision): decision is PacketDecision | DiskDecision | ProcessDecision {
+  return ['packet', 'disk', 'random', 'kernel', 'timer'].includes(decision.about);
 }
 
-function shiftNumbers({ decision, value }: Override, by: number): Override {
-  if (lowestNumber(decision) === 1) return { decision, value };
-  return {
-    decision: decision.replaceAll(numberPattern, (match, number) =>
-      Number(number) > by ? `#${Number(number) - by}` : match,
-    ),
-    value,
-  };
+/** 1 for a pattern, and for a decision that is not counted. */
+function countOf(decision: Decision): number {
+  return isCounted(decision) && decision.nth !== '*' ? decision.nth : 1;
+}
+
+function lowerCount({ decision, value }: Override, by: number): Override {
+  const nth = countOf(decision) - by;
+  return { decision: isCounted(decision) && nth >= 1 ? { ...decision, nth } : decision, value };
 }

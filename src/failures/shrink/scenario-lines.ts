@@ -1,6 +1,7 @@
 /** Removes the lines of a scenario that a failure does not need, so that its file shows what matters. */
-import { ruleLabels } from '../../faults/index.ts';
+import { ruleIdsOf } from '../../faults/index.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
+import { type FaultId, ruleName } from '../../simulator/random/index.ts';
 import type { Shrinker } from './shrinker.ts';
 
 /**
@@ -28,28 +29,29 @@ export function dropUnusedLines(shrinker: Shrinker): void {
 }
 
 /**
- * The schedule refers to a rule by its label, and removing a rule can change the labels of the others: `crash-leader/2`
+ * The schedule refers to a rule by its id, and removing a rule can change the ids of the others: `crash-leader/2`
  * becomes `crash-leader`.
  */
 function dropUnusedRules(shrinker: Shrinker): void {
   const { prepared, schedule } = shrinker.failing;
   const { faults = [], overrides } = schedule;
-  const labels = ruleLabels(prepared.scenario.faults);
-  const isUsed = (_: unknown, rule: number) => faults.some(({ fault }) => fault.startsWith(`${labels[rule]} #`));
-  if (labels.every(isUsed)) return;
-  const oldLabels = labels.filter(isUsed);
-  const newLabels = ruleLabels(prepared.scenario.faults.filter(isUsed));
-  const relabel = (label: string) => newLabels[oldLabels.indexOf(label)] ?? 'removed';
+  const rules = ruleIdsOf(prepared.scenario.faults).map(ruleName);
+  const isUsed = (_: unknown, rule: number) => faults.some(({ fault }) => ruleName(fault) === rules[rule]);
+  if (rules.every(isUsed)) return;
+  const oldNames = rules.filter(isUsed);
+  const newIds = ruleIdsOf(prepared.scenario.faults.filter(isUsed));
+  const renamed = (fault: FaultId) => ({ ...newIds[oldNames.indexOf(ruleName(fault))]!, nth: fault.nth });
   tryData(
     shrinker,
     { ...prepared.data, faults: (prepared.data.faults as readonly unknown[]).filter(isUsed) },
     {
       ...schedule,
-      faults: faults.map(({ fault, when }) => ({ fault: fault.replace(/^\S+/, relabel), when })),
-      overrides: overrides.map(({ decision, value }) => ({
-        decision: decision.replace(/(?<=^fault )\S+/, relabel),
-        value,
-      })),
+      faults: faults.map(({ fault, when }) => ({ fault: renamed(fault), when })),
+      overrides: overrides.flatMap(({ decision, value }) => {
+        if (!('fault' in decision)) return { decision, value };
+        const isOfUsedRule = oldNames.includes(ruleName(decision.fault));
+        return isOfUsedRule ? { decision: { ...decision, fault: renamed(decision.fault) }, value } : [];
+      }),
     },
   );
 }

@@ -4,6 +4,7 @@
  * scenario does not fail that way, it shows another bug and is rejected.
  */
 import { createHash } from 'node:crypto';
+import { getOrCreate } from '../../contract/maps.ts';
 import {
   type Execution,
   materializeExecution,
@@ -14,7 +15,7 @@ import {
 } from '../../run/index.ts';
 import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import type { Schedule } from '../../simulator/random/index.ts';
+import { type Decision, faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
 import { elementOf, operationName } from './elements.ts';
 import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
@@ -38,8 +39,8 @@ export interface Trace {
 /** A candidate that fails like the original. Its schedule contains only decisions that the run used. */
 export interface FailingCandidate extends Candidate {
   readonly result: RunResult;
-  /** For each pattern in the schedule, the ids of the decisions that it matched, in order. */
-  readonly patternMatches: ReadonlyMap<string, readonly string[]>;
+  /** By the id of each pattern in the schedule, the decisions that it matched, in order. */
+  readonly patternMatches: ReadonlyMap<string, readonly Decision[]>;
   /** When each element first takes effect, by its name. Counts from the start of the workload. */
   readonly timesUs: ReadonlyMap<string, number>;
   /** Only with the option `tracesRuns`. */
@@ -303,9 +304,9 @@ function violationOfTrial({ result, execution, isCutShort }: TrialRun): FailureV
 }
 
 function patternMatchesOf({ simulator }: Execution): FailingCandidate['patternMatches'] {
-  const matches = new Map<string, string[]>();
-  for (const { decisionId, pattern } of simulator.decisions.recorded ?? []) {
-    if (pattern !== undefined) matches.set(pattern, [...(matches.get(pattern) ?? []), decisionId]);
+  const matches = new Map<string, Decision[]>();
+  for (const { decision, pattern } of simulator.decisions.recorded ?? []) {
+    if (pattern !== undefined) getOrCreate(matches, idOf(pattern), () => []).push(decision);
   }
   return matches;
 }
@@ -317,10 +318,10 @@ function timesOf(
   const { workloadStartUs = 0 } = phases;
   const timesUs = new Map(operations.map((timed) => [operationName(timed), timed.atUs]));
   for (const [name, { atUs }] of requests.ofBursts) timesUs.set(name, atUs - workloadStartUs);
-  for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(fault, atUs - workloadStartUs);
-  for (const { decisionId, pattern = decisionId, atUs } of simulator.decisions.recorded ?? []) {
-    const name = elementOf(pattern)?.name;
-    if (name !== undefined && !timesUs.has(name)) timesUs.set(name, atUs - workloadStartUs);
+  for (const { fault, atUs } of nemesis.injectedFaults) timesUs.set(faultName(fault), atUs - workloadStartUs);
+  for (const { decision, pattern = decision, atUs } of simulator.decisions.recorded ?? []) {
+    const { name } = elementOf(pattern);
+    if (!timesUs.has(name)) timesUs.set(name, atUs - workloadStartUs);
   }
   return timesUs;
 }
@@ -332,6 +333,14 @@ function verdictOf(tried: TrialRun | undefined): string {
 
 function hashOf({ prepared, schedule, alignedTo }: Candidate): string {
   const { base, overrides, operations, faults, healAtUs } = schedule;
-  const text = JSON.stringify([prepared.data, base, overrides, operations, faults, healAtUs, alignedTo !== undefined]);
+  const text = JSON.stringify([
+    prepared.data,
+    base,
+    overrides.map(({ decision, value }) => [idOf(decision), value]),
+    operations,
+    faults,
+    healAtUs,
+    alignedTo !== undefined,
+  ]);
   return createHash('sha1').update(text).digest('base64');
 }

@@ -82,13 +82,13 @@ export const clientFaults = [
       if (clients.length === 0) return false;
       context.simulator.counters.count('burst');
       const spanUs = draw.inRange('lasts', durationUs);
-      for (const { id, name } of clients) {
+      for (const client of clients) {
         for (let nth = 1; nth <= messages; nth++) {
           // Each message has a decision, so that shrinking can remove it.
-          const sends = `${name} sends ${nth}`;
-          if (draw.value(sends, 0, () => 1) === 0) continue;
+          const decisionId = draw.burstMessage(client, nth);
+          if (decisionId === undefined) continue;
           context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () =>
-            context.sendMessage(id, draw.idOf(sends)),
+            context.sendMessage(client.id, decisionId),
           );
         }
       }

@@ -1,32 +1,35 @@
-/** The random decisions of one fault. The id of each is that of the fault and a name: `fault crash-leader #3 lasts`. */
+/** The decisions of one fault, each by its name, such as `lasts`. */
 import { isSingleNode, type Target } from '../../scenario/values/targets.ts';
 import type { Range } from '../../scenario/values/units.ts';
-import { uniformBelow } from '../../simulator/random/index.ts';
+import { type FaultDecision, type FaultId, idOf, uniformBelow } from '../../simulator/random/index.ts';
 import type { FaultContext } from './context.ts';
 import type { FaultTarget } from './control.ts';
 import type { IsEligible } from './target-resolver.ts';
 
 export class FaultDecisions {
   readonly #context: FaultContext;
-  readonly #prefix: string;
+  readonly #fault: FaultId;
+  readonly #node: string | undefined;
 
-  constructor(context: FaultContext, prefix: string) {
+  /** With a `node`, each name begins with it. */
+  constructor(context: FaultContext, fault: FaultId, node?: string) {
     this.#context = context;
-    this.#prefix = prefix;
+    this.#fault = fault;
+    this.#node = node;
   }
 
-  idOf(name: string): string {
-    return `${this.#prefix} ${name}`;
+  #decisionOf(name: string): FaultDecision {
+    return { about: 'fault', fault: this.#fault, what: this.#node === undefined ? name : `${this.#node} ${name}` };
   }
 
   /** The eligible nodes that the target means now. */
   nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
-    return this.#context.targets.resolve(target, this.idOf(name), isEligible);
+    return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
   }
 
   /** `draw` turns a random 32-bit word into the value. */
   value(name: string, defaultValue: number, draw: (word: number) => number): number {
-    return this.#context.simulator.decisions.decide(this.idOf(name), defaultValue, draw);
+    return this.#context.simulator.decisions.decide(this.#decisionOf(name), defaultValue, draw);
   }
 
   /** Default: 0. */
@@ -39,9 +42,15 @@ export class FaultDecisions {
     return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
   }
 
+  /** The id of the decision to send the nth message of a client's burst. Undefined if the message is not sent. */
+  burstMessage({ name: client }: FaultTarget, nth: number): string | undefined {
+    const decision = { about: 'burst', fault: this.#fault, client, nth } as const;
+    return this.#context.simulator.decisions.decide(decision, 0, () => 1) === 0 ? undefined : idOf(decision);
+  }
+
   /** Separate decisions for each node of a group: `… s1 lasts`. */
   ofNode(target: Target, { name }: FaultTarget): FaultDecisions {
-    return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.idOf(name));
+    return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.#fault, name);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Resolves targets, such as `leader` or `minority`, to nodes. */
 import type { NodeId } from '../../contract/index.ts';
 import type { ClientTarget, Target } from '../../scenario/values/targets.ts';
-import { uniformBelow } from '../../simulator/random/index.ts';
+import { type FaultDecision, uniformBelow } from '../../simulator/random/index.ts';
 import { type FaultTarget, idsOf, type SimulatorControl } from './control.ts';
 
 /**
@@ -18,7 +18,7 @@ export interface ClusterView {
 export type IsEligible = (node: FaultTarget) => boolean;
 
 /**
- * A node that the state of the cluster selects, such as the leader. `reason` is the suffix of the decision ID: `led`
+ * A node that the state of the cluster selects, such as the leader. `reason` is the part of the decision: `led`
  * for a leader, `connected` for a client's gateway.
  */
 interface Preferred {
@@ -49,15 +49,15 @@ export class TargetResolver {
    * `leader` draws a replica of the shard. If no gateway is known, `gateway-of` draws a gateway, or a replica if there
    * are none.
    *
-   * Decision IDs: `decisionId` for one node (default 0: the leader, or the first node), `… 2` for the second node of a
-   * minority or majority, `… shard`, and `… client` for the client of `gateway-of`.
+   * `decision` picks one node (default 0: the leader, or the first node). Its part `2` picks the second node of a
+   * minority or majority, `shard` the shard, and `client` the client of `gateway-of`.
    *
    * @throws Error if the target names an unknown node.
    */
-  resolve(target: Target, decisionId: string, isEligible: IsEligible): readonly FaultTarget[] {
+  resolve(target: Target, decision: FaultDecision, isEligible: IsEligible): readonly FaultTarget[] {
     switch (target.kind) {
       case 'it': {
-        const eventNode = this.#fromStateOrReplay(`${decisionId} it`, this.eventNode);
+        const eventNode = this.#fromStateOrReplay(partOf(decision, 'it'), this.eventNode);
         return this.#nodes.filter((node) => node.id === eventNode && isEligible(node));
       }
       case 'named':
@@ -65,29 +65,29 @@ export class TargetResolver {
       case 'all':
         return this.#nodesOfRole(target.role).filter(isEligible);
       case 'one':
-        return this.#draw(this.#nodesOfRole(target.role), 1, decisionId, isEligible);
+        return this.#draw(this.#nodesOfRole(target.role), 1, decision, isEligible);
       case 'copy': {
         const copies = this.#nodes.filter(({ name }) => target.names.includes(name));
-        return this.#draw(copies, 1, decisionId, isEligible);
+        return this.#draw(copies, 1, decision, isEligible);
       }
       case 'leader': {
-        const shard = target.shard ?? this.#drawShard(decisionId);
+        const shard = target.shard ?? this.#drawShard(decision);
         const preferred = { id: this.#cluster.leaderOf?.(shard), reason: 'led' } as const;
-        return this.#draw(this.#replicasOf(shard), 1, decisionId, isEligible, preferred);
+        return this.#draw(this.#replicasOf(shard), 1, decision, isEligible, preferred);
       }
       case 'gateway-of': {
-        const preferred = { id: this.#gatewayOf(target.client, decisionId), reason: 'connected' } as const;
-        return this.#draw(this.#gateways(), 1, decisionId, isEligible, preferred);
+        const preferred = { id: this.#gatewayOf(target.client, decision), reason: 'connected' } as const;
+        return this.#draw(this.#gateways(), 1, decision, isEligible, preferred);
       }
       default: {
-        const shard = target.shard ?? this.#drawShard(decisionId);
+        const shard = target.shard ?? this.#drawShard(decision);
         const voters = this.#votersOf(shard);
         const majority = majorityOf(voters);
         const count = target.kind === 'majority' ? majority : voters.length - majority;
         return this.#draw(
           this.#replicasOf(shard),
           count,
-          decisionId,
+          decision,
           (node) => voters.includes(node.id) && isEligible(node),
         );
       }
@@ -129,20 +129,20 @@ export class TargetResolver {
   #draw(
     pool: readonly FaultTarget[],
     count: number,
-    decisionId: string,
+    decision: FaultDecision,
     isEligible: IsEligible,
     preferred?: Preferred,
   ): readonly FaultTarget[] {
     const chosen: FaultTarget[] = [];
     const isFree = (node: FaultTarget) => isEligible(node) && !chosen.includes(node);
     while (chosen.length < count && pool.some(isFree)) {
-      const nodeDecisionId = chosen.length === 0 ? decisionId : `${decisionId} ${chosen.length + 1}`;
+      const nodeDecision = chosen.length === 0 ? decision : partOf(decision, chosen.length + 1);
       const first = pool.find((node) => node.id === preferred?.id && isFree(node));
-      // The preferred node has its own decision ID, so the random draw below never depends on the cluster's state.
+      // The preferred node has its own decision, so the random draw below never depends on the cluster's state.
       const replayed =
-        preferred === undefined ? 0 : this.#fromStateOrReplay(`${nodeDecisionId} ${preferred.reason}`, first?.id ?? 0);
+        preferred === undefined ? 0 : this.#fromStateOrReplay(partOf(nodeDecision, preferred.reason), first?.id ?? 0);
       const draw = (word: number) => (pool[uniformBelow(word, pool.length)] as FaultTarget).id;
-      const drawn = replayed || this.#simulator.decisions.decideNode(nodeDecisionId, draw);
+      const drawn = replayed || this.#simulator.decisions.decideNode(nodeDecision, draw);
       const index = pool.findIndex((node) => node.id === drawn);
       const candidates = index < 0 ? pool : [...pool.slice(index), ...pool.slice(0, index)];
       chosen.push(candidates.find(isFree) as FaultTarget);
@@ -151,19 +151,19 @@ export class TargetResolver {
   }
 
   /** The node that the state selects, unless a replay fixes another. */
-  #fromStateOrReplay(decisionId: string, id: NodeId): NodeId {
-    const replayed = this.#simulator.decisions.decideNode(decisionId, () => 0);
+  #fromStateOrReplay(decision: FaultDecision, id: NodeId): NodeId {
+    const replayed = this.#simulator.decisions.decideNode(decision, () => 0);
     if (replayed !== 0) return replayed;
-    if (id !== 0) this.#simulator.decisions.recordDetermined(decisionId, id);
+    if (id !== 0) this.#simulator.decisions.recordDetermined(decision, id);
     return id;
   }
 
   /** Default: the first shard. */
-  #drawShard(decisionId: string): number {
+  #drawShard(decision: FaultDecision): number {
     const shards = [...new Set(this.#nodesOfRole('replica').map(shardOf))];
     if (shards.length <= 1) return shards[0] ?? 1;
     const drawn = this.#simulator.decisions.decide(
-      `${decisionId} shard`,
+      partOf(decision, 'shard'),
       shards[0] as number,
       (word) => shards[uniformBelow(word, shards.length)] as number,
     );
@@ -171,10 +171,10 @@ export class TargetResolver {
   }
 
   /** The gateway of the client that the target means. */
-  #gatewayOf(target: ClientTarget, decisionId: string): NodeId | undefined {
+  #gatewayOf(target: ClientTarget, decision: FaultDecision): NodeId | undefined {
     const { gatewayOf } = this.#cluster;
     const isConnected = ({ id, spec }: FaultTarget) => spec.role === 'client' && gatewayOf?.(id) !== undefined;
-    const [client] = this.resolve(target, `${decisionId} client`, isConnected);
+    const [client] = this.resolve(target, partOf(decision, 'client'), isConnected);
     return client === undefined ? undefined : gatewayOf?.(client.id);
   }
 
@@ -227,4 +227,8 @@ function isOfShard(node: FaultTarget, shard: number | undefined): boolean {
 /** Protocols with one shard need not number it. */
 function shardOf({ spec }: FaultTarget): number {
   return spec.shard ?? 1;
+}
+
+function partOf(decision: FaultDecision, part: string | number): FaultDecision {
+  return { ...decision, part: decision.part === undefined ? String(part) : `${decision.part} ${part}` };
 }

@@ -6,7 +6,7 @@
 import type { NodeId, Operation, RoomId, RoomSpec } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Range, WorkloadPlan } from '../../scenario/types.ts';
-import { type Decisions, uniformBelow } from '../../simulator/random/index.ts';
+import { type Decision, type Decisions, uniformBelow } from '../../simulator/random/index.ts';
 
 export const wholePpm = 1_000_000;
 
@@ -23,22 +23,22 @@ export class WorkloadChoices {
   }
 
   /** An integer in the range. Default: its middle. An override may go below the range, down to 0. */
-  inRange(decisionId: string, range: Range): number {
+  inRange(decision: Decision, range: Range): number {
     const width = range.max - range.min + 1;
-    const value = this.#decisions.decide(decisionId, middle(range), (word) => range.min + uniformBelow(word, width));
+    const value = this.#decisions.decide(decision, middle(range), (word) => range.min + uniformBelow(word, width));
     return Math.min(Math.max(0, value), range.max);
   }
 
   /** A share in parts per million. */
-  fractionPpm(decisionId: string, defaultPpm: number): number {
-    const value = this.#decisions.decide(decisionId, defaultPpm, (word) => uniformBelow(word, wholePpm + 1));
+  fractionPpm(decision: Decision, defaultPpm: number): number {
+    const value = this.#decisions.decide(decision, defaultPpm, (word) => uniformBelow(word, wholePpm + 1));
     return Math.min(Math.max(0, value), wholePpm);
   }
 
   /** A client's number, from 1. Default: each in turn. */
-  client(decisionId: string, nth: number): number {
+  client(decision: Decision, nth: number): number {
     return this.#decisions.decide(
-      decisionId,
+      decision,
       roundRobin(nth, this.#clients),
       (word) => 1 + uniformBelow(word, this.#clients),
     );
@@ -48,25 +48,25 @@ export class WorkloadChoices {
    * The number of the sending client. Default: each sender in turn. With `even`, all clients are equally likely. With
    * `skewed`, one client in eight sends half of the messages.
    */
-  sender(decisionId: string, nth: number, senders: WorkloadPlan['senders']): number {
-    if (senders === 'even') return this.client(decisionId, nth);
+  sender(decision: Decision, nth: number, senders: WorkloadPlan['senders']): number {
+    if (senders === 'even') return this.client(decision, nth);
     if (senders === 'skewed') {
-      return this.#decisions.decide(decisionId, roundRobin(nth, this.#clients), (word) => {
+      return this.#decisions.decide(decision, roundRobin(nth, this.#clients), (word) => {
         const fraction = uniformBelow(word, wholePpm) / wholePpm;
         return 1 + Math.floor(fraction * fraction * fraction * this.#clients);
       });
     }
     const defaultSender = senders[roundRobin(nth, senders.length) - 1] as number;
     return this.#decisions.decide(
-      decisionId,
+      decision,
       defaultSender,
       (word) => senders[uniformBelow(word, senders.length)] as number,
     );
   }
 
   /** A room's number, from 1. Default: the first. Half of the draws are the first room, the others any room. */
-  room(decisionId: string): number {
-    return this.#decisions.decide(decisionId, 1, (word) =>
+  room(decision: Decision): number {
+    return this.#decisions.decide(decision, 1, (word) =>
       Math.max(1, uniformBelow(word, 2 * this.#rooms) - this.#rooms + 1),
     );
   }

@@ -7,7 +7,7 @@
 
 import { makeMessage, type NodeId, type Operation, type RoomId, type RoomSpec } from '../../contract/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../scenario/types.ts';
-import { type Decisions, hashText, type TimedOperation } from '../../simulator/random/index.ts';
+import { type Decision, type Decisions, hashText, type TimedOperation } from '../../simulator/random/index.ts';
 import { messageBody } from './body.ts';
 import { Membership, middle, WorkloadChoices, wholePpm, wrapOneBased } from './choices.ts';
 
@@ -83,29 +83,36 @@ function generatedIntents(options: WorkloadOptions, lastScriptedUs: number): rea
   const intents: Intent[] = [];
   let atUs = 0;
   for (let nth = 1; nth <= plan.broadcasts; nth++) {
-    atUs += choices.inRange(`broadcast #${nth} gap`, plan.everyUs);
+    atUs += choices.inRange(decisionOf('broadcast', nth, 'gap'), plan.everyUs);
     intents.push({ atUs, resolve: broadcastIntent(options, choices, nth) });
   }
   const otherCount = plan.reads + plan.membership;
   const spanUs = Math.max(atUs, lastScriptedUs, plan.broadcasts === 0 ? otherCount * middle(plan.everyUs) : 0);
   // A random fraction of the span, in parts per million. Without a seed, the operations are evenly spaced.
-  const spreadOver = (decisionId: string, nth: number, of: number) =>
-    Math.floor((spanUs * choices.fractionPpm(decisionId, Math.floor((nth * wholePpm) / (of + 1)))) / wholePpm);
+  const spreadOver = (operation: string, nth: number, of: number) =>
+    Math.floor(
+      (spanUs * choices.fractionPpm(decisionOf(operation, nth, 'at'), Math.floor((nth * wholePpm) / (of + 1)))) /
+        wholePpm,
+    );
   for (let nth = 1; nth <= plan.reads; nth++) {
-    intents.push({ atUs: spreadOver(`read #${nth} at`, nth, plan.reads), resolve: readIntent(options, choices, nth) });
+    intents.push({ atUs: spreadOver('read', nth, plan.reads), resolve: readIntent(options, choices, nth) });
   }
   for (let nth = 1; nth <= plan.membership; nth++) {
     const resolve = membershipIntent(options, choices, nth);
-    intents.push({ atUs: spreadOver(`membership #${nth} at`, nth, plan.membership), resolve });
+    intents.push({ atUs: spreadOver('membership', nth, plan.membership), resolve });
   }
   return intents;
 }
 
+function decisionOf(operation: string, nth: number, what: string): Decision {
+  return { about: 'workload', operation, nth, what };
+}
+
 function broadcastIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
   const { plan, rooms } = options;
-  const wantedSender = choices.sender(`broadcast #${nth} sender`, nth, plan.senders);
-  const wantedRoom = choices.room(`broadcast #${nth} room`);
-  const sizeBytes = choices.inRange(`broadcast #${nth} size`, plan.sizeBytes);
+  const wantedSender = choices.sender(decisionOf('broadcast', nth, 'sender'), nth, plan.senders);
+  const wantedRoom = choices.room(decisionOf('broadcast', nth, 'room'));
+  const sizeBytes = choices.inRange(decisionOf('broadcast', nth, 'size'), plan.sizeBytes);
   const allowedSenders = typeof plan.senders === 'string' ? undefined : new Set(plan.senders);
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedSender, allowedSenders);
@@ -118,10 +125,10 @@ function broadcastIntent(options: WorkloadOptions, choices: WorkloadChoices, nth
 /** Reads go back at most twice the retention, so about half of them begin before the oldest kept message. */
 function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
   const { plan, rooms, retention } = options;
-  const wantedReader = choices.client(`read #${nth} reader`, nth);
-  const wantedRoom = choices.room(`read #${nth} room`);
-  const fromPpm = choices.fractionPpm(`read #${nth} from`, 0);
-  const limit = Math.max(1, choices.inRange(`read #${nth} limit`, plan.readLimit));
+  const wantedReader = choices.client(decisionOf('read', nth, 'reader'), nth);
+  const wantedRoom = choices.room(decisionOf('read', nth, 'room'));
+  const fromPpm = choices.fractionPpm(decisionOf('read', nth, 'from'), 0);
+  const limit = Math.max(1, choices.inRange(decisionOf('read', nth, 'limit'), plan.readLimit));
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedReader);
     if (found === undefined) return undefined;
@@ -138,8 +145,9 @@ function readIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: num
 /** A member leaves, a non-member joins. If the chosen client is the last member, the next client joins instead. */
 function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nth: number): Intent['resolve'] {
   const { rooms, clients } = options;
-  const wantedClient = choices.client(`membership #${nth} client`, nth);
-  const room = (rooms[wrapOneBased(choices.room(`membership #${nth} room`), rooms.length) - 1] as RoomSpec).name;
+  const wantedClient = choices.client(decisionOf('membership', nth, 'client'), nth);
+  const room = (rooms[wrapOneBased(choices.room(decisionOf('membership', nth, 'room')), rooms.length) - 1] as RoomSpec)
+    .name;
   return ({ membership }) => {
     const wanted = wrapOneBased(wantedClient, clients.length);
     const isLast = membership.isMember(room, wanted) && membership.size(room) === 1;

@@ -49,9 +49,7 @@ export function probes(options: PostHealOptions): readonly PostHealOperation<Bro
   const all: PostHealOperation<BroadcastOperation>[] = [];
   for (const room of membership.rooms) {
     const allProbe = membership.size(room) <= maxProbersPerRoom;
-    const probers = allProbe
-      ? membership.members(room)
-      : [drawMember(options, membership, room, `probe ${room} member`)];
+    const probers = allProbe ? membership.members(room) : [drawMember(options, membership, room, 'probe')];
     for (const client of probers) {
       if (client === undefined) continue;
       const message = makeMessage(`probe-${room}-c${client}`, 'still there?');
@@ -73,7 +71,7 @@ export function finalReads(
   const membership = currentMembership(options);
   const all: PostHealOperation<ReadOperation>[] = [];
   for (const room of membership.rooms) {
-    const client = drawMember(options, membership, room, `read-back ${room} member`);
+    const client = drawMember(options, membership, room, 'read-back');
     if (client === undefined) continue;
     const read = options.firstRead + all.length;
     const operation = { kind: 'read', read, room, from: 1, limit: options.limit } as const;
@@ -118,10 +116,10 @@ function drawMember(
   { clients, decisions }: PostHealOptions,
   membership: Membership,
   room: RoomId,
-  decisionId: string,
+  about: 'probe' | 'read-back',
 ): number | undefined {
   if (membership.size(room) === 0) return undefined;
-  const wanted = decisions.decide(decisionId, 1, (randomBits) => 1 + uniformBelow(randomBits, clients.length));
+  const wanted = decisions.decide({ about, room }, 1, (randomBits) => 1 + uniformBelow(randomBits, clients.length));
   // If that client is no member, the member with the next higher number is taken.
   return membership.firstMemberFrom(room, wrapOneBased(wanted, clients.length));
 }

@@ -9,7 +9,15 @@ import type { AnyPacket, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
 import type { EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
-import type { Override, Schedule, ScheduledFault } from '../../simulator/random/index.ts';
+import {
+  diskDecision,
+  type Override,
+  type PacketId,
+  packetDecision,
+  ruleName,
+  type Schedule,
+  type ScheduledFault,
+} from '../../simulator/random/index.ts';
 
 export interface Deviation {
   readonly position: RunPosition;
@@ -49,11 +57,12 @@ export function scheduleOf(deviations: readonly Deviation[], healAtUs: number): 
   for (const { outage } of deviations) {
     if (outage === undefined) continue;
     const { verb, node, atUs, durationUs } = outage;
-    const rule = `${verb}-${node}`;
+    const rule = ruleName({ verb, target: node });
     const nth = (counts.get(rule) ?? 0) + 1;
     counts.set(rule, nth);
-    faults.push({ fault: `${rule} #${nth}`, when: { atUs } });
-    overrides.push({ decision: `fault ${rule} #${nth} lasts ${node}`, value: durationUs });
+    const fault = { verb, target: node, nth };
+    faults.push({ fault, when: { atUs } });
+    overrides.push({ decision: { about: 'fault', fault, what: `lasts ${node}` }, value: durationUs });
   }
   return { base: 'defaults', overrides, faults, healAtUs };
 }
@@ -85,7 +94,7 @@ export function withOutageFaults(
 /** `arrivalIndex`: the index of the arrival among the receiver's events. */
 interface SentPacket {
   /** The common start of the ids of the random decisions about this packet. */
-  readonly decisionId: string;
+  readonly packetId: PacketId;
   readonly position: RunPosition;
   readonly to: NodeId;
   arrivalIndex: number | undefined;
@@ -164,7 +173,7 @@ export class PossibleDeviations {
   #addPowerLosses(id: NodeId, { kept, inFlight }: PowerLossDecisions, atUs: number): void {
     // 0 means no: an unsynced write is not `kept`, and an operation in flight has not `landed` on the disk.
     const lostOverrides = (operations: PowerLossDecisions['inFlight']) =>
-      [...kept, ...operations.map(({ operationId }) => `${operationId} landed`)].map((decision) => ({
+      [...kept, ...operations.map(({ operationId }) => diskDecision(operationId, 'landed'))].map((decision) => ({
         decision,
         value: 0,
       }));
@@ -181,8 +190,8 @@ export class PossibleDeviations {
   }
 
   #sent({ atUs, other, detail: packet }: EntryOf<'send' | 'lost'>, nth: number): void {
-    const decisionId = this.#simulator.decisions.packets.packetId();
-    const sent: SentPacket = { decisionId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
+    const packetId = this.#simulator.decisions.packets.packetId();
+    const sent: SentPacket = { packetId, position: [atUs, 1, nth], to: other, arrivalIndex: undefined };
     this.#packets.push(sent);
     this.#byPacket.set(packet, [...(this.#byPacket.get(packet) ?? []), sent]);
   }
@@ -194,12 +203,16 @@ export class PossibleDeviations {
   }
 
   /** The packet arrives after the receiver's next event. */
-  #delayOf({ decisionId, position, to, arrivalIndex }: SentPacket): readonly Deviation[] {
+  #delayOf({ packetId, position, to, arrivalIndex }: SentPacket): readonly Deviation[] {
     const nextUs = arrivalIndex === undefined ? undefined : this.#activityOf(to).eventsUs[arrivalIndex + 1];
     if (nextUs === undefined) return [];
     const [sentUs] = position;
     return [
-      { position, overrides: [{ decision: `${decisionId} latency`, value: nextUs + 1 - sentUs }], outage: undefined },
+      {
+        position,
+        overrides: [{ decision: packetDecision(packetId, 'latency'), value: nextUs + 1 - sentUs }],
+        outage: undefined,
+      },
     ];
   }
 
@@ -214,6 +227,6 @@ function restartUs(atUs: number): number {
   return (Math.floor(atUs / restartIntervalUs) + 1) * restartIntervalUs;
 }
 
-function lossOf({ decisionId, position }: SentPacket): Deviation {
-  return { position, overrides: [{ decision: `${decisionId} loss`, value: 1 }], outage: undefined };
+function lossOf({ packetId, position }: SentPacket): Deviation {
+  return { position, overrides: [{ decision: packetDecision(packetId, 'loss'), value: 1 }], outage: undefined };
 }

@@ -11,7 +11,7 @@
 
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
 import { describeElements } from '../../failures/shrink/describe-elements.ts';
-import { elementOf } from '../../failures/shrink/elements.ts';
+import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
 import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -180,11 +180,9 @@ function failureOfDeviations(
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const others = deviations.filter((_, other) => other !== nth);
     const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
-    // Look up the packet or the fault by the id of one of its decisions: the packet's fate, or the fault's duration.
-    const element = elementOf(
-      outage === undefined ? (first?.decision ?? '') : `fault ${faults.next().value?.fault} lasts`,
+    const description = describe(
+      outage === undefined ? elementOf(first!.decision) : elementOfFault(faults.next().value!.fault),
     );
-    const description = element === undefined ? '' : describe(element);
     return {
       kind: 'fault',
       description: outage === undefined ? description : `${description}${describeOutageEnd(outage)}`,

@@ -87,8 +87,8 @@ export class NodeControl {
     const base = new ProcessHost(node, this.#services);
     const host = Object.assign(base, {
       device: node.disk,
-      decide: (name: string, draw: (word: number) => number) =>
-        this.#services.decisions.decide(`kernel ${ProcessHost.nextDrawId(base, name)}`, 0, draw),
+      decide: (name: string, connection: string, draw: (word: number) => number) =>
+        this.#services.decisions.decide(ProcessHost.nextDraw(base, 'kernel', name, connection), 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
       hasFaultHappened: () => this.#log.counters.all.size > 0,

@@ -5,7 +5,7 @@ import { DigestTag } from '../digest/value-hash.ts';
 import type { Counters, EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent, SlotMap } from '../engine/event-queue.ts';
 import type { DiskArgument, OperationKind } from '../engine/trace.ts';
-import type { Decisions } from '../random/index.ts';
+import { type Decisions, type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 
 /** The services that all simulated disks of a run share. */
 export interface DiskContext {
@@ -72,9 +72,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
   }
 
   /** With an `operationId`, a random choice named after it may reorder the completion within its microsecond. */
-  schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: string): void {
+  schedule(node: NodeId, delayUs: number, completion: DiskCompletion, operationId?: OperationId): void {
     // How many times the completion moves behind the other events of its microsecond.
-    const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(operationId);
+    const deferrals = operationId === undefined ? 0 : this.#queue.decideDeferrals(diskDecision(operationId, 'order'));
     this.#log.digest.addDetail(DigestTag.disk, node, 0, completion.requestHash);
     // In Node 20 each `{ ...completion, cause }` gets a hidden class of its own, which took 3% of a run.
     const { incarnation, requestHash, complete } = completion;
@@ -86,9 +86,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
 /** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
   /** Called once per change. */
-  isKept(decisionId: string): boolean;
+  isKept(decision: DiskDecision): boolean;
   /** Whether only the first half (1) or the second (2) of a sector is new, or all or nothing (0). */
-  tornHalf(decisionId: string): 0 | 1 | 2;
+  tornHalf(decision: DiskDecision): 0 | 1 | 2;
   /** `torn-write`: only a part of a write survives. */
   count(counter: 'lost-sector' | 'kept-sector' | 'torn-sector' | 'torn-write' | 'lost-directory-entry'): void;
 }

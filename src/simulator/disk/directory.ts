@@ -4,6 +4,7 @@
  * earlier changes to the same names. A rename is atomic.
  */
 
+import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 import type { DiskFile } from './file.ts';
 
@@ -11,7 +12,7 @@ import type { DiskFile } from './file.ts';
 interface NameChange {
   /** Changes count from 1. */
   readonly nth: number;
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly removes: string | undefined;
   readonly adds: { readonly name: string; readonly file: DiskFile } | undefined;
 }
@@ -50,8 +51,8 @@ export class DiskDirectory {
   }
 
   /** One id for each unsynced change. It names the random decision whether a power loss keeps that change. */
-  get powerLossDecisions(): readonly string[] {
-    return this.#changes.map(({ operationId }) => `${operationId} name kept`);
+  get powerLossDecisions(): readonly DiskDecision[] {
+    return this.#changes.map(({ operationId }) => diskDecision(operationId, 'name kept'));
   }
 
   /** Adds a file that is durable from the start, as when the disk is formatted. */
@@ -62,19 +63,19 @@ export class DiskDirectory {
   }
 
   /** `name` must not exist yet. */
-  create(name: string, file: DiskFile, operationId: string): void {
+  create(name: string, file: DiskFile, operationId: OperationId): void {
     this.#change(operationId, undefined, { name, file });
   }
 
   /** `from` exists; `to` is replaced if it does. */
-  rename(from: string, to: string, operationId: string): void {
+  rename(from: string, to: string, operationId: OperationId): void {
     const file = this.#current.get(from);
     if (file === undefined) throw new Error(`expected a file ${from} to rename to ${to}`);
     if (from !== to) this.#change(operationId, from, { name: to, file });
   }
 
   /** `name` exists. */
-  remove(name: string, operationId: string): void {
+  remove(name: string, operationId: OperationId): void {
     if (!this.#current.has(name)) throw new Error(`expected a file ${name} to remove`);
     this.#change(operationId, name, undefined);
   }
@@ -97,7 +98,7 @@ export class DiskDirectory {
     const lostNames = new Set<string>();
     for (const change of this.#changes) {
       const names = changedNames(change);
-      if (!names.some((name) => lostNames.has(name)) && loss.isKept(`${change.operationId} name kept`)) {
+      if (!names.some((name) => lostNames.has(name)) && loss.isKept(diskDecision(change.operationId, 'name kept'))) {
         kept.push(change);
       } else {
         for (const name of names) lostNames.add(name);
@@ -110,7 +111,7 @@ export class DiskDirectory {
     return names;
   }
 
-  #change(operationId: string, removes: string | undefined, adds: NameChange['adds']): void {
+  #change(operationId: OperationId, removes: string | undefined, adds: NameChange['adds']): void {
     this.#nth++;
     const change = { nth: this.#nth, operationId, removes, adds };
     applyNameChange(change, this.#current);

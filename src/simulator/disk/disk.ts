@@ -8,7 +8,7 @@ import type { Disk } from '../../contract/index.ts';
 import { hashAppend, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { OperationKind } from '../engine/trace.ts';
-import { mix32, uniformBelow } from '../random/index.ts';
+import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskContext, PowerLoss } from './context.ts';
 import { DiskDirectory, FileNames } from './directory.ts';
 import { DiskFile } from './file.ts';
@@ -48,10 +48,10 @@ export interface UnsyncedChanges {
 
 /** The decisions that a power loss would make now. */
 export interface PowerLossDecisions {
-  /** The ids of the decisions `… kept`: whether an unsynced sector, truncation or name survives. */
-  readonly kept: readonly string[];
+  /** The decisions `… kept`: whether an unsynced sector, truncation or name survives. */
+  readonly kept: readonly DiskDecision[];
   /** Changes in flight, in order of issue. Each has a decision `… landed`: whether it takes effect. */
-  readonly inFlight: readonly { readonly operationId: string; readonly kind: OperationKind }[];
+  readonly inFlight: readonly { readonly operationId: OperationId; readonly kind: OperationKind }[];
 }
 
 /**
@@ -118,8 +118,8 @@ export class SimDisk {
     operations.crash();
     const { faultInjector } = this.#created;
     const loss: PowerLoss = {
-      tornHalf: (decisionId) => faultInjector.tornHalf(decisionId),
-      isKept: (decisionId) => this.#context.decisions.decide(decisionId, 1, (word) => uniformBelow(word, 2)) === 1,
+      tornHalf: (decision) => faultInjector.tornHalf(decision),
+      isKept: (decision) => this.#context.decisions.decide(decision, 1, (word) => uniformBelow(word, 2)) === 1,
       count: (counter) => this.#context.counters.count(counter),
     };
     this.#volume?.losePower(loss);

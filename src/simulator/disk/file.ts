@@ -8,8 +8,9 @@
 
 import { copyOf, newBytes } from '../../contract/bytes/index.ts';
 import { hashAppend, hashBytes } from '../digest/value-hash.ts';
+import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
-import { type CachedWrite, sectorIdOf, survivingSectors } from './surviving-sectors.ts';
+import { type CachedWrite, sectorDecision, survivingSectors } from './surviving-sectors.ts';
 
 /** The unsynced sectors of a file, with the last write to each. An array, because a log has thousands. */
 export class UnsyncedSectors {
@@ -130,10 +131,10 @@ export class DiskFile {
     return [...this.#dirty.all(), -1, ...sizes].reduce(hashAppend, digest);
   }
 
-  /** The ids of the random choices that a power loss would make now: whether each unsynced change is kept. */
-  get powerLossDecisions(): readonly string[] {
-    const sectors = this.#dirty.all().map((sector) => `${sectorIdOf(sector, this.#dirty.get(sector)!)} kept`);
-    return [...this.#truncations.map(({ operationId }) => `${operationId} kept`), ...sectors];
+  /** The decisions that a power loss would make now: whether each unsynced change is kept. */
+  get powerLossDecisions(): readonly DiskDecision[] {
+    const sectors = this.#dirty.all().map((sector) => sectorDecision(sector, this.#dirty.get(sector)!, 'kept'));
+    return [...this.#truncations.map(({ operationId }) => diskDecision(operationId, 'kept')), ...sectors];
   }
 
   get unsyncedSectors(): number {
@@ -146,7 +147,7 @@ export class DiskFile {
   }
 
   /** Writes to the cache. A misdirected write has a `targetSector`, where the sync puts its first sector. */
-  write(offset: number, bytes: Uint8Array, operationId: string, targetSector?: number): void {
+  write(offset: number, bytes: Uint8Array, operationId: OperationId, targetSector?: number): void {
     if (bytes.length === 0) return;
     this.#cached.write(offset, bytes);
     const firstSector = Math.floor(offset / this.#sectorBytes);
@@ -155,7 +156,7 @@ export class DiskFile {
     for (let sector = firstSector; sector * this.#sectorBytes < end; sector++) this.#dirty.set(sector, write);
   }
 
-  truncate(size: number, operationId: string): void {
+  truncate(size: number, operationId: OperationId): void {
     if (size === this.#cached.size) return;
     this.#cached.resize(size);
     this.#truncations = [...this.#truncations, { operationId, size }];
@@ -219,7 +220,7 @@ export class DiskFile {
 
   /** Keeps or loses each unsynced change. Afterwards the cache equals the durable content. */
   losePower(loss: PowerLoss): readonly DurableChange[] {
-    const truncations = this.#truncations.filter(({ operationId }) => loss.isKept(`${operationId} kept`));
+    const truncations = this.#truncations.filter(({ operationId }) => loss.isKept(diskDecision(operationId, 'kept')));
     const { kept, torn } = survivingSectors(
       this.#dirty.all().map((sector) => [sector, this.#dirty.get(sector)!]),
       this.#sectorBytes,
@@ -367,7 +368,7 @@ export class DiskContent {
 }
 
 interface CachedTruncation {
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly size: number;
 }
 

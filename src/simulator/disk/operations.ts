@@ -9,7 +9,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { DiskArgument, OperationKind } from '../engine/trace.ts';
-import { bernoulli, uniformBelow } from '../random/index.ts';
+import { bernoulli, type DiskDecision, diskDecision, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskCompletion, DiskContext, DurableChangeListener } from './context.ts';
 import type { DurableNames } from './directory.ts';
 import type { DiskFile, DurableChange } from './file.ts';
@@ -21,8 +21,8 @@ export interface DiskOwner {
 
 /** The operations of one kind on files that differ only in their numbers, across restarts. */
 interface OperationSeries {
-  /** Kind, node and masked file name: `write s2 log-#`. */
-  readonly name: string;
+  readonly kind: OperationKind;
+  readonly maskedName: string;
   readonly kindHash: number;
   count: number;
   readonly defaultUs: number;
@@ -42,7 +42,7 @@ export interface DiskOperation<Value> {
   /** Its arguments without the callback, for the digest. */
   readonly diskArguments: readonly DiskArgument[];
   /** Called at most once. */
-  effect(operationId: string): DiskResult<Value>;
+  effect(operationId: OperationId): DiskResult<Value>;
   /** The value that goes with an error. */
   readonly valueOnError: Value;
   /**
@@ -53,7 +53,7 @@ export interface DiskOperation<Value> {
 }
 
 interface InFlightOperation {
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly operation: DiskOperation<unknown>;
 }
 
@@ -96,10 +96,12 @@ export class DiskOperations {
   issue<Value>(incarnation: number, operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     const { kind } = operation;
     const series = this.#seriesOf(kind, operation.maskedName);
-    series.count++;
-    // `write s2 log-# #17`: the 17th write to a file with that masked name on s2.
-    const operationId = `${series.name} #${series.count}`;
-    const delayUs = this.#context.decisions.decide(`${operationId} latency`, series.defaultUs, series.drawUs);
+    const operationId = this.#nextIdIn(series);
+    const delayUs = this.#context.decisions.decide(
+      diskDecision(operationId, 'latency'),
+      series.defaultUs,
+      series.drawUs,
+    );
     const inFlight = { operationId, operation };
     this.#inFlight.add(inFlight);
     const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.diskArguments));
@@ -125,9 +127,12 @@ export class DiskOperations {
   }
 
   /** The id for a change that takes effect at once. */
-  nextId(kind: OperationKind, maskedName: string): string {
-    const series = this.#seriesOf(kind, maskedName);
-    return `${series.name} #${++series.count}`;
+  nextId(kind: OperationKind, maskedName: string): OperationId {
+    return this.#nextIdIn(this.#seriesOf(kind, maskedName));
+  }
+
+  #nextIdIn(series: OperationSeries): OperationId {
+    return { operation: series.kind, node: this.#node.name, file: series.maskedName, nth: ++series.count };
   }
 
   /**
@@ -151,7 +156,7 @@ export class DiskOperations {
   }
 
   /** Changes in flight, which a crash would apply or drop, in order of issue. */
-  get changesAtRisk(): readonly { readonly operationId: string; readonly kind: OperationKind }[] {
+  get changesAtRisk(): readonly { readonly operationId: OperationId; readonly kind: OperationKind }[] {
     return [...this.#inFlight].flatMap(({ operationId, operation: { kind } }) =>
       readOnlyKinds.has(kind) ? [] : [{ operationId, kind }],
     );
@@ -174,7 +179,7 @@ export class DiskOperations {
     for (const { operationId, operation } of inFlight) {
       if (readOnlyKinds.has(operation.kind)) continue;
       // `landed`: whether the operation took effect before the crash.
-      if (this.#context.decisions.decide(`${operationId} landed`, 1, (word) => uniformBelow(word, 2)) === 1)
+      if (this.#context.decisions.decide(diskDecision(operationId, 'landed'), 1, (word) => uniformBelow(word, 2)) === 1)
         operation.effect(operationId);
     }
   }
@@ -184,7 +189,7 @@ export class DiskOperations {
     this.#inFlight.clear();
   }
 
-  #perform<Value>(operation: DiskOperation<Value>, operationId: string): DiskResult<Value> {
+  #perform<Value>(operation: DiskOperation<Value>, operationId: OperationId): DiskResult<Value> {
     const mode = this.#faultInjector.drawFailure(operation.kind, operationId);
     if (mode === 0) return operation.effect(operationId);
     if (operation.fail !== undefined) operation.fail(mode);
@@ -200,7 +205,8 @@ export class DiskOperations {
       const latency = this.#latency;
       const scale = (us: number) => Math.trunc((us * latencyHalves[kind]) / 2);
       series = {
-        name: `${kind} ${this.#node.name} ${maskedName}`,
+        kind,
+        maskedName,
         kindHash: hashString(kind),
         count: 0,
         defaultUs: scale(latency.medianUs),
@@ -271,22 +277,26 @@ export class DiskFaultInjector {
   }
 
   /** 0 for success, or one of the two modes of `DiskOperation.fail`. */
-  drawFailure(operation: OperationKind, operationId: string): 0 | 1 | 2 {
+  drawFailure(operation: OperationKind, operationId: OperationId): 0 | 1 | 2 {
     const kind = faultClasses[operation];
     const { failReadPpm, failWritePpm, failSyncPpm, maxErrors } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
     if (ppm === 0 || this.#errors === maxErrors) return 0;
-    const mode = this.#drawMode(`${operationId} failure`, ppm);
+    const mode = this.#drawMode(diskDecision(operationId, 'failure'), ppm);
     if (mode === 0) return 0;
     this.#errors++;
     this.#context.counters.count(`failed-${kind}`);
     return mode;
   }
 
-  isLyingSync(operationId: string): boolean {
+  isLyingSync(operationId: OperationId): boolean {
     const { liePpm } = this.#faults;
     if (liePpm === 0) return false;
-    if (this.#context.decisions.decide(`${operationId} lie`, 0, (word) => (bernoulli(word, liePpm) ? 1 : 0)) === 0)
+    if (
+      this.#context.decisions.decide(diskDecision(operationId, 'lie'), 0, (word) =>
+        bernoulli(word, liePpm) ? 1 : 0,
+      ) === 0
+    )
       return false;
     this.#context.counters.count('lying-sync');
     this.#context.onDamage?.(this.#node.id, 'lying-sync');
@@ -294,10 +304,10 @@ export class DiskFaultInjector {
   }
 
   /** The sector that a write to sector `own` hits instead; undefined if the write is not misdirected. */
-  misdirectedSector(operationId: string, own: number, sectors: number): number | undefined {
+  misdirectedSector(operationId: OperationId, own: number, sectors: number): number | undefined {
     const { misdirectPpm } = this.#faults;
     if (misdirectPpm === 0 || sectors === 0) return undefined;
-    const decision = this.#context.decisions.decide(`${operationId} misdirected`, 0, (word) =>
+    const decision = this.#context.decisions.decide(diskDecision(operationId, 'misdirected'), 0, (word) =>
       bernoulli(word, misdirectPpm) ? 1 + uniformBelow(Math.imul(word, 0x9e3779b1) >>> 0, sectors) : 0,
     );
     if (decision === 0 || decision === own + 1) return undefined;
@@ -307,8 +317,8 @@ export class DiskFaultInjector {
   }
 
   /** The only half of a sector that survives: 1 or 2; 0 if the sector is not torn. */
-  tornHalf(decisionId: string): 0 | 1 | 2 {
-    return this.#drawMode(decisionId, this.#faults.tearPpm);
+  tornHalf(decision: DiskDecision): 0 | 1 | 2 {
+    return this.#drawMode(decision, this.#faults.tearPpm);
   }
 
   /** Counts a write that failed because the disk is full. */
@@ -316,9 +326,9 @@ export class DiskFaultInjector {
     this.#context.counters.count('refused-write');
   }
 
-  #drawMode(decisionId: string, ppm: number): 0 | 1 | 2 {
+  #drawMode(decision: DiskDecision, ppm: number): 0 | 1 | 2 {
     if (ppm === 0) return 0;
-    const mode = this.#context.decisions.decide(decisionId, 0, (word) => (bernoulli(word, ppm) ? 1 + (word & 1) : 0));
+    const mode = this.#context.decisions.decide(decision, 0, (word) => (bernoulli(word, ppm) ? 1 + (word & 1) : 0));
     return mode === 1 || mode === 2 ? mode : 0;
   }
 }

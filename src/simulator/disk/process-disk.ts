@@ -5,6 +5,7 @@
  */
 import { copyOf } from '../../contract/bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
+import type { OperationId } from '../random/index.ts';
 import type { DiskDirectory, FileNames } from './directory.ts';
 import { DiskFile } from './file.ts';
 import type { DiskFaultInjector, DiskOperation, DiskOperations, DiskResult, DurableChangeFeed } from './operations.ts';
@@ -108,7 +109,7 @@ export class ProcessDisk implements Disk {
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
     checkSize(file, offset + bytes.length);
     const copy = copyOf(bytes);
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       let found = directory.find(file);
       if (parts.isFull && offset + copy.length > (found?.size ?? -1)) return this.#refuseGrowth(file);
       if (found === undefined) {
@@ -133,7 +134,7 @@ export class ProcessDisk implements Disk {
     const maskedName = names.maskedNameOf(file);
     checkCount('size', size);
     checkSize(file, size);
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       const found = directory.find(file);
       if (found === undefined) return fileMissing(file, undefined);
       if (parts.isFull && size > found.size) return this.#refuseGrowth(file);
@@ -150,7 +151,7 @@ export class ProcessDisk implements Disk {
     const found = directory.find(file);
     // The sync covers only the sectors that are dirty now.
     const snapshot = found?.snapshot();
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       if (found === undefined || snapshot === undefined) return fileMissing(file, undefined);
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
       changeFeed.changed(found, found.makeDurable(snapshot));
@@ -176,7 +177,7 @@ export class ProcessDisk implements Disk {
     this.#check('rename');
     const { names, directory } = this.#parts();
     const maskedName = `${names.maskedNameOf(from)}>${names.maskedNameOf(to)}`;
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       if (directory.find(from) === undefined) return fileMissing(from, undefined);
       directory.rename(from, to, operationId);
       return succeeded(undefined);
@@ -188,7 +189,7 @@ export class ProcessDisk implements Disk {
     this.#check('remove');
     const { names, directory } = this.#parts();
     const maskedName = names.maskedNameOf(file);
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       if (directory.find(file) === undefined) return fileMissing(file, undefined);
       directory.remove(file, operationId);
       return succeeded(undefined);
@@ -200,7 +201,7 @@ export class ProcessDisk implements Disk {
     this.#check('syncDirectory');
     const { directory, changeFeed, faultInjector } = this.#parts();
     const snapshot = directory.snapshot();
-    const effect = (operationId: string) => {
+    const effect = (operationId: OperationId) => {
       if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
       changeFeed.renamed(directory.makeDurable(snapshot));
       return succeeded(undefined);

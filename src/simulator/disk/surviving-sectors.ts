@@ -1,19 +1,17 @@
 /** Decides which unsynced sectors of a file survive a power loss. */
+
+import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 
 export interface CachedWrite {
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly firstSector: number;
   /** Where the device puts the first sector. Differs from `firstSector` when the write is misdirected. */
   readonly targetSector: number;
 }
 
-/**
- * The prefix of the ids of decisions about a sector. `write s2 log-# #17 sector 2` is the second sector of node s2's
- * 17th write to files named `log-<number>`.
- */
-export function sectorIdOf(sector: number, write: CachedWrite): string {
-  return `${write.operationId} sector ${sector - write.firstSector + 1}`;
+export function sectorDecision(sector: number, write: CachedWrite, what: 'kept' | 'torn'): DiskDecision {
+  return diskDecision(write.operationId, what, sector - write.firstSector + 1);
 }
 
 /**
@@ -29,15 +27,14 @@ export function survivingSectors(
   const keptWrites = new Set<CachedWrite>();
   const lostWrites = new Set<CachedWrite>();
   for (const [sector, write] of unsynced) {
-    const sectorId = sectorIdOf(sector, write);
-    const half = sectorBytes > 1 ? loss.tornHalf(`${sectorId} torn`) : 0;
+    const half = sectorBytes > 1 ? loss.tornHalf(sectorDecision(sector, write, 'torn')) : 0;
     if (half !== 0) {
       kept.push(sector);
       torn.set(sector, half);
       keptWrites.add(write);
       lostWrites.add(write);
       loss.count('torn-sector');
-    } else if (loss.isKept(`${sectorId} kept`)) {
+    } else if (loss.isKept(sectorDecision(sector, write, 'kept'))) {
       kept.push(sector);
       keptWrites.add(write);
       loss.count('kept-sector');

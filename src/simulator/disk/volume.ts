@@ -1,4 +1,6 @@
 /** The interface between a simulated disk and a file system on it. A disk without a file system has one directory. */
+
+import type { DiskDecision } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
@@ -7,8 +9,8 @@ export interface StoredFile {
   readonly size: number;
   readonly digest: number;
   readonly unsyncedSectors: number;
-  /** The ids of the decisions that a power loss makes about unsynced sectors and truncations. */
-  readonly powerLossDecisions: readonly string[];
+  /** The decisions that a power loss makes about unsynced sectors and truncations. */
+  readonly powerLossDecisions: readonly DiskDecision[];
   cachedBytes(): Uint8Array;
   durableBytes(): Uint8Array;
   /** The durable bytes for the checker: without injected corruption, if the file keeps a clean copy. */
@@ -25,8 +27,8 @@ export interface StoredFile {
 export interface StoredFiles {
   cached(): ReadonlyMap<string, StoredFile>;
   durable(): ReadonlyMap<string, StoredFile>;
-  /** The ids of the decisions that a power loss makes about unsynced directory entries. */
-  readonly powerLossDecisions: readonly string[];
+  /** The decisions that a power loss makes about unsynced directory entries. */
+  readonly powerLossDecisions: readonly DiskDecision[];
 }
 
 export interface Volume extends StoredFiles {

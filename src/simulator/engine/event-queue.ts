@@ -3,7 +3,7 @@
  * event cannot be removed: the event of a cancelled timer is still popped, and then ignored.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type Decisions, uniformBelow } from '../random/index.ts';
+import { type Decision, type Decisions, uniformBelow } from '../random/index.ts';
 
 /**
  * A hierarchical timing wheel after Varghese & Lauck (SOSP '87). Each of three wheels of 1,024 slots covers 10 bits of
@@ -303,8 +303,8 @@ export class EventQueue extends TimingWheel {
     else this.schedule(timeUs, () => this.enqueue(timeUs, kindAndNode, slot, deferrals - 1));
   }
 
-  /** How often the event with this id is deferred. */
-  decideDeferrals(eventId: string): number {
-    return this.hasRandomOrder ? this.#decisions.decide(`${eventId} order`, 0, drawDeferrals) : 0;
+  /** How often an event is deferred. */
+  decideDeferrals(decision: Decision): number {
+    return this.hasRandomOrder ? this.#decisions.decide(decision, 0, drawDeferrals) : 0;
   }
 }

@@ -1,4 +1,4 @@
-import { type Decisions, uniformBelow } from '../random/index.ts';
+import { type Decision, type Decisions, uniformBelow } from '../random/index.ts';
 
 /** Bounds of each node's random clock skew and drift. */
 export interface ClockModel {
@@ -25,8 +25,8 @@ export class NodeClock {
   #ratePpm: number;
 
   constructor(node: string, model: ClockModel, decisions: Decisions) {
-    const skewUs = drawOffset(`clock ${node} skew`, model.skewUs, decisions);
-    this.#driftPpm = drawOffset(`clock ${node} drift`, model.driftPpm, decisions);
+    const skewUs = drawOffset({ about: 'clock', node, what: 'skew' }, model.skewUs, decisions);
+    this.#driftPpm = drawOffset({ about: 'clock', node, what: 'drift' }, model.driftPpm, decisions);
     this.#ratePpm = this.#driftPpm;
     this.#wall = new LinearClock(wallStartUs + skewUs, this.#ratePpm);
     this.#monotonic = new LinearClock(0, this.#ratePpm);
@@ -110,6 +110,6 @@ class LinearClock {
 }
 
 /** A random integer in [-bound, bound]; default 0. */
-function drawOffset(decisionId: string, bound: number, decisions: Decisions): number {
-  return bound === 0 ? 0 : decisions.decide(decisionId, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
+function drawOffset(decision: Decision, bound: number, decisions: Decisions): number {
+  return bound === 0 ? 0 : decisions.decide(decision, 0, (random) => uniformBelow(random, 2 * bound + 1) - bound);
 }

@@ -24,7 +24,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
    * A random value that depends on the seed, the name, and how often the name was used since the process started.
    * `draw` turns a random 32-bit word into the value. Default: 0.
    */
-  decide(name: string, draw: (word: number) => number): number;
+  decide(name: string, connection: string, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the digest ignores it. */

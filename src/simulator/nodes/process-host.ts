@@ -20,7 +20,7 @@ import { hashAppend, hashMessage, hashMessages, hashString } from '../digest/val
 import type { EventLog, RunObserver } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { Transport } from '../network/transport.ts';
-import type { Decisions } from '../random/index.ts';
+import type { Decision, Decisions } from '../random/index.ts';
 import { HostMisuse } from '../sandbox/guard.ts';
 import type { HandlerRunner } from './handler-runner.ts';
 import type { SimNode } from './node.ts';
@@ -98,17 +98,18 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   readonly random = (name: string): number => {
     this.#check('random');
-    return this.#parts.decisions.word(`random ${ProcessHost.nextDrawId(this, name)}`) / 2 ** 32;
+    return this.#parts.decisions.word(ProcessHost.nextDraw(this, 'random', name)) / 2 ** 32;
   };
 
-  /** The id of the next decision: `s1/2 backoff #3`. Static, to hide it from protocols. */
-  static nextDrawId(host: ProcessHost, name: string): string {
+  /** Static, to hide it from protocols. */
+  static nextDraw(host: ProcessHost, about: 'random' | 'kernel', name: string, connection?: string): Decision {
     const node = host.#node;
     if (host.#drawIncarnation !== node.incarnation) host.#drawCounts.clear();
     host.#drawIncarnation = node.incarnation;
-    const nth = (host.#drawCounts.get(name) ?? 0) + 1;
-    host.#drawCounts.set(name, nth);
-    return `${node.name}/${node.incarnation} ${name} #${nth}`;
+    const series = connection === undefined ? name : `${name} ${connection}`;
+    const nth = (host.#drawCounts.get(series) ?? 0) + 1;
+    host.#drawCounts.set(series, nth);
+    return { about, node: node.name, incarnation: node.incarnation, name, connection, nth };
   }
 
   readonly send = (to: NodeId, packet: AnyPacket): void => {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import { type EventQueue, encodeEvent, QueuedEvent } from '../engine/event-queue.ts';
-import { hashText } from '../random/index.ts';
+import { type Decision, hashText } from '../random/index.ts';
 import type { NodeClock } from './clock.ts';
 
 export class Timer {
@@ -88,13 +88,13 @@ export class Timers {
   }
 
   /**
-   * Whether a popped timer is due but deferred within its microsecond. If so, it is queued again. `eventId` gives the
-   * id of the decision about that, and is called once per expiry.
+   * Whether a popped timer is due but deferred within its microsecond. If so, it is queued again. `decisionOf` gives the
+   * decision about that, and is called once per expiry.
    */
-  isDeferred(timer: Timer, eventId: () => string): boolean {
+  isDeferred(timer: Timer, decisionOf: () => Decision): boolean {
     const { nowUs } = this.#queue;
     if (!timer.isArmed || timer.queuedUs === -1 || timer.queuedUs > nowUs || timer.fireAtUs > nowUs) return false;
-    if (timer.deferrals === -1) timer.deferrals = Math.max(0, this.#queue.decideDeferrals(eventId()));
+    if (timer.deferrals === -1) timer.deferrals = Math.max(0, this.#queue.decideDeferrals(decisionOf()));
     if (timer.deferrals === 0) return false;
     timer.deferrals--;
     this.#enqueue(timer, nowUs);
@@ -202,7 +202,8 @@ export class ProcessTimers {
       this.#dueCounts ??= new Map();
       const nth = (this.#dueCounts.get(timer.name) ?? 0) + 1;
       this.#dueCounts.set(timer.name, nth);
-      return `timer ${this.#node.name}/${this.#node.incarnation} ${timer.name} #${nth}`;
+      const { name: node, incarnation } = this.#node;
+      return { about: 'timer', node, incarnation, name: timer.name, nth };
     });
   }
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../contract/index.ts';
-import type { NodeNameLookup } from './decision-id.ts';
+import { type Decision, idOf, type NodeNameLookup } from './decision.ts';
 import { deriveKey, hashText, mix32, type RandomKey } from './hash.ts';
 import {
   type DecisionRecorder,
@@ -63,38 +63,44 @@ export class Decisions {
    * Returns the override for this id; else `draw` of a random unsigned 32-bit word; or the default if the schedule has
    * no seed. Call it once per id, because each call may be recorded.
    */
-  decide(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
-    const value = this.#valueAt(decisionId, defaultValue, draw);
-    if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
-      this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });
+  decide(decision: Decision, defaultValue: number, draw: (word: number) => number): number {
+    const decisionId = idOf(decision);
+    const value = this.#valueAt(decision, decisionId, defaultValue, draw);
+    if (
+      this.#record !== undefined &&
+      (value !== defaultValue || this.#overrides.isExceptionToPattern(decision, decisionId))
+    ) {
+      const pattern = this.#overrides.patternFor(decision, decisionId);
+      this.#record({ decision, decisionId, pattern, value, defaultValue });
     }
     return value;
   }
 
   /** A random unsigned 32-bit word. Without a seed, each id has its own fixed word. */
-  word(decisionId: string): number {
+  word(decision: Decision): number {
     // The hot path: protocols draw often, and few runs need the default.
-    const isFastPath = this.#key !== undefined && this.#record === undefined && !this.#overrides.hasAny;
-    return isFastPath
-      ? wordAt(this.#key as RandomKey, decisionId)
-      : this.decide(decisionId, wordAt(defaultKey, decisionId), (word) => word);
+    if (this.#key !== undefined && this.#record === undefined && !this.#overrides.hasAny)
+      return wordAt(this.#key, idOf(decision));
+    return this.decide(decision, wordAt(defaultKey, idOf(decision)), (word) => word);
   }
 
   /** A decision that picks a node. The default is 0: no node. */
-  decideNode(decisionId: string, draw: (word: number) => NodeId): NodeId {
-    const value = this.#valueAt(decisionId, 0, draw);
-    if (value !== 0) this.#record?.({ decisionId, value: this.#nameOf(value), defaultValue: 0 });
+  decideNode(decision: Decision, draw: (word: number) => NodeId): NodeId {
+    const decisionId = idOf(decision);
+    const value = this.#valueAt(decision, decisionId, 0, draw);
+    if (value !== 0) this.#record?.({ decision, decisionId, value: this.#nameOf(value), defaultValue: 0 });
     return value;
   }
 
   /** Records that the state of the run, and not randomness, determined the node. */
-  recordDetermined(decisionId: string, node: NodeId): void {
-    this.determined?.push({ decisionId, value: this.#nameOf(node), defaultValue: 0, atUs: this.#nowUs() });
+  recordDetermined(decision: Decision, node: NodeId): void {
+    const value = this.#nameOf(node);
+    this.determined?.push({ decision, decisionId: idOf(decision), value, defaultValue: 0, atUs: this.#nowUs() });
   }
 
-  #valueAt(decisionId: string, defaultValue: number, draw: (word: number) => number): number {
+  #valueAt(decision: Decision, decisionId: string, defaultValue: number, draw: (word: number) => number): number {
     // A lookup costs more than a draw, and most runs have no overrides.
-    const override = this.#overrides.hasAny ? this.#overrides.get(decisionId) : undefined;
+    const override = this.#overrides.hasAny ? this.#overrides.get(decision, decisionId) : undefined;
     if (override !== undefined) return override;
     return this.#key === undefined ? defaultValue : draw(wordAt(this.#key, decisionId));
   }

@@ -1,4 +1,30 @@
-export { burstMessagePattern, isBurstMessage, type NodeNameLookup, wildcardPatternOf } from './decision-id.ts';
+export {
+  type BurstDecision,
+  burstPattern,
+  type Count,
+  type Decision,
+  type DiskDecision,
+  diskDecision,
+  diskDecisionKinds,
+  type FaultDecision,
+  type FaultId,
+  faultName,
+  idOf,
+  isOfFault,
+  isPattern,
+  type NodeNameLookup,
+  type OperationId,
+  type PacketDecision,
+  type PacketId,
+  type ProcessDecision,
+  packetDecision,
+  packetDecisionKinds,
+  packetName,
+  patternOf,
+  type RuleId,
+  ruleName,
+  type WorkloadDecision,
+} from './decision.ts';
 export { Decisions } from './decisions.ts';
 export { bernoulli, hashText, mix32, uniformBelow } from './hash.ts';
 export type { IdTranslation, RecordedDecision } from './overrides.ts';

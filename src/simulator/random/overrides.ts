@@ -1,14 +1,15 @@
 // Looks up the overrides of a schedule, by decision id or by wildcard pattern.
 
 import type { NodeId } from '../../contract/index.ts';
-import { wildcardPatternOf } from './decision-id.ts';
+import { type Decision, idOf, isOfFault, isPattern, patternOf, seriesOf } from './decision.ts';
 import type { Override } from './schedule.ts';
 
 /** A decision whose value differs from its default, or from its pattern's override. */
 export interface RecordedDecision {
+  readonly decision: Decision;
   readonly decisionId: string;
   /** The pattern whose override applied, if any. */
-  readonly pattern?: string | undefined;
+  readonly pattern?: Decision | undefined;
   /** The node's name, for a decision that picks a node. */
   readonly value: number | string;
   /** Always 0 (no node) for a decision that picks a node. */
@@ -24,26 +25,27 @@ export type NodeIdLookup = (name: string) => NodeId | undefined;
 
 /**
  * Translates an id of this run into the id that the schedule uses for the same decision or event. Ids contain counts
- * (`#7`), which shift when shrinking removes something earlier. Must give the same answer whenever it gets the same id.
+ * (`#7`), which shift when shrinking removes something earlier. Ids that differ only in their counts have the same `series`.
+ * Must give the same answer whenever it gets the same id.
  */
-export type IdTranslation = (id: string) => string;
+export type IdTranslation = (id: string, series: string) => string;
 
 /** The overrides of a run. An id takes precedence over a pattern. */
 export class Overrides {
   readonly #byId = new Map<string, number | string>();
   readonly #byPattern = new Map<string, number | string>();
-  readonly #idOf: NodeIdLookup;
+  readonly #nodeIdOf: NodeIdLookup;
   readonly #translate: IdTranslation | undefined;
 
   /**
    * An override with the name of an unknown node is ignored. The name is looked up when the decision is
    * made, because the number of nodes may itself be a decision.
    */
-  constructor(overrides: readonly Override[], idOf: NodeIdLookup = () => undefined, translate?: IdTranslation) {
-    this.#idOf = idOf;
+  constructor(overrides: readonly Override[], nodeIdOf: NodeIdLookup = () => undefined, translate?: IdTranslation) {
+    this.#nodeIdOf = nodeIdOf;
     this.#translate = translate;
     for (const { decision, value } of overrides)
-      (decision.includes('*') ? this.#byPattern : this.#byId).set(decision, value);
+      (isPattern(decision) ? this.#byPattern : this.#byId).set(idOf(decision), value);
   }
 
   /** Check this first: a lookup costs more than a draw, and most runs have no overrides. */
@@ -52,33 +54,35 @@ export class Overrides {
   }
 
   /** The pattern whose override applies to a decision; undefined if there is none, or if the id has its own. */
-  patternFor(decisionId: string): string | undefined {
-    if (this.#byPattern.size === 0 || this.#valueOfId(decisionId) !== undefined) return undefined;
-    return this.#valueOfPattern(decisionId) === undefined ? undefined : wildcardPatternOf(decisionId);
+  patternFor(decision: Decision, decisionId: string): Decision | undefined {
+    if (this.#valueOfPattern(decision) === undefined) return undefined;
+    return this.#valueOfId(decision, decisionId) === undefined ? patternOf(decision) : undefined;
   }
 
   /** Whether the override for an id replaces one for its pattern. If so, even a default value is recorded. */
-  isExceptionToPattern(decisionId: string): boolean {
+  isExceptionToPattern(decision: Decision, decisionId: string): boolean {
     return (
       this.#byPattern.size > 0 &&
-      this.#valueOfId(decisionId) !== undefined &&
-      this.#valueOfPattern(decisionId) !== undefined
+      this.#valueOfId(decision, decisionId) !== undefined &&
+      this.#valueOfPattern(decision) !== undefined
     );
   }
 
-  get(decisionId: string): number | undefined {
-    return this.#valueOfId(decisionId) ?? (this.#byPattern.size > 0 ? this.#valueOfPattern(decisionId) : undefined);
+  get(decision: Decision, decisionId: string): number | undefined {
+    return this.#valueOfId(decision, decisionId) ?? this.#valueOfPattern(decision);
   }
 
-  #valueOfId(decisionId: string): number | undefined {
-    return this.#numberOf(this.#byId.get(this.#translate?.(decisionId) ?? decisionId));
+  #valueOfId(decision: Decision, decisionId: string): number | undefined {
+    // The counts of faults never shift, because the schedule lists each fault.
+    const listedId = isOfFault(decision) ? decisionId : this.#translate?.(decisionId, seriesOf(decision));
+    return this.#numberOf(this.#byId.get(listedId ?? decisionId));
   }
 
-  #valueOfPattern(decisionId: string): number | undefined {
-    return this.#numberOf(this.#byPattern.get(wildcardPatternOf(decisionId)));
+  #valueOfPattern(decision: Decision): number | undefined {
+    return this.#byPattern.size === 0 ? undefined : this.#numberOf(this.#byPattern.get(idOf(patternOf(decision))));
   }
 
   #numberOf(value: number | string | undefined): number | undefined {
-    return typeof value === 'string' ? this.#idOf(value) : value;
+    return typeof value === 'string' ? this.#nodeIdOf(value) : value;
   }
 }

@@ -3,7 +3,7 @@
  * or replay a decision.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type NodeNameLookup, packetDecisionKinds, packetId } from './decision-id.ts';
+import { idOf, type NodeNameLookup, type PacketId, packetDecision, packetDecisionKinds } from './decision.ts';
 import { hashText, mix32, type RandomKey } from './hash.ts';
 import type { DecisionRecorder, Overrides } from './overrides.ts';
 
@@ -110,7 +110,7 @@ export class PacketDecisions {
   #hashedKey = '';
   #keyHash = hashText('');
   /** Built at most once per packet. */
-  #packetId: string | undefined;
+  #packetId: PacketId | undefined;
   /** How many packets with this sender, receiver, kind and key there were, this one included. */
   occurrence = 0;
 
@@ -163,14 +163,14 @@ export class PacketDecisions {
     return this.#needsLookup ? this.#resolveWithLookup(decisionKind, defaultValue, drawn) : drawn;
   }
 
-  packetId(): string {
-    this.#packetId ??= packetId(
-      this.#nameOf(this.#from),
-      this.#nameOf(this.#to),
-      this.#kind,
-      this.#packetKey,
-      this.occurrence,
-    );
+  packetId(): PacketId {
+    this.#packetId ??= {
+      from: this.#nameOf(this.#from),
+      to: this.#nameOf(this.#to),
+      kind: this.#kind,
+      key: this.#packetKey,
+      nth: this.occurrence,
+    };
     return this.#packetId;
   }
 
@@ -187,10 +187,15 @@ export class PacketDecisions {
   #resolveWithLookup(decisionKind: number, defaultValue: number, drawn: number): number {
     let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {
-      const decisionId = `${this.packetId()} ${packetDecisionKinds[decisionKind]}`;
-      value = this.#overrides.get(decisionId) ?? value;
-      if (this.#record !== undefined && (value !== defaultValue || this.#overrides.isExceptionToPattern(decisionId))) {
-        this.#record({ decisionId, pattern: this.#overrides.patternFor(decisionId), value, defaultValue });
+      const decision = packetDecision(this.packetId(), packetDecisionKinds[decisionKind]!);
+      const decisionId = idOf(decision);
+      value = this.#overrides.get(decision, decisionId) ?? value;
+      if (
+        this.#record !== undefined &&
+        (value !== defaultValue || this.#overrides.isExceptionToPattern(decision, decisionId))
+      ) {
+        const pattern = this.#overrides.patternFor(decision, decisionId);
+        this.#record({ decision, decisionId, pattern, value, defaultValue });
       }
     }
     return value;

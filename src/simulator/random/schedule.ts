@@ -1,14 +1,11 @@
 // A schedule fixes everything that is random in a run. Shrinking edits it, and a failure file stores it.
 
 import type { NodeId, Operation } from '../../contract/index.ts';
+import type { Decision, FaultId } from './decision.ts';
 
-/**
- * Fixes a decision by its id (`send s1>s3 append #1 loss`: whether the first `append` packet from s1 to s3 is lost), or
- * all that match a pattern (`send s1>s3 append * loss`). The value is an integer, or the name of a node for a decision
- * about a node.
- */
+/** Fixes a decision, or all that match a pattern. The value is an integer, or the name of the node to pick. */
 export interface Override {
-  readonly decision: string;
+  readonly decision: Decision;
   readonly value: number | string;
 }
 
@@ -29,9 +26,8 @@ export interface ScheduledOperation {
 /** A virtual time, or a delay after a named event, such as `r2 receives append from r1 #7`. */
 export type FaultTime = { readonly atUs: number } | { readonly after: string; readonly delayUs: number };
 
-/** One injected fault: `crash-leader #3` is the third fault of the scenario's rule `crash-leader`. */
 export interface ScheduledFault {
-  readonly fault: string;
+  readonly fault: FaultId;
   readonly when: FaultTime;
 }
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { latencyDistribution } from '../../../src/simulator/index.ts';
+import { overrideOf } from '../../support/decisions.ts';
 import { type SimulatedProgram, simulatedProgram } from '../../support/simulated-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -78,7 +79,7 @@ describe('files of programs', () => {
       const text = fs.readFileSync('/data/messages.json', 'utf8');
       console.log(text);
       if (text.length === 2) fs.writeFileSync('/data/messages.json', JSON.stringify(['one', 'two', 'three']));`;
-    const lost = { decision: 'write server /data/messages.json #1 sector 2 kept', value: 0 };
+    const lost = overrideOf('write server /data/messages.json #1 sector 2 kept', 0);
     const program = simulatedProgram(
       source,
       { files: [['/data/messages.json', '[]']] },

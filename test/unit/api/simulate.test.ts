@@ -7,6 +7,7 @@ import { materialize, protocolSystem, run } from '../../../src/run/index.ts';
 import { registry } from '../../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
+import { faultOf } from '../../support/decisions.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -148,9 +149,13 @@ describe('errors name the place of a wrong input', () => {
     [
       () =>
         simulate(twoPeople, {
-          schedule: { base: 'defaults', overrides: [], faults: [{ fault: 'crash #1', when: { atUs: 1 } }] },
+          schedule: {
+            base: 'defaults',
+            overrides: [],
+            faults: [{ fault: faultOf('crash-nobody #1'), when: { atUs: 1 } }],
+          },
         }),
-      /^schedule\.faults\.0\.fault: fault "crash #1" of the schedule names no rule/,
+      /^schedule\.faults\.0\.fault: fault "crash-nobody #1" of the schedule names no rule/,
     ],
   ])('%#', (act, message) => {
     const told = mistakeOf(act);

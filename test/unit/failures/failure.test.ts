@@ -75,7 +75,7 @@ describe('an invalid failure file', () => {
     ['breaks off', text.slice(0, 400), 'the file is incomplete'],
     ['is something else', '{ "a": 1 }', 'is not a failure file'],
     ['is no JSON', 'name: x', 'is not JSON'],
-    ['is newer', changed({ format: 3 }), 'is of format 3, but this version of tutti reads format 2'],
+    ['is newer', changed({ format: 4 }), 'is of format 4, but this version of tutti reads format 3'],
     ['was edited: a schedule', changed({ schedule: { base: 'plian', overrides: [] } }), 'schedule.base: Invalid input'],
     ['was edited: an unknown key', changed({ more: 1 }), 'unknown key "more"'],
     ['was edited: a misspelt key', text.replace('"overrides"', '"overides"'), '"overides"; did you mean "overrides"?'],

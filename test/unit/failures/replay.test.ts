@@ -5,6 +5,7 @@ import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
 import { materialize, protocolSystem, recordedDecisions } from '../../../src/run/index.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../src/scenario/loader/prepare.ts';
+import { faultOf, overrideOf } from '../../support/decisions.ts';
 import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
@@ -108,27 +109,27 @@ describe('a replay', () => {
     expect(replay(failure, prepared).unusedDecisions).toEqual([]);
     const decision = 'send c9>chat1 send nothing #1 loss';
     const { schedule } = failure;
-    const vain = { ...failure, schedule: { ...schedule, overrides: [{ decision, value: 1 }] } };
+    const vain = { ...failure, schedule: { ...schedule, overrides: [overrideOf(decision, 1)] } };
     expect(replay(vain, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [decision] });
     const small = materialize(replayOptionsOf(failure, prepared));
     const told = { ...failure, schedule: small };
     expect(replay(told, prepared)).toMatchObject({ outcome: 'reproduced', unusedDecisions: [] });
-    const late = { fault: 'power-loss-it #9', when: { after: 'nothing', delayUs: 1 } };
+    const late = { fault: faultOf('power-loss-it #9'), when: { after: 'nothing', delayUs: 1 } };
     const more = {
       ...small,
-      overrides: [...small.overrides, { decision, value: 1 }],
+      overrides: [...small.overrides, overrideOf(decision, 1)],
       faults: [...(small.faults ?? []), late],
     };
     expect(replay({ ...told, schedule: more }, prepared)).toMatchObject({
       outcome: 'reproduced',
-      unusedDecisions: [decision, late.fault],
+      unusedDecisions: [decision, 'power-loss-it #9'],
     });
   });
 
   it('counts a decision as used if it prevents a random fault', () => {
     const lossy = failing(powerLoss, '1', { ...ackBeforeSync, set: ['network.loss=10%'] });
     const options = { ...replayOptionsOf(lossy.failure, lossy.prepared) };
-    const lost = recordedDecisions(options).find(({ decisionId }) => decisionId.endsWith(' loss'))?.decisionId ?? '';
+    const lost = recordedDecisions(options).find(({ decisionId }) => decisionId.endsWith(' loss'))!.decision;
     const schedule = { ...lossy.failure.schedule, overrides: [{ decision: lost, value: 0 }] };
     expect(replay({ ...lossy.failure, schedule }, lossy.prepared).unusedDecisions).toEqual([]);
   });

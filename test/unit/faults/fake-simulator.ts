@@ -2,6 +2,7 @@ import type { LinkOutage, NodeId, Operation, Role } from '../../../src/contract/
 import type { SimulatorControl } from '../../../src/faults/index.ts';
 import { Counters } from '../../../src/simulator/index.ts';
 import { Decisions, type Override, type Schedule } from '../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../support/decisions.ts';
 
 interface FakeNode {
   readonly id: NodeId;
@@ -164,5 +165,5 @@ export class FakeSimulator implements SimulatorControl {
 
 /** Without a seed, and with these overrides. */
 export function byHand(taken: readonly (readonly [at: string, value: number])[]): Schedule {
-  return { base: 'defaults', overrides: taken.map(([decision, value]): Override => ({ decision, value })) };
+  return { base: 'defaults', overrides: taken.map(([id, value]): Override => overrideOf(id, value)) };
 }

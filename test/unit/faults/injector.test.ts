@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Nemesis } from '../../../src/faults/index.ts';
 import type { FaultAction, FaultRule, Target } from '../../../src/scenario/types.ts';
+import { overrideOf } from '../../support/decisions.ts';
 import { byHand, FakeSimulator } from './fake-simulator.ts';
 
 const named = (...names: readonly string[]): Target => ({ kind: 'named', names });
@@ -90,7 +91,7 @@ describe('a storm', () => {
     const taken = whole.filter((line) => line.includes('disconnect')).map((line) => line.split(' ')[2]);
     expect(taken.length).toBeGreaterThan(1);
     expect(taken.length).toBeLessThan(8);
-    const without = { decision: `fault storm-clients #1 joins ${taken[0]}`, value: 0 };
+    const without = overrideOf(`fault storm-clients #1 joins ${taken[0]}`, 0);
     const less = new FakeSimulator(names, { base: { seed: '1' }, overrides: [without] });
     expect(strike(less, once(10, storm(500_000))).log).toEqual(whole.filter((line) => !line.endsWith(` ${taken[0]}`)));
   });

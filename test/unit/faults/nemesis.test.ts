@@ -3,7 +3,8 @@ import type { NodeId } from '../../../src/contract/index.ts';
 import { Nemesis } from '../../../src/faults/index.ts';
 import type { NemesisOptions } from '../../../src/faults/nemesis.ts';
 import type { ClientTarget, CutShape, FaultAction, FaultRule, Target, Timing } from '../../../src/scenario/types.ts';
-import { type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { type Override, type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../support/decisions.ts';
 import { byHand, FakeSimulator } from './fake-simulator.ts';
 
 const leader: Target = { kind: 'leader', shard: undefined };
@@ -67,13 +68,13 @@ describe('the time of a fault', () => {
 
   it('does not change if other faults or rules are added or removed', () => {
     const rules = [again({ min: 1000, max: 3000 }, { verb: 'pause', target: all('replica'), for: { min: 5, max: 9 } })];
-    const run = (more: readonly FaultRule[], overrides: readonly { decision: string; value: number }[]) => {
+    const run = (more: readonly FaultRule[], overrides: readonly Override[]) => {
       const world = new FakeSimulator('s1 c1', { base: { seed: '7' }, overrides });
       nemesis(world, [...more, ...rules]);
       return world.runUntil(20_000);
     };
     const whole = run([], []);
-    const less = run([], [{ decision: 'fault pause-replicas #2 happens', value: 0 }]);
+    const less = run([], [overrideOf('fault pause-replicas #2 happens', 0)]);
     expect(less).toEqual([...whole.slice(0, 2), ...whole.slice(4)]);
     const more = run([once(1, { verb: 'crash', target: named('c1'), restart: exactly(1) })], []);
     expect(more.filter((line) => !line.includes('c1'))).toEqual(whole);

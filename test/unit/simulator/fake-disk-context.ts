@@ -7,6 +7,7 @@ import type { DiskCompletion, DiskContext } from '../../../src/simulator/disk/co
 import { SimDisk } from '../../../src/simulator/disk/disk.ts';
 import { type DiskFaults, noFaults } from '../../../src/simulator/disk/operations.ts';
 import type { LatencyDistribution } from '../../../src/simulator/engine/latency.ts';
+import { type Decision, type DiskDecision, idOf, type OperationId } from '../../../src/simulator/random/index.ts';
 
 interface Submission {
   readonly dueUs: number;
@@ -62,7 +63,8 @@ export class FakeDiskContext {
     };
   }
 
-  decide(decisionId: string, plain: number, draw: (word: number) => number): number {
+  decide(decision: Decision, plain: number, draw: (word: number) => number): number {
+    const decisionId = idOf(decision);
     if (this.asked.has(decisionId)) throw new Error(`${decisionId} is asked twice`);
     this.asked.add(decisionId);
     return this.decided.get(decisionId) ?? (this.draws === undefined ? plain : draw(this.draws(decisionId)));
@@ -190,9 +192,10 @@ export function losing(...lost: string[]) {
     asked,
     counted,
     tornHalf: (): 0 => 0,
-    isKept: (decisionId: string) => {
-      asked.push(decisionId);
-      return !lost.includes(decisionId);
+    isKept: ({ operation, sector, what }: DiskDecision) => {
+      const name = sector === undefined ? `${operation} ${what}` : `${operation} sector ${sector} ${what}`;
+      asked.push(name);
+      return !lost.includes(name);
     },
     count: (counter: string) => {
       counted.push(counter);
@@ -207,4 +210,9 @@ export function bytes(content: string): Uint8Array {
 /** Zero bytes as dots. */
 export function text(content: Uint8Array): string {
   return new TextDecoder().decode(content).replaceAll('\0', '.');
+}
+
+/** An operation that `losing` knows by this name. */
+export function named(operation: string): OperationId {
+  return { operation, node: 's1', file: 'log', nth: 1 };
 }

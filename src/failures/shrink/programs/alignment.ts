@@ -1,21 +1,20 @@
 /**
  * Keeps a smaller run close to the failing one. The ids of decisions and events contain counts, as in
  * `send server>db data #7 latency`. Without an earlier message, the 7th packet is another one, so all later packets get
- * other latencies, and a race disappears. An aligned run matches ids by type and virtual time instead. DEMi also
+ * other latencies, and a race disappears. An aligned run matches ids by series and virtual time instead. DEMi also
  * replays by similarity (Scott et al., "Minimizing faulty executions of distributed systems", NSDI 2016).
  */
 import { getOrCreate } from '../../../contract/maps.ts';
-import { wildcardPatternOf } from '../../../simulator/random/index.ts';
 
 interface Occurrence {
   readonly id: string;
   readonly atUs: number;
 }
 
-/** The decisions and events of a run by their type, each list in order of time. */
+/** The decisions and events of a run by their series, each list in order of time. */
 export type Occurrences = ReadonlyMap<string, readonly Occurrence[]>;
 
-/** A match may be this much further away than the previous match of its type. */
+/** A match may be this much further away than the previous match of its series. */
 const slackUs = 5_000;
 
 export class Alignment {
@@ -23,7 +22,7 @@ export class Alignment {
   readonly occurrences = new Map<string, Occurrence[]>();
   readonly #reference: Occurrences | undefined;
   readonly #translations = new Map<string, string>();
-  /** By type, the index in the reference of the first occurrence that can still be matched. */
+  /** By series, the index in the reference of the first occurrence that can still be matched. */
   readonly #cursors = new Map<string, number>();
 
   /** Without a `reference`, every id stays as it is. */
@@ -32,31 +31,23 @@ export class Alignment {
   }
 
   /** The id of the matching occurrence in the reference run. Empty if there is none. */
-  readonly translateAt = (id: string, atUs: number): string => {
-    // The counts in the ids of faults never shift, because the schedule lists each fault by its id.
-    if (id.startsWith('fault ')) return id;
+  readonly translateAt = (id: string, series: string, atUs: number): string => {
     return getOrCreate(this.#translations, id, () => {
-      const type = typeOf(id);
-      getOrCreate(this.occurrences, type, () => []).push({ id, atUs });
-      return this.#reference === undefined ? id : this.#match(type, this.#reference.get(type) ?? [], atUs);
+      getOrCreate(this.occurrences, series, () => []).push({ id, atUs });
+      return this.#reference === undefined ? id : this.#match(series, this.#reference.get(series) ?? [], atUs);
     });
   };
 
   /** Takes the occurrence that is nearest in time. Matches keep their order, and none is used twice. */
-  #match(type: string, occurrences: readonly Occurrence[], atUs: number): string {
+  #match(series: string, occurrences: readonly Occurrence[], atUs: number): string {
     const distanceUs = (index: number) => Math.abs((occurrences[index]?.atUs ?? Number.POSITIVE_INFINITY) - atUs);
-    let nearest = this.#cursors.get(type) ?? 0;
+    let nearest = this.#cursors.get(series) ?? 0;
     const previousUs = distanceUs(nearest - 1);
     for (let index = nearest + 1; index < occurrences.length && distanceUs(index) <= distanceUs(nearest); index++)
       if (distanceUs(index) < distanceUs(nearest)) nearest = index;
     // An extra occurrence in this run must not use up one that lies far ahead.
     if (nearest >= occurrences.length || distanceUs(nearest) > previousUs + slackUs) return '';
-    this.#cursors.set(type, nearest + 1);
+    this.#cursors.set(series, nearest + 1);
     return occurrences[nearest]!.id;
   }
-}
-
-/** The id without its counts: of packets and calls (`#7`), of restarts (`server/2`), and of connections (`3.10`). */
-function typeOf(id: string): string {
-  return wildcardPatternOf(id).replace(/^(kernel|random) (\S+)\/\d+ (\S+)( \d+\.\d+)?/, '$1 $2 $3');
 }

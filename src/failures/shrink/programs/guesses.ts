@@ -22,7 +22,7 @@ export function guessOf(run: FailingRun, groups: readonly ElementGroup[], nth: n
   const timing = run.elements.filter(({ kind }) => kind === 'random');
   if (nth % 2 === 1) {
     // Clients must still send the messages of a burst.
-    const faults = run.elements.filter(({ kind, category }) => kind === 'fault' && !isBurst(category));
+    const faults = run.elements.filter((element) => element.kind === 'fault' && !isBurst(element));
     const faultFree = timing.length > 0 && faults.length > 0 ? withoutRandomFaults(prepared) : undefined;
     return faultFree && { prepared: faultFree, schedule: withNewSeed(without(faults), nth) };
   }

@@ -3,8 +3,15 @@
  * Each run therefore removes all elements that are probably not needed. Most bugs of programs are races, so the
  * remaining elements keep their timing.
  */
-import { isBurstMessage, type Schedule, wildcardPatternOf } from '../../../simulator/random/index.ts';
-import { isBurst, withoutElements } from '../elements.ts';
+import {
+  type Decision,
+  faultName,
+  idOf,
+  isOfFault,
+  patternOf,
+  type Schedule,
+} from '../../../simulator/random/index.ts';
+import { isBurst, isBurstMessage, withoutElements } from '../elements.ts';
 import type { Shrinker } from '../shrinker.ts';
 import type { Candidate } from '../trials.ts';
 import { departuresOf, withSameDepartures } from './departures.ts';
@@ -74,7 +81,7 @@ function candidateWithout({ failing, trace, departures }: FailingRun, removal: r
 function withBurstsAsOperations({ failing, trace, elements }: FailingRun): Candidate | undefined {
   const { requests, phases, simulator } = trace.execution;
   if (requests.ofBursts.size === 0) return undefined;
-  const ofBursts = elements.flatMap(({ name }) => (isBurst(name) || isBurstMessage(name) ? name : []));
+  const ofBursts = elements.flatMap((element) => (isBurst(element) || isBurstMessage(element) ? element.name : []));
   const schedule = withoutElements(failing.schedule, new Set(ofBursts));
   const messages = Array.from(requests.ofBursts.values(), ({ atUs, node, operation }) => {
     return { atUs: atUs - (phases.workloadStartUs ?? 0), node: simulator.node(node).name, operation };
@@ -83,17 +90,20 @@ function withBurstsAsOperations({ failing, trace, elements }: FailingRun): Candi
   return { prepared: failing.prepared, schedule: { ...schedule, operations }, alignedTo: trace.occurrences };
 }
 
-/** Each message of the fault `burst` has a decision, such as `fault burst-c1 #1 c1 sends 3`. */
 function withoutEmptyBursts(schedule: Schedule): Schedule {
-  const hasMessage = (burst: string) =>
-    schedule.overrides.some(({ decision }) => decision.startsWith(`fault ${burst} `) && decision.includes(' sends '));
-  const empty = (schedule.faults ?? []).flatMap(({ fault }) => (isBurst(fault) && !hasMessage(fault) ? fault : []));
+  const withMessages = new Set(
+    schedule.overrides.flatMap(({ decision }) =>
+      decision.about === 'burst' && decision.nth !== '*' ? faultName(decision.fault) : [],
+    ),
+  );
+  const bursts = (schedule.faults ?? []).filter(isBurst).map(({ fault }) => faultName(fault));
+  const empty = bursts.filter((name) => !withMessages.has(name));
   return withoutElements(schedule, new Set(empty));
 }
 
 /** Whether the schedule refers to packets, disk operations or events by their count. */
 function hasShiftingIds({ overrides, faults = [] }: Schedule): boolean {
-  return overrides.some(({ decision }) => !decision.startsWith('fault ')) || faults.some(({ when }) => 'after' in when);
+  return overrides.some(({ decision }) => !isOfFault(decision)) || faults.some(({ when }) => 'after' in when);
 }
 
 /**
@@ -101,7 +111,11 @@ function hasShiftingIds({ overrides, faults = [] }: Schedule): boolean {
  * wildcards. Similarly named files then lose all unsynced sectors, whichever writes the new timing leaves unsynced.
  */
 function withAllUnsyncedSectorsLost(schedule: Schedule): Schedule {
-  const widen = (decision: string) => (/ sector \d+ kept$/.test(decision) ? wildcardPatternOf(decision) : decision);
-  const values = new Map(schedule.overrides.map(({ decision, value }) => [widen(decision), value]));
-  return { ...schedule, overrides: Array.from(values, ([decision, value]) => ({ decision, value })) };
+  const isLostSector = (decision: Decision) =>
+    decision.about === 'disk' && decision.what === 'kept' && decision.sector !== undefined;
+  const widened = schedule.overrides.map(({ decision, value }) => ({
+    decision: isLostSector(decision) ? patternOf(decision) : decision,
+    value,
+  }));
+  return { ...schedule, overrides: [...new Map(widened.map((one) => [idOf(one.decision), one])).values()] };
 }

@@ -7,8 +7,7 @@ import { getOrCreate } from '../../../contract/maps.ts';
 import { isDelivery } from '../../../report/timeline/deliveries.ts';
 import type { RunResult } from '../../../run/index.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
-import { isBurstMessage } from '../../../simulator/random/index.ts';
-import { isBurst, operationName, type ScheduleElement } from '../elements.ts';
+import { isBurst, isBurstMessage, operationName, type ScheduleElement } from '../elements.ts';
 import type { FailingCandidate, Trace } from '../trials.ts';
 import type { Departures } from './departures.ts';
 import type { Removable } from './next-removal.ts';
@@ -55,13 +54,12 @@ export interface FailingRun {
 
 /** Each fault and operation is a group. So is each category of random choices, unless `isSplit` accepts it. */
 export function groupsOf(run: FailingRun, isSplit: (category: string) => boolean): readonly ElementGroup[] {
-  const { elements, failing } = run;
+  const { elements } = run;
   const { rankingOf, distanceUs } = relationToViolation(run);
-  const injected = new Set(failing.schedule.faults?.map(({ fault }) => fault));
   const categories = new Map<string, ScheduleElement[]>();
   const ranked = new Map<Ranking, ScheduleElement[]>();
-  for (const element of elements.filter(({ name }) => !isBurst(name))) {
-    const isChoice = element.kind !== 'operation' && !injected.has(element.name);
+  for (const element of elements.filter((each) => !isBurst(each))) {
+    const isChoice = element.kind !== 'operation' && element.fault === undefined;
     const category = element.kind === 'random' ? timingCategory : element.category;
     if (isChoice && !isSplit(category)) getOrCreate(categories, category, () => []).push(element);
     else getOrCreate(ranked, isChoice ? rankings.choice : rankingOf(element), () => []).push(element);
@@ -98,7 +96,7 @@ function relationToViolation({ failing, trace, departures, elements }: FailingRu
     if (isNamed(element)) return rankings.namedMessage;
     const departure = departureOf(element);
     const isUnsent = messageIds.has(element.name) && departure === undefined && departures.size > 0;
-    const isNeverRequested = isBurstMessage(element.name) && !messageIds.has(element.name);
+    const isNeverRequested = isBurstMessage(element) && !messageIds.has(element.name);
     if (isUnsent || isNeverRequested || timeUsOf(element) > violationUs) return rankings.unused;
     if (element.kind === 'fault')
       return timeUsOf(element) < Math.min(...focusUs) && namedUs.length > 0 ? rankings.earlierFault : rankings.fault;

@@ -4,8 +4,9 @@
  */
 import { hashAppend, hashBytes } from '../../../simulator/digest/value-hash.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
-import { type CachedWrite, sectorIdOf, survivingSectors } from '../../../simulator/disk/surviving-sectors.ts';
+import { type CachedWrite, sectorDecision, survivingSectors } from '../../../simulator/disk/surviving-sectors.ts';
 import type { StoredFile } from '../../../simulator/disk/volume.ts';
+import { type DiskDecision, diskDecision, type OperationId } from '../../../simulator/random/index.ts';
 import { SparseBytes } from './sparse-bytes.ts';
 
 /**
@@ -19,7 +20,7 @@ interface Change {
   /** The number of the change within its file, from 1. */
   readonly nth: number;
   /** The disk operation that made the change. Decisions about the change are named after it. */
-  readonly operationId: string;
+  readonly operationId: OperationId;
   /** The file's size after the change. */
   readonly size: number;
 }
@@ -103,7 +104,7 @@ export class FileContent implements StoredFile {
   }
 
   /** `targetSector` is set for a misdirected write: correct in the cache, but in the wrong sector on the disk. */
-  write(offset: number, bytes: Uint8Array, operationId: string, targetSector?: number): void {
+  write(offset: number, bytes: Uint8Array, operationId: OperationId, targetSector?: number): void {
     this.#cache.write(offset, bytes);
     this.mirror?.write(offset, bytes);
     const firstSector = Math.floor(offset / this.#sectorBytes);
@@ -112,7 +113,7 @@ export class FileContent implements StoredFile {
     for (const sector of this.#cache.sectorsOf(offset, bytes.length)) this.#dirty.set(sector, write);
   }
 
-  truncate(size: number, operationId: string): void {
+  truncate(size: number, operationId: OperationId): void {
     if (size === this.size) return;
     const nth = ++this.#nth;
     if (size < this.size) this.reservedBytes = Math.min(this.reservedBytes, size);
@@ -159,7 +160,8 @@ export class FileContent implements StoredFile {
   }
 
   losePower(loss: PowerLoss): void {
-    const firstLost = this.#truncations.find(({ operationId }) => !loss.isKept(`${operationId} kept`))?.nth ?? Infinity;
+    const firstLost =
+      this.#truncations.find(({ operationId }) => !loss.isKept(diskDecision(operationId, 'kept')))?.nth ?? Infinity;
     this.#makeTruncationsDurable(firstLost - 1);
     const candidates = [...this.#dirty].filter(([, { nth }]) => nth < firstLost);
     const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss);
@@ -182,10 +184,10 @@ export class FileContent implements StoredFile {
     return this.#dirty.size;
   }
 
-  /** The ids of the decisions that a power loss would make now: whether each change is kept. */
-  get powerLossDecisions(): readonly string[] {
-    const sectors = Array.from(this.#dirty, ([sector, write]) => sectorIdOf(sector, write));
-    return [...this.#truncations.map(({ operationId }) => operationId), ...sectors].map((id) => `${id} kept`);
+  /** The decisions that a power loss would make now: whether each change is kept. */
+  get powerLossDecisions(): readonly DiskDecision[] {
+    const sectors = Array.from(this.#dirty, ([sector, write]) => sectorDecision(sector, write, 'kept'));
+    return [...this.#truncations.map(({ operationId }) => diskDecision(operationId, 'kept')), ...sectors];
   }
 
   cachedBytes(): Uint8Array {

@@ -4,12 +4,13 @@
  * remaining changes up to some point, in order, like the journals of ext4 and XFS.
  */
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
+import { type DiskDecision, diskDecision, type OperationId } from '../../../simulator/random/index.ts';
 import { applyEdit, type EntryEdit, type Inode } from './inode.ts';
 
 interface Transaction {
   readonly sequence: number;
   /** Names the disk operation that made the change. */
-  readonly operationId: string;
+  readonly operationId: OperationId;
   readonly edits: readonly EntryEdit[];
   /** The directories that are edited, created, moved or removed. */
   readonly directories: readonly Inode[];
@@ -26,13 +27,13 @@ export class Journal {
     return this.#lastSequence;
   }
 
-  /** The ids of the decisions that a power loss would make now: whether each changed name is kept. */
-  get powerLossDecisions(): readonly string[] {
-    return this.#open.map(({ operationId }) => `${operationId} name kept`);
+  /** The decisions that a power loss would make now: whether each changed name is kept. */
+  get powerLossDecisions(): readonly DiskDecision[] {
+    return this.#open.map(({ operationId }) => diskDecision(operationId, 'name kept'));
   }
 
   /** Call this before the edits take effect in the cache. */
-  add(operationId: string, edits: readonly EntryEdit[]): void {
+  add(operationId: OperationId, edits: readonly EntryEdit[]): void {
     const directories = edits
       .flatMap(({ directory, name, node }) => [directory, directory.entries.get(name), node])
       .filter((node): node is Inode => node?.kind === 'directory');

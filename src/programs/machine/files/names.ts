@@ -1,4 +1,6 @@
 /** The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. */
+
+import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
@@ -123,7 +125,7 @@ export class DirectoryCalls {
     return new DiskWork<0>(kind, edits.map(pathOf), (operationId) => this.#edit(operationId, edits));
   }
 
-  #edit(operationId: string, edits: readonly EntryEdit[]): 0 {
+  #edit(operationId: OperationId, edits: readonly EntryEdit[]): 0 {
     const previous = edits.map(({ directory, name }) => directory.entries.get(name));
     this.#overlay.edit(operationId, edits);
     this.#overlay.writeBack.addDirectoryChange();

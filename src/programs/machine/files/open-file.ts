@@ -2,6 +2,8 @@
  * An open file description: read(2), write(2), ftruncate(2) and fsync(2). A failed write has no effect, unless only its
  * sync (O_DSYNC) failed.
  */
+
+import type { OperationId } from '../../../simulator/random/index.ts';
 import { openFlags } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { FileContent } from './file-content.ts';
@@ -114,7 +116,7 @@ export class OpenFile {
     });
   }
 
-  #writeToCache(content: FileContent, offset: number, bytes: Uint8Array, operationId: string): void {
+  #writeToCache(content: FileContent, offset: number, bytes: Uint8Array, operationId: OperationId): void {
     const { sectorBytes, faultInjector } = this.#overlay.device;
     const sectors = this.node.isOnTmpfs ? 0 : Math.ceil(content.size / sectorBytes);
     const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);

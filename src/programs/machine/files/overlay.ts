@@ -16,6 +16,7 @@ import {
 import { posix } from 'node:path';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import type { Device, Volume } from '../../../simulator/disk/volume.ts';
+import type { DiskDecision, OperationId } from '../../../simulator/random/index.ts';
 import type { DirectoryEntry, FileKind } from './calls.ts';
 import { FileContent } from './file-content.ts';
 import { applyEdit, type EntryEdit, Inode } from './inode.ts';
@@ -57,6 +58,9 @@ export const realFiles: RealFiles = {
 
 const largeFileBytes = 2 ** 17;
 const noBytes = new Uint8Array(0);
+
+/** Stands for a change that no decision is about: one in a tmpfs, or to the files that a machine starts with. */
+export const offDiskOperation: OperationId = { operation: '', node: '', file: '', nth: 1 };
 
 export class Overlay implements Volume {
   readonly device: Device;
@@ -125,7 +129,7 @@ export class Overlay implements Volume {
    * Changes directory entries in the cache, as one transaction. Each name must have been looked up. `operationId` names
    * the transaction in `powerLossDecisions`.
    */
-  edit(operationId: string, edits: readonly EntryEdit[]): void {
+  edit(operationId: OperationId, edits: readonly EntryEdit[]): void {
     if (!edits[0]!.directory.isOnTmpfs) this.journal.add(operationId, edits);
     for (const edit of edits) {
       const { directory, name, node } = edit;
@@ -191,8 +195,8 @@ export class Overlay implements Volume {
     return this.#contents('durableEntries');
   }
 
-  /** The ids of the decisions that a power loss makes about unsynced directory changes. */
-  get powerLossDecisions(): readonly string[] {
+  /** The decisions that a power loss makes about unsynced directory changes. */
+  get powerLossDecisions(): readonly DiskDecision[] {
     return this.journal.powerLossDecisions;
   }
 
@@ -228,7 +232,7 @@ export class Overlay implements Volume {
     const node =
       text === undefined ? this.allocate('directory', 0o755, mtimeUs) : this.allocate('file', 0o644, mtimeUs);
     if (text !== undefined) node.content = new FileContent(this.device.sectorBytes, new TextEncoder().encode(text));
-    this.edit('', [{ directory: location.directory, name: location.name, node }]);
+    this.edit(offDiskOperation, [{ directory: location.directory, name: location.name, node }]);
   }
 }
 

@@ -2,16 +2,17 @@
 
 import type { DiskOperation, DiskResult } from '../../../simulator/disk/operations.ts';
 import type { DiskArgument, OperationKind } from '../../../simulator/engine/trace.ts';
+import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
-import type { Overlay } from './overlay.ts';
+import { type Overlay, offDiskOperation } from './overlay.ts';
 import { isTmpfsPath } from './source-tree.ts';
 
 /** The part of a system call that needs the disk. */
 export class DiskWork<Value> {
   readonly kind: OperationKind;
   readonly paths: readonly string[];
-  readonly effect: (operationId: string) => Value | Failure;
+  readonly effect: (operationId: OperationId) => Value | Failure;
   /** More arguments for the trace, and for the digest. */
   tracedArguments: readonly DiskArgument[] = [];
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
@@ -19,7 +20,7 @@ export class DiskWork<Value> {
   /** More work before the call returns. */
   next: ((value: Value) => Plan<Value>) | undefined;
 
-  constructor(kind: OperationKind, paths: readonly string[], effect: (operationId: string) => Value | Failure) {
+  constructor(kind: OperationKind, paths: readonly string[], effect: (operationId: OperationId) => Value | Failure) {
     this.kind = kind;
     this.paths = paths;
     this.effect = effect;
@@ -56,7 +57,7 @@ export class DiskDispatcher {
   /** The result, or a `pending` id if the call must wait for the disk. An event with that id brings the result. */
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
-    if (plan.paths.every(isTmpfsPath)) return plan.effect('');
+    if (plan.paths.every(isTmpfsPath)) return plan.effect(offDiskOperation);
     const pending = ++this.#count;
     this.#start(pending, plan);
     return { pending };

@@ -11,7 +11,7 @@ export interface NetworkHost extends Pick<Host<Packet>, 'id' | 'send' | 'setTime
    * A decision that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
    * Shrinking sets the result to 0.
    */
-  decide(name: string, draw: (word: number) => number): number;
+  decide(name: string, connection: string, draw: (word: number) => number): number;
 }
 
 /** `down`: both ends of each connection get a reset. `silent`: packets vanish, and only timeouts show it. */
@@ -130,7 +130,7 @@ export class ConnectionTable {
       nowUs: () => host.monotonicUs(),
       // Only Ethernet splits reads and coalesces writes at random. Loopback has segments of 64 KiB, and its receive
       // buffer coalesces writes anyway.
-      decide: (name, draw) => (medium === 'ethernet' ? host.decide(`${name} ${id}`, draw) : 0),
+      decide: (name, draw) => (medium === 'ethernet' ? host.decide(name, id, draw) : 0),
       clearTimer: (timer) => host.clearTimer(`${timer} ${id}`),
       setTimer: (timer, delayUs) =>
         host.setTimer(`${timer} ${id}`, delayUs, () => {

@@ -8,7 +8,9 @@ import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
 import { materialize } from '../../../../src/run/index.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
+import { idOf } from '../../../../src/simulator/random/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -84,7 +86,7 @@ describe('tutti replay', () => {
   });
 
   it('names the first unused decisions', async () => {
-    const overrides = [1, 2, 3, 4, 5].map((nth) => ({ decision: `send c9>chat1 send #${nth} loss`, value: 1 }));
+    const overrides = [1, 2, 3, 4, 5].map((nth) => overrideOf(`send c9>chat1 send #${nth} loss`, 1));
     const vain = { ...failure, schedule: { ...failure.schedule, overrides } };
     const { code, printed } = await replayed(vain);
     expect(code).toBe(1);
@@ -96,7 +98,7 @@ describe('tutti replay', () => {
               and 2 more
 `);
     const { unusedDecisions } = JSON.parse((await replayed(vain, { json: true })).printed);
-    expect(unusedDecisions).toEqual({ count: 5, first: overrides.slice(0, 3).map(({ decision }) => decision) });
+    expect(unusedDecisions).toEqual({ count: 5, first: overrides.slice(0, 3).map(({ decision }) => idOf(decision)) });
   });
 
   it('exits with 1 for a reproduced failure, and shows the events that led to it', async () => {
@@ -208,8 +210,8 @@ describe('tutti replay', () => {
     ['is no JSON', 'name: x', /^F:1:\d: is not JSON$/],
     [
       'is newer',
-      edited('"format": 2', '"format": 3'),
-      /^F:1:1: is of format 3, but this version of tutti reads format 2$/,
+      edited('"format": 3', '"format": 4'),
+      /^F:1:1: is of format 4, but this version of tutti reads format 3$/,
     ],
     ['is a scenario', '{ "name": "x" }', /^F:1:1: is not a failure file$/],
     ['has another key', edited('"toolVersion"', '"more": 1, "toolVersion"'), /^F:3:11: unknown key "more"$/],
@@ -251,7 +253,15 @@ describe('tutti replay', () => {
     const schedule = materialize({ ...found.prepared, schedule: failure.schedule, keepGoing: false });
     const told = failureText({ ...failure, schedule });
     expect((await replayed(told)).code).toBe(1);
-    expect(await refused(edited('"fault": "power-loss-it #1"', '"fault": "crash-nobody #1"', told))).toMatch(
+    expect(
+      await refused(
+        edited(
+          '"verb": "power-loss", "target": "it", "nth": 1 },\n',
+          '"verb": "crash", "target": "nobody", "nth": 1 },\n',
+          told,
+        ),
+      ),
+    ).toMatch(
       /^F:\d+:18: fault "crash-nobody #1" of the schedule names no rule of the fault plan; its rules are power-loss-it/,
     );
     expect(await refused(edited('"node": "c1"', '"node": "c99"', told))).toMatch(

@@ -7,6 +7,7 @@ import { type FailingCandidate, Trials } from '../../../../src/failures/shrink/t
 import { prepare } from '../../../../src/scenario/loader/prepare.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { relay } from '../../../fixtures/protocols/relay.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 
 /** A server that throws now and then, and how it did once: as that seed has it, or by what was decided. */
 function whimsical(share: number, schedule: Schedule, faults = '[]'): { start: FailingCandidate; trials: Trials } {
@@ -29,8 +30,7 @@ function whimsical(share: number, schedule: Schedule, faults = '[]'): { start: F
 }
 
 const often = () => whimsical(0.03, scheduleOfSeed('8'));
-const once = () =>
-  whimsical(1e-9, { ...scheduleOfSeed('1'), overrides: [{ decision: 'random s1/1 whim #9', value: 0 }] });
+const once = () => whimsical(1e-9, { ...scheduleOfSeed('1'), overrides: [overrideOf('random s1/1 whim #9', 0)] });
 const asked = ({ schedule }: FailingCandidate) =>
   elementsOf(schedule).filter(({ kind }) => kind === 'operation').length;
 

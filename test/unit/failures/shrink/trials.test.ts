@@ -4,6 +4,7 @@ import { Trials } from '../../../../src/failures/shrink/trials.ts';
 import { prepare } from '../../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { relay } from '../../../fixtures/protocols/relay.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { failing, forgets } from '../../../support/failures.ts';
 
 it('aborts a trial in progress, but not the first one, and keeps no verdict of it', () => {
@@ -28,7 +29,7 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   );
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const busy = { prepared, schedule: scheduleOfSeed('1') };
-  const schedule = { ...busy.schedule, overrides: [{ decision: 'random s1/1 throws #1', value: 0 }] };
+  const schedule = { ...busy.schedule, overrides: [overrideOf('random s1/1 throws #1', 0)] };
   const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10, isStopped: () => false });
   expect(trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
   expect(trials.reproduce(busy, Number.POSITIVE_INFINITY)).toBeUndefined();

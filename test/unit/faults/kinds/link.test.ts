@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Nemesis } from '../../../../src/faults/index.ts';
 import type { CutShape, FaultAction, Target } from '../../../../src/scenario/types.ts';
 import type { Schedule } from '../../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
 
 const one = (role: 'replica' | 'client' | 'node'): Target => ({ kind: 'one', role });
@@ -225,7 +226,7 @@ describe('a swizzle', () => {
     const schedule: Schedule = { base: { seed: '5' }, overrides: [] };
     const whole = acted('s1 s2 s3 s4 s5 s6', swizzle, { schedule }).log;
     const someone = whole[0]?.split(' ')[2] ?? '';
-    const overrides = [{ decision: `fault swizzle-servers #1 clogs ${someone}`, value: 0 }];
+    const overrides = [overrideOf(`fault swizzle-servers #1 clogs ${someone}`, 0)];
     const less = acted('s1 s2 s3 s4 s5 s6', swizzle, { schedule: { ...schedule, overrides } }).log;
     const isTheirs = (line: string) => new RegExp(`^\\d+ (clog|restore) (${someone} > |.* > ${someone}$)`).test(line);
     expect(whole.filter(isTheirs)).toHaveLength(4);

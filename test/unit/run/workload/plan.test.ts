@@ -3,6 +3,7 @@ import type { RoomSpec } from '../../../../src/contract/index.ts';
 import { planWorkload } from '../../../../src/run/workload/index.ts';
 import type { PlannedOperation, WorkloadPlan } from '../../../../src/scenario/types.ts';
 import { Decisions, type Override, type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 
 const quiet: WorkloadPlan = {
   broadcasts: 0,
@@ -121,7 +122,7 @@ describe('joins and leaves', () => {
 
   it('make the next client join if the chosen one is the last member', () => {
     const alone = [{ name: 'general', members: [6] }];
-    const wanted = { decision: 'membership #1 client', value: 6 };
+    const wanted = overrideOf('membership #1 client', 6);
     const operations = planned({ membership: 1 }, { rooms: alone, schedule: plain(wanted) });
     expect(operations).toMatchObject([
       { node: 11, operation: { kind: 'join', room: 'general', request: 'c1-join-1' } },

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Simulator, SimulatorOptions } from '../../../../src/simulator/index.ts';
 import { Decisions } from '../../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 /** 2026-01-01T00:00:00Z. */
@@ -136,7 +137,7 @@ describe('a changed clock rate', () => {
   });
 
   it('adds to the normal drift of the clock', () => {
-    const at = { decision: 'clock n1 drift', value: 100_000 };
+    const at = overrideOf('clock n1 drift', 100_000);
     const decisions = new Decisions({ base: 'defaults', overrides: [at] }, { nameOf: () => 'n1' });
     const drifting = { decisions, clocks: { skewUs: 0, driftPpm: 200_000 } };
     const hurried = (world: Simulator) => world.schedule(100, () => world.clocks.setDrift(1, 150_000));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DiskFile } from '../../../../src/simulator/disk/file.ts';
-import { bytes, losing, text } from '../fake-disk-context.ts';
+import { bytes, losing, named, text } from '../fake-disk-context.ts';
 
 const file = (content: string) => new DiskFile(4, bytes(content));
 const cached = (it: DiskFile) => text(it.read(0, it.size));
@@ -9,18 +9,18 @@ const durable = (it: DiskFile) => text(it.uncorruptedContent().bytes);
 describe('DiskFile: syncs', () => {
   it('brings to the platter what the cache held when the sync was issued', () => {
     const it = file('aaaa');
-    it.write(2, bytes('bbb'), 'w1');
+    it.write(2, bytes('bbb'), named('w1'));
     const capture = it.snapshot();
-    it.write(0, bytes('ccc'), 'w2');
+    it.write(0, bytes('ccc'), named('w2'));
     expect(it.makeDurable(capture)).toEqual([{ from: 2, to: 5, bytes: bytes('bbb') }]);
     expect([durable(it), cached(it)]).toEqual(['aabbb', 'cccbb']);
   });
 
   it('leaves a sector that was written again unsynced, with its content of the issue durable', () => {
     const it = file('');
-    it.write(0, bytes('old'), 'w1');
+    it.write(0, bytes('old'), named('w1'));
     const capture = it.snapshot();
-    it.write(0, bytes('new'), 'w2');
+    it.write(0, bytes('new'), named('w2'));
     it.makeDurable(capture);
     const loss = losing('w2 sector 1 kept');
     it.losePower(loss);
@@ -29,10 +29,10 @@ describe('DiskFile: syncs', () => {
 
   it('does not go back when an earlier sync completes after a later one', () => {
     const it = file('');
-    it.write(0, bytes('old'), 'w1');
+    it.write(0, bytes('old'), named('w1'));
     const first = it.snapshot();
-    it.write(0, bytes('new'), 'w2');
-    it.truncate(2, 't1');
+    it.write(0, bytes('new'), named('w2'));
+    it.truncate(2, named('t1'));
     const second = it.snapshot();
     it.makeDurable(second);
     expect(it.makeDurable(first)).toEqual([]);
@@ -41,10 +41,10 @@ describe('DiskFile: syncs', () => {
 
   it('covers in a later sync what an earlier one in flight covers too', () => {
     const it = file('aaaaaaaa');
-    it.truncate(2, 't1');
-    it.write(4, bytes('bb'), 'w1');
+    it.truncate(2, named('t1'));
+    it.write(4, bytes('bb'), named('w1'));
     const first = it.snapshot();
-    it.write(0, bytes('c'), 'w2');
+    it.write(0, bytes('c'), named('w2'));
     const second = it.snapshot();
     it.makeDurable(first);
     expect(durable(it)).toBe('aa..bb');
@@ -54,9 +54,9 @@ describe('DiskFile: syncs', () => {
 
   it('leaves a later truncation unsynced', () => {
     const it = file('aaaa');
-    it.write(0, bytes('b'), 'w1');
+    it.write(0, bytes('b'), named('w1'));
     const capture = it.snapshot();
-    it.truncate(2, 't1');
+    it.truncate(2, named('t1'));
     it.makeDurable(capture);
     expect(durable(it)).toBe('baaa');
     it.makeDurable(it.snapshot());
@@ -66,26 +66,26 @@ describe('DiskFile: syncs', () => {
   it('tells of an append as an append, of a cut as a cut, and of nothing as nothing', () => {
     const it = file('aaaaa');
     const sync = () => it.makeDurable(it.snapshot());
-    it.write(5, bytes('bb'), 'w1');
+    it.write(5, bytes('bb'), named('w1'));
     expect(sync()).toEqual([{ from: 5, to: 7, bytes: bytes('bb') }]);
-    it.truncate(3, 't1');
+    it.truncate(3, named('t1'));
     expect(sync()).toEqual([{ from: 3, to: 7, bytes: bytes('') }]);
-    it.write(0, bytes('aaa'), 'w2');
+    it.write(0, bytes('aaa'), named('w2'));
     expect(sync()).toEqual([]);
-    it.truncate(5, 't2');
+    it.truncate(5, named('t2'));
     expect(sync()).toEqual([{ from: 3, to: 5, bytes: bytes('\0\0') }]);
   });
 
   it('tells of changes far apart one by one, and of what was cut and grew again as one', () => {
     const it = file('aaaaaaaaaaaaaaaa');
-    it.write(9, bytes('b'), 'w1');
-    it.write(0, bytes('b'), 'w2');
+    it.write(9, bytes('b'), named('w1'));
+    it.write(0, bytes('b'), named('w2'));
     expect(it.makeDurable(it.snapshot())).toEqual([
       { from: 0, to: 1, bytes: bytes('b') },
       { from: 9, to: 10, bytes: bytes('b') },
     ]);
-    it.truncate(10, 't1');
-    it.write(12, bytes('cc'), 'w3');
+    it.truncate(10, named('t1'));
+    it.write(12, bytes('cc'), named('w3'));
     expect(it.makeDurable(it.snapshot())).toEqual([{ from: 10, to: 16, bytes: bytes('\0\0cc') }]);
   });
 });
@@ -93,7 +93,7 @@ describe('DiskFile: syncs', () => {
 describe('DiskFile: power losses', () => {
   it('keeps or loses sector by sector, and leaves holes of zeros', () => {
     const it = file('');
-    it.write(2, bytes('aabbbbcc'), 'w1');
+    it.write(2, bytes('aabbbbcc'), named('w1'));
     const loss = losing('w1 sector 2 kept');
     expect(it.losePower(loss)).toEqual([{ from: 0, to: 10, bytes: bytes('\0\0aa\0\0\0\0cc') }]);
     expect([cached(it), durable(it)]).toEqual(['..aa....cc', '..aa....cc']);
@@ -103,15 +103,15 @@ describe('DiskFile: power losses', () => {
 
   it('is shorter when the extension was lost', () => {
     const it = file('aa');
-    it.write(2, bytes('bbbbbb'), 'w1');
+    it.write(2, bytes('bbbbbb'), named('w1'));
     it.losePower(losing('w1 sector 2 kept'));
     expect(cached(it)).toBe('aabb');
   });
 
   it('a sector shared by two writes is one decision, named by the last', () => {
     const it = file('');
-    it.write(0, bytes('aa'), 'w1');
-    it.write(2, bytes('bb'), 'w2');
+    it.write(0, bytes('aa'), named('w1'));
+    it.write(2, bytes('bb'), named('w2'));
     const loss = losing('w2 sector 1 kept');
     it.losePower(loss);
     expect([cached(it), loss.asked, loss.counted]).toEqual(['', ['w2 sector 1 kept'], ['lost-sector']]);
@@ -119,8 +119,8 @@ describe('DiskFile: power losses', () => {
 
   it('does not count a write as torn that was lost or kept whole', () => {
     const it = file('');
-    it.write(0, bytes('aaaaaaaa'), 'w1');
-    it.write(8, bytes('bbbbbbbb'), 'w2');
+    it.write(0, bytes('aaaaaaaa'), named('w1'));
+    it.write(8, bytes('bbbbbbbb'), named('w2'));
     const loss = losing('w1 sector 1 kept', 'w1 sector 2 kept');
     it.losePower(loss);
     expect(loss.counted).not.toContain('torn-write');
@@ -129,40 +129,40 @@ describe('DiskFile: power losses', () => {
 
   it('keeps or loses a truncation', () => {
     const kept = file('aaaabbbb');
-    kept.truncate(2, 't1');
+    kept.truncate(2, named('t1'));
     expect(kept.losePower(losing())).toEqual([{ from: 2, to: 8, bytes: bytes('') }]);
     expect(cached(kept)).toBe('aa');
 
     const lost = file('aaaabbbb');
-    lost.truncate(2, 't1');
+    lost.truncate(2, named('t1'));
     expect(lost.losePower(losing('t1 kept'))).toEqual([]);
     expect(cached(lost)).toBe('aaaabbbb');
   });
 
   it('may lose a truncation and keep what was written behind it', () => {
     const it = file('aaaabbbbcccc');
-    it.truncate(2, 't1');
-    it.write(2, bytes('d'), 'w1');
+    it.truncate(2, named('t1'));
+    it.write(2, bytes('d'), named('w1'));
     it.losePower(losing('t1 kept'));
     expect(cached(it)).toBe('aad.bbbbcccc');
   });
 
   it('may keep an extension whose bytes it loses', () => {
     const it = file('aa');
-    it.truncate(6, 't1');
-    it.write(4, bytes('bb'), 'w1');
+    it.truncate(6, named('t1'));
+    it.write(4, bytes('bb'), named('w1'));
     it.losePower(losing('w1 sector 1 kept'));
     expect(cached(it)).toBe('aa....');
   });
 
   it('asks nothing about what is synced, nor a second time', () => {
     const it = file('');
-    it.write(0, bytes('aaaa'), 'w1');
-    it.truncate(2, 't1');
+    it.write(0, bytes('aaaa'), named('w1'));
+    it.truncate(2, named('t1'));
     it.makeDurable(it.snapshot());
     const loss = losing();
     it.losePower(loss);
-    it.write(0, bytes('bb'), 'w2');
+    it.write(0, bytes('bb'), named('w2'));
     it.losePower(loss);
     it.losePower(loss);
     expect(loss.asked).toEqual(['w2 sector 1 kept']);
@@ -170,11 +170,11 @@ describe('DiskFile: power losses', () => {
 
   it('asks nothing about what was cut away, nor about writes of nothing and truncations to the same size', () => {
     const it = file('');
-    it.write(0, bytes('aaaabbbb'), 'w1');
-    it.truncate(4, 't1');
-    it.truncate(4, 't2');
-    it.write(1, bytes(''), 'w2');
-    it.write(9, bytes(''), 'w3');
+    it.write(0, bytes('aaaabbbb'), named('w1'));
+    it.truncate(4, named('t1'));
+    it.truncate(4, named('t2'));
+    it.write(1, bytes(''), named('w2'));
+    it.write(9, bytes(''), named('w3'));
     const loss = losing();
     it.losePower(loss);
     expect([loss.asked, cached(it)]).toEqual([['t1 kept', 'w1 sector 1 kept'], 'aaaa']);

@@ -3,7 +3,7 @@ import { UnsyncedSectors } from '../../../../src/simulator/disk/file.ts';
 import type { CachedWrite } from '../../../../src/simulator/disk/surviving-sectors.ts';
 
 function write(nth: number): CachedWrite {
-  return { operationId: `write s1 log #${nth}`, firstSector: nth, targetSector: nth };
+  return { operationId: { operation: 'write', node: 's1', file: 'log', nth }, firstSector: nth, targetSector: nth };
 }
 
 function holding(...sectors: readonly number[]): UnsyncedSectors {

@@ -6,6 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SimulatorOptions } from '../../../../src/simulator/index.ts';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const seeds = Array.from({ length: 40 }, (_, nth) => scheduleOfSeed(String(nth)));
@@ -110,25 +111,25 @@ describe('the order of events with equal times', () => {
     const under = (schedule: Schedule, boots = door) =>
       happenings(boots, { order: 'random', decisions: new Decisions(schedule, { nameOf, record: true }) });
     expect(under(plain)).toMatchObject({ happened: ['open at 10', 'shut at 10'], recorded: [] });
-    const yielding = under({ ...plain, overrides: [{ decision: 'send n1>n3 open #1 order', value: 1 }] });
+    const yielding = under({ ...plain, overrides: [overrideOf('send n1>n3 open #1 order', 1)] });
     expect(yielding.happened).toEqual([]);
     expect(yielding.notes.contractViolations).toHaveLength(1);
     expect(yielding.recorded).toMatchObject([{ decisionId: 'send n1>n3 open #1 order', value: 1, defaultValue: 0 }]);
-    const last = under({ ...plain, overrides: [{ decision: 'timer n1/1 a #1 order', value: 2 }] }, timers);
+    const last = under({ ...plain, overrides: [overrideOf('timer n1/1 a #1 order', 2)] }, timers);
     expect(last.happened).toEqual(['b at 50', 'c at 50']);
-    const answered = under({ ...plain, overrides: [{ decision: 'size n1 a #1 order', value: 1 }] }, reads);
+    const answered = under({ ...plain, overrides: [overrideOf('size n1 a #1 order', 1)] }, reads);
     expect(answered.happened).toEqual(['b at 10', 'a at 10']);
   });
 
   it('is that of insertion among events with equal overrides', () => {
-    const overrides = ['a', 'b', 'c'].map((name) => ({ decision: `timer n1/1 ${name} #1 order`, value: 3 }));
+    const overrides = ['a', 'b', 'c'].map((name) => overrideOf(`timer n1/1 ${name} #1 order`, 3));
     const decisions = new Decisions({ base: 'defaults', overrides }, { nameOf });
     expect(happenings(timers, { order: 'random', decisions }).happened).toEqual(['a at 50', 'b at 50', 'c at 50']);
   });
 
   it('is random for packets that a clog releases', () => {
     const burst = (value: number) => {
-      const overrides = [{ decision: 'send n1>n3 open #1 order', value }];
+      const overrides = [overrideOf('send n1>n3 open #1 order', value)];
       const decisions = new Decisions({ base: 'defaults', overrides }, { nameOf });
       const happened: string[] = [];
       const { simulator } = testSimulator(

@@ -4,6 +4,7 @@ import { type LinkModel, latencyDistribution } from '../../../../src/simulator/i
 import { LinkQueues, LinkTable } from '../../../../src/simulator/network/packet-fate.ts';
 import { estimatedBytes } from '../../../../src/simulator/network/transport.ts';
 import { type Schedule, scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { overrideOf } from '../../../support/decisions.ts';
 import { type Boot, testSimulator } from '../../../support/test-simulator.ts';
 
 const second = 1_000_000;
@@ -37,7 +38,7 @@ describe('stragglers', () => {
 
   it('are one decision each, their delay, and do not happen with default values', () => {
     expect(landings(10, { stragglePpm: 1_000_000 }, { base: 'defaults', overrides: [] }).at).toHaveLength(10);
-    const overrides = [{ decision: 'send n1>n2 say #3 straggle', value: 12_345 }];
+    const overrides = [overrideOf('send n1>n2 say #3 straggle', 12_345)];
     expect(landings(10, { stragglePpm: 1 }, { base: 'defaults', overrides }).at.slice(9)).toEqual([10, 12_345]);
   });
 

@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
 import { Alignment } from '../../../../../src/failures/shrink/programs/alignment.ts';
+import { seriesOf } from '../../../../../src/simulator/random/decision.ts';
+import { Decisions } from '../../../../../src/simulator/random/index.ts';
+import { decisionOf, overrideOf } from '../../../../support/decisions.ts';
 
 type Run = readonly (readonly [id: string, atUs: number])[];
 
 function translate(original: Run, smaller: Run): readonly string[] {
   const reference = new Alignment(undefined);
-  for (const [id, atUs] of original) expect(reference.translateAt(id, atUs)).toBe(id);
+  for (const [id, atUs] of original) expect(reference.translateAt(id, seriesOf(decisionOf(id)), atUs)).toBe(id);
   const { translateAt } = new Alignment(reference.occurrences);
-  return smaller.map(([id, atUs]) => translateAt(id, atUs));
+  return smaller.map(([id, atUs]) => translateAt(id, seriesOf(decisionOf(id)), atUs));
 }
 
 const packet = (nth: number, connection = '2.1') => `send c1>server data ${connection} #${nth} latency`;
@@ -34,15 +37,17 @@ it.each([
   [packet(1, '2.7'), packet(1, '2.1')],
   ['kernel c2/3 split 3.10 #4', 'kernel c2/1 split 3.2 #1'],
   ['random server/3 program #1', 'random server/2 program #1'],
-  ['c1 sends syn to server #5', 'c1 sends syn to server #2'],
 ])('%s matches across connections, restarts and counts', (original, smaller) => {
   expect(translate([[original, 100]], [[smaller, 100]])).toEqual([original]);
 });
 
-it('other links and faults do not match', () => {
-  const run: Run = [
-    ['send c2>server data 2.1 #1 latency', 0],
-    ['fault crash-db #2 lasts', 0],
-  ];
-  expect(translate([...packetsAt(0), ['fault crash-db #1 lasts', 0]], run)).toEqual(['', 'fault crash-db #2 lasts']);
+it('other links do not match', () => {
+  expect(translate(packetsAt(0), [['send c2>server data 2.1 #1 latency', 0]])).toEqual(['']);
+});
+
+it('the decisions of faults keep their ids, and others are translated', () => {
+  const [ofFault, ofPacket] = [overrideOf('fault crash-db #2 lasts', 5), overrideOf(packet(1), 5)];
+  const schedule = { base: 'defaults', overrides: [ofFault, ofPacket] } as const;
+  const decisions = new Decisions(schedule, { nameOf: String, translate: () => '' });
+  expect([ofFault, ofPacket].map(({ decision }) => decisions.decide(decision, 0, () => 0))).toEqual([5, 0]);
 });
