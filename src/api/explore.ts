@@ -1,12 +1,11 @@
-/** `explore()`: runs scenarios with many seeds, for a program or a test of the user's own. */
+/** `explore()`: what `tutti explore` does, for a program or a test. It writes no files and prints nothing. */
 
-import { type Batch, signatureOf } from '../run/index.ts';
-import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
-import { toolVersion } from '../scenario/loader/version.ts';
-import { batchOf } from '../search/batch/records.ts';
-import { SeedLoop } from '../search/batch/seed-loop.ts';
-import type { TestCaseSource } from '../search/workers/tasks.ts';
-import { scheduleOfSeed } from '../simulator/random/index.ts';
+import { Deadline } from '../failures/deadline.ts';
+import type { Failure } from '../failures/failure.ts';
+import type { Batch } from '../run/index.ts';
+import type { ExploredScenario } from '../search/mutation-check.ts';
+import type { PlannedRun } from '../search/results.ts';
+import type { ExplorationSummary } from '../search/summary.ts';
 import {
   InputError,
   type LoadOptions,
@@ -16,13 +15,12 @@ import {
   resolveProtocol,
   type ScenarioSource,
 } from './inputs.ts';
-import { asRun, type Run } from './simulate.ts';
-import { currentTimeLimit, exploreFractionOfTimeout } from './time-limit.ts';
+import { currentTimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface ExploreOptions extends LoadOptions {
   /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
-  /** How many seeds each scenario gets, counted from 1, or a list of seeds. Default: 100. */
+  /** How many seeds each scenario gets, like `--seeds`, or a list of exactly the seeds to run. Default: 100. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
@@ -30,7 +28,7 @@ export interface ExploreOptions extends LoadOptions {
    * in a worker thread is dropped.
    */
   readonly workers?: number | undefined;
-  /** Aborting it ends the exploration after the runs in progress. Their results are returned. */
+  /** Aborting it ends the exploration like Ctrl-C. The results so far are returned. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -51,136 +49,108 @@ export interface Exploration {
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
-  /** For each scenario and each violated rule, the run that fails after the fewest events. */
-  readonly failing: readonly Run[];
-  /** Runs without a result, because their thread ran out of memory or did not answer for a minute. */
+  /** The unexpected failures, shrunk, as `tutti explore` writes them to files. `replay` takes each of them. */
+  readonly failures: readonly Failure[];
+  /** One for each scenario of programs under `chaos`. */
+  readonly tables: readonly SurvivalTable[];
+  /** Runs without a result, because they reached the timeout of a run, or their thread died. */
   readonly runsWithoutResult: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
+  /** @internal */
+  readonly summary: ExplorationSummary;
 }
 
-const defaultSeeds = 100;
-
-/** A worker thread that is silent for longer is ended. */
-const heartbeatTimeoutMs = 60_000;
+/** The runs and findings of a scenario, by class of faults. */
+export interface SurvivalTable {
+  readonly scenario: string;
+  readonly rows: readonly {
+    /** `no faults`, a class, or `mixed`. */
+    readonly faults: string;
+    readonly runs: number;
+    readonly findings: readonly { readonly kind: string; readonly runs: number }[];
+  }[];
+}
 
 /**
- * Runs scenarios with many seeds. With more than one seed, the first is run twice. If the two runs differ, the
- * scenario's entry in `batches` reports it. With `tutti/vitest`, it ends before the timeout of the test that calls it.
+ * Runs scenarios with many seeds and shrinks their failures, as `tutti explore` does. With `tutti/vitest`, it ends
+ * before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
- * const { asExpected, failing } = await explore('tutti.yaml', { seeds: 20 });
+ * const { asExpected, failures } = await explore('tutti.yaml', { seeds: 20 });
  */
 export async function explore(
   scenarios: ScenarioSource | readonly ScenarioSource[],
   options: ExploreOptions = {},
 ): Promise<Exploration> {
   rejectUnknownOptions('explore', options, optionNames);
-  const { seeds = defaultSeeds, set, mutant, workers = 0, signal } = options;
+  const { set, mutant, workers = 0, signal } = options;
   const timeLimit = currentTimeLimit();
   const protocol = options.protocol === undefined ? undefined : resolveProtocol(options.protocol);
-  const prepared = (isList(scenarios) ? scenarios : [scenarios]).map((scenario) =>
-    prepareScenario(scenario, { protocol, set, mutant }),
-  );
-  const seedList = seedsOf(seeds);
-  const requests = prepared.flatMap((_, testCase) =>
-    seedList.map((seed, seedIndex) => ({ testCase, seed, seedIndex })),
-  );
-  // Imported here, so that programs which only simulate do not load it.
-  const { openPool, seedWorkersOf } = await import('../search/workers/pool.ts');
-  const ignore = () => undefined;
-  const pool = openPool(sourcesFor(prepared, workers), {
-    workers,
-    heartbeatTimeoutMs,
-    memoryMb: undefined,
-    onShrinkRun: ignore,
-    onOutput: ignore,
+  const planned = (isList(scenarios) ? scenarios : [scenarios]).map((scenario) => {
+    const prepared = prepareScenario(scenario, { protocol, set, mutant });
+    return { input: prepared.input, prepared };
   });
-  const testCases = prepared.map(({ scenario: { expect, seed } }) => ({ expect, seed, isRegression: false }));
-  const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
-    toolVersion,
-    // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first seed.
-    selfCheckPpm: seedList.length > 1 ? 1 : 0,
-    stopOnFirst: false,
-    buildsTimelines: true,
-    // No failing run is saved to a file.
-    failuresOf: () => [],
-    isInterrupted: () => signal?.aborted === true || (timeLimit?.usedFraction() ?? 0) >= exploreFractionOfTimeout,
-    listener: {},
-  });
+  checkWorkers(workers, planned);
+  // Imported here, so that programs which only simulate do not load them.
+  const driver = await import('../search/explore.ts');
+  const { summarize } = await import('../search/summary.ts');
+  const seeds = seedsOf(options.seeds ?? driver.defaultOptions.seeds);
+  const deadline = new Deadline();
+  const interrupt = () => deadline.interrupt();
+  if (signal?.aborted) interrupt();
+  signal?.addEventListener('abort', interrupt);
   try {
-    await loop.run(requests.values());
+    const forMs = timeLimit && timeToExploreMs(timeLimit);
+    const settings = { ...driver.defaultOptions, seeds, workers, forMs, deadline };
+    const results = await driver.explore({ regressions: [], scenarios: planned }, settings);
+    if (results.errors.length > 0) throw new InputError(results.errors);
+    if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);
+    return explorationOf(summarize(results));
   } finally {
-    await pool.close();
+    signal?.removeEventListener('abort', interrupt);
   }
-  if (loop.setupErrors.size > 0) throw new InputError([...loop.setupErrors.values()]);
-  if (loop.bug !== undefined) throw Object.assign(new Error(loop.bug.message), loop.bug);
-  return explorationOf(prepared, loop, seedList.length);
 }
 
-function explorationOf(prepared: readonly PreparedScenario[], loop: SeedLoop, seeds: number): Exploration {
-  const { runs, runsWithoutResult } = loop;
-  const isInterrupted = runs.length + runsWithoutResult.length < prepared.length * seeds;
-  const explored = prepared.flatMap((one, index) => {
-    const records = runs.filter(({ testCase }) => testCase === index);
-    if (records.length === 0) return [];
-    const withRuns = records.map((ran) => ({
-      ...ran,
-      result: asRun(one, scheduleOfSeed(ran.result.seed), ran.result),
-    }));
-    const batch = batchOf(one.scenario, withRuns, { isPartial: isInterrupted && records.length < seeds });
-    return [{ batch, failing: earliestFailures(withRuns.map(({ result }) => result)) }];
-  });
+function explorationOf(summary: ExplorationSummary): Exploration {
+  const { testCases, ended, runsWithoutResult, runsCutOff, runsNotStarted } = summary.results;
+  const batches = summary.batches.map(({ batch }) => batch);
+  const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
-    asExpected: !isInterrupted && runsWithoutResult.length === 0 && explored.every(({ batch }) => batch.asExpected),
+    // A missed mutation check leaves scenarios without a batch.
+    asExpected: !isInterrupted && batches.length === testCases.length && batches.every(({ asExpected }) => asExpected),
     isInterrupted,
-    batches: explored.map(({ batch }) => batch),
-    failing: explored.flatMap(({ failing }) => failing),
-    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => ({
-      scenario: prepared[testCase]?.scenario.name ?? '',
-      seed,
-      why,
+    batches,
+    failures: summary.failures.flatMap(({ file }) => file?.recorded.failure ?? []),
+    tables: summary.survival.map(({ testCase, rows }) => ({
+      scenario: testCase.name,
+      rows: rows.map((row) => ({ ...row, findings: row.findings.map(({ kind, runs }) => ({ kind, runs })) })),
     })),
+    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => {
+      return { scenario: testCases[testCase]?.name ?? '', seed, why };
+    }),
+    summary,
   };
-}
-
-/** For each signature, the run that fails after the fewest events. */
-function earliestFailures(runs: readonly Run[]): readonly Run[] {
-  const bySignature = new Map<string, Run>();
-  const lengthOf = ({ violations, events }: Run) => violations[0]?.event ?? events;
-  for (const run of runs) {
-    const signature = signatureOf(run);
-    const known = signature === undefined ? undefined : bySignature.get(signature);
-    if (signature === undefined || (known !== undefined && lengthOf(known) <= lengthOf(run))) continue;
-    bySignature.set(signature, run);
-  }
-  return [...bySignature.values()];
 }
 
 function isList(scenarios: ScenarioSource | readonly ScenarioSource[]): scenarios is readonly ScenarioSource[] {
   return Array.isArray(scenarios);
 }
 
-function seedsOf(seeds: number | readonly (string | number)[]): readonly string[] {
+function seedsOf(seeds: number | readonly (string | number)[]): number | readonly PlannedRun[] {
   if (typeof seeds !== 'number') {
-    if (seeds.length > 0) return seeds.map((seed) => parseSeed('seeds', seed));
-  } else if (Number.isSafeInteger(seeds) && seeds > 0) {
-    return Array.from({ length: seeds }, (_, index) => String(index + 1));
-  }
+    if (seeds.length > 0) return seeds.map((seed) => ({ seed: parseSeed('seeds', seed) }));
+  } else if (Number.isSafeInteger(seeds) && seeds > 0) return seeds;
   throw InputError.of('seeds', `expected a number or a list of seeds, found ${JSON.stringify(seeds)}`);
 }
 
-type ScenarioWithInput = PreparedScenario & { readonly input: ScenarioInput };
-
-/** @throws InputError if a protocol cannot be sent to a worker thread. */
-function sourcesFor(scenarios: readonly ScenarioWithInput[], workers: number): readonly TestCaseSource[] {
+/** @throws InputError for a wrong number, or if a protocol cannot be sent to a worker thread. */
+function checkWorkers(workers: number, planned: readonly ExploredScenario[]): void {
   if (!Number.isSafeInteger(workers) || workers < 0) {
     throw InputError.of('workers', `expected a number of threads, or 0, found ${workers}`);
   }
-  if (workers === 0) return scenarios.map((prepared) => ({ kind: 'prepared', prepared }));
-  return scenarios.map(({ input, protocolSpecifier, fingerprint }) => {
-    // The fingerprint is empty for a protocol that was passed as a value.
-    if (fingerprint !== '') return { kind: 'scenario', input, protocolSpecifier };
-    const message = `${protocolSpecifier} is a value, which cannot be sent to worker threads`;
-    throw InputError.of('protocol', message, 'give its file, or workers: 0');
-  });
+  // The fingerprint is empty for a protocol that was passed as a value.
+  const value = planned.find(({ prepared }) => prepared.fingerprint === '');
+  if (workers === 0 || value === undefined) return;
+  const message = `${value.prepared.protocolSpecifier} is a value, which cannot be sent to worker threads`;
+  throw InputError.of('protocol', message, 'give its file, or workers: 0');
 }

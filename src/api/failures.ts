@@ -1,6 +1,7 @@
 /** The API to load, replay, shrink and save failures. */
-import { dirname, join } from 'node:path';
-import { type Failure, failureFileName } from '../failures/failure.ts';
+
+import { join } from 'node:path';
+import type { Failure } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
@@ -17,6 +18,7 @@ import {
   withInputErrors,
 } from './inputs.ts';
 import type { Run } from './simulate.ts';
+import { currentTimeLimit } from './time-limit.ts';
 
 export interface FailureOptions {
   /** Needed if the failure's protocol does not come with tutti. */
@@ -56,6 +58,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
 
 /**
  * Reduces a failure to the faults and user actions that it needs. Takes hundreds of runs, by default at most 6,000.
+ * With `tutti/vitest`, it ends at the timeout of the test that calls it.
  *
  * @throws InputError as `replay` does, and if the run does not fail.
  * @example
@@ -63,11 +66,12 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
  * if (run.verdict === 'violated') console.log(shrink(run, { runs: 300 }).counterexample);
  */
 export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkOptions = {}): Failure {
-  rejectUnknownOptions('shrink', options, { protocol: true, runs: true, progress: true, isStopped: true });
+  rejectUnknownOptions('shrink', options, { protocol: true, runs: true, progress: true });
   const failure = 'violation' in failing ? failing : failing.failure();
   if (failure === undefined) throw InputError.of('shrink', 'the run did not fail, so there is nothing to shrink');
   const prepared = 'prepared' in failing ? failing.prepared : prepareFailure(failing, options);
-  const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, options));
+  const deadline = currentTimeLimit()?.deadline;
+  const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, { ...options, deadline }));
   if (shrunkFailure !== undefined) return shrunkFailure;
   const remedy = 'replay it to see where the run differs';
   throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
@@ -78,18 +82,11 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
  *
  * @throws FileError
  */
-export function writeFailureFile(failure: Failure, { folder, protocol, as = failure }: WriteFailureOptions): string {
-  const file = join(folder, availableFileName(folder, failureFileName(as, protocol), failure));
-  createFolder(dirname(file));
+export function writeFailureFile(failure: Failure, folder: string, preferredName: string): string {
+  const file = join(folder, availableFileName(folder, preferredName, failure));
+  createFolder(folder);
   writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');
-}
-
-interface WriteFailureOptions {
-  readonly folder: string;
-  readonly protocol: string;
-  /** The failure that gives the file its name. For a shrunk failure, this is the original one. */
-  readonly as?: Failure;
 }
 
 function prepareFailure(failure: Failure, { protocol = failure.protocol }: FailureOptions): PreparedScenario {

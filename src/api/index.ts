@@ -18,7 +18,7 @@ export type { Replay, ReplayDivergence, ReplayOutcome } from '../failures/replay
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { Colors } from '../report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
-export type { Batch, BatchDimension, BatchProblem } from '../run/batch.ts';
+export type { Batch, BatchDimension, BatchProblem } from '../run/evaluate-expectations.ts';
 export type {
   CopiesBeforeLoss,
   Percentiles,
@@ -41,7 +41,7 @@ export type {
   ScheduledFault,
   ScheduledOperation,
 } from '../simulator/random/index.ts';
-export { type Exploration, type ExploreOptions, explore } from './explore.ts';
+export { type Exploration, type ExploreOptions, explore, type SurvivalTable } from './explore.ts';
 export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';
 export {
   InputError,

@@ -61,13 +61,6 @@ export function simulate(scenario: ScenarioSource, options: SimulateOptions = {}
   const prepared = prepareScenario(scenario, options);
   const schedule =
     givenSchedule ?? scheduleOfSeed(seed === undefined ? prepared.scenario.seed : parseSeed('seed', seed));
-  return asRun(
-    prepared,
-    schedule,
-    withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing })),
-  );
-}
-
-export function asRun(prepared: PreparedScenario, schedule: Schedule, result: RunResult): Run {
+  const result = withInputErrors(prepared, () => runPrepared(prepared, schedule, { keepGoing }));
   return { ...result, schedule, prepared, failure: () => failureOf(prepared, schedule, toolVersion) };
 }

@@ -1,16 +1,20 @@
 /**
  * The time that vitest gives the test that calls tutti. vitest ends a test at its timeout, and the report of a failure
- * that was found by then is lost. So `explore()` and the matcher `toHold()` stop earlier. `tutti/vitest` provides the
- * limit.
+ * that was found by then is lost. So `explore()` and `shrink()` stop earlier. `tutti/vitest` provides the limit.
  */
+import type { Deadline } from '../failures/deadline.ts';
+
 export interface TimeLimit {
   readonly timeoutMs: number;
-  /** The fraction of the time that is used: 1 at the timeout. */
-  usedFraction(): number;
+  readonly deadline: Deadline;
 }
 
-/** The fraction of the timeout after which `explore()` stops. The remaining time is for shrinking a failure. */
-export const exploreFractionOfTimeout = 0.8;
+/** `explore()` leaves this fraction of the timeout for recording failures, and for the rest of the test. */
+const reservedFraction = 0.2;
+
+export function timeToExploreMs({ timeoutMs, deadline }: TimeLimit): number {
+  return Math.max(0, deadline.leftMs - reservedFraction * timeoutMs);
+}
 
 let provider: () => TimeLimit | undefined = () => undefined;
 

@@ -3,17 +3,23 @@
  * the run fails, the matcher shrinks the failure, prints it, and writes a failure file for `tutti replay`. `explore()`
  * and the matcher stop before the timeout of the test, and print what they have found.
  */
+
+import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
-import { checkedText, counterexampleText, passText, runText } from '../report/index.ts';
+import { Deadline } from '../failures/deadline.ts';
+import { type Failure, failureFileName } from '../failures/failure.ts';
+import { colorsAt, counterexampleText, explorationText, passText, runText, survivalText } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
+import { summarize } from '../search/summary.ts';
+import type { Survival } from '../search/survival.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
 import { rejectUnknownOptions } from './inputs.ts';
 import type { Run } from './simulate.ts';
-import { currentTimeLimit, exploreFractionOfTimeout, provideTimeLimit, type TimeLimit } from './time-limit.ts';
+import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface HoldOptions {
-  /** The most runs for shrinking a failure. Default: 300; 0 does not shrink. */
+  /** The most runs for shrinking the failure of `simulate()`. Default: 300; 0 does not shrink. */
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
   readonly failureFolder?: string | false;
@@ -27,7 +33,7 @@ declare module 'vitest' {
   interface Matchers<T> {
     /**
      * The run, or every run of the exploration, violates no guarantee. If too little happened to mean anything, both
-     * `toHold` and `not.toHold` fail. `not.toHold` shrinks nothing and writes no file.
+     * `toHold` and `not.toHold` fail. `not.toHold` writes no file.
      *
      * Give the test a timeout of a minute: `it(name, test, 60_000)`. To run many seeds and shrink a failure takes
      * longer than the 5 seconds of vitest.
@@ -94,14 +100,19 @@ provideTimeLimit((): TimeLimit | undefined => {
   // vitest does not know which concurrent test is the current one, and knows only the first start of a repeated test.
   if (test === undefined || startTime === undefined || test.concurrent || retryCount || repeatCount) return undefined;
   const { timeout: timeoutMs } = test;
-  return { timeoutMs, usedFraction: () => (timeoutMs > 0 ? (now() - startTime) / timeoutMs : 0) };
+  if (timeoutMs <= 0) return undefined;
+  return { timeoutMs, deadline: new Deadline().within(startTime + timeoutMs - now()) };
 });
 
 /** For messages, if the timeout of the test ended exploring or shrinking. */
 function timeoutNote(received: RunOrExploration): string {
   const limit = currentTimeLimit();
-  const wasInterrupted = 'isInterrupted' in received && received.isInterrupted;
-  if (limit === undefined || limit.usedFraction() < (wasInterrupted ? exploreFractionOfTimeout : 1)) return '';
+  if (limit === undefined) return '';
+  const isOutOfTime =
+    'verdict' in received
+      ? limit.deadline.hasPassed
+      : timeToExploreMs(limit) === 0 || (received.isInterrupted && received.summary.results.ended === 'done');
+  if (!isOutOfTime) return '';
   const moreMs = Math.max(60_000, 2 * limit.timeoutMs);
   return `
 
@@ -111,7 +122,7 @@ for more time, write it(name, test, ${moreMs}), or set testTimeout in the config
 
 function isRunOrExploration(received: unknown): received is RunOrExploration {
   if (typeof received !== 'object' || received === null) return false;
-  return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failing' in received);
+  return ('verdict' in received && 'failure' in received) || ('batches' in received && 'failures' in received);
 }
 
 /** The worst verdict of an exploration's batches. `unknown`: runs are missing, or differ when repeated. */
@@ -122,39 +133,45 @@ function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   const failed = (['violated', 'stuck'] as const).find((verdict) => verdicts.includes(verdict));
   if (failed !== undefined) return failed;
   const isDiverged = batches.some(({ problems }) => problems.some(({ kind }) => kind === 'diverged'));
-  if (isDiverged || isInterrupted || runsWithoutResult.length > 0) return 'unknown';
+  if (isDiverged || isInterrupted || batches.length === 0 || runsWithoutResult.length > 0) return 'unknown';
   return verdicts.includes('vacuous') ? 'vacuous' : 'held';
 }
 
 function summaryOf(received: RunOrExploration): string {
-  if ('verdict' in received) return runText(received);
-  const lines = received.batches.map(({ scenario, protocol, verdict, runs, problems }) => {
-    const why = problems.map(({ description }) => `\n  ${description}`).join('');
-    return `${verdict}  ${scenario}  ${protocol}  ${runs.length} seeds\n  checked for ${checkedText(runs)}${why}`;
-  });
-  if (received.isInterrupted) lines.push('interrupted before all seeds were run');
-  return [
-    ...lines,
-    ...received.runsWithoutResult.map(({ scenario, seed, why }) => `no result  ${scenario}  seed ${seed}  ${why}`),
-  ].join('\n');
+  return 'verdict' in received ? runText(received) : reportText(received, false);
 }
 
 type FailureTextOptions = Required<Pick<HoldOptions, 'shrinkRuns' | 'failureFolder'>>;
 
-/** The first failure in full, and one line for each other one. */
 function failuresText(received: RunOrExploration, options: FailureTextOptions): string {
-  if ('verdict' in received) return failureText(received, options);
-  const [first, ...others] = received.failing;
-  if (first === undefined) return summaryOf(received);
-  const otherFailures = others.map(
-    (run) => `  ${run.scenario}  seed ${run.seed}  ${run.violations[0]?.description ?? run.reason}`,
+  return 'verdict' in received ? failureText(received, options) : reportText(received, options.failureFolder);
+}
+
+/** Writes the failure files, and returns what `tutti explore` prints. */
+function reportText({ summary: { results } }: Exploration, folder: string | false): string {
+  const unwritten = new Set<string>();
+  const notes = new Set(results.ended === 'interrupted' ? ['interrupted before all seeds were run'] : []);
+  const save = (name: string, failure: Failure) => {
+    try {
+      if (folder !== false) return basename(writeFailureFile(failure, folder, name));
+    } catch (error) {
+      notes.add(`no file was written: ${(error as Error).message}`);
+    }
+    unwritten.add(name);
+    return name;
+  };
+  const summary = summarize(results, save);
+  const colors = colorsAt(0);
+  const out = folder || '.';
+  const tables = summary.survival.map((table) =>
+    survivalText(unwritten.size > 0 ? withoutFiles(table) : table, out, colors),
   );
-  return [
-    failureText(first, options),
-    ...(otherFailures.length === 0 ? [] : ['', 'also failing', ...otherFailures]),
-    '',
-    summaryOf(received),
-  ].join('\n');
+  return [explorationText(summary, { colors, out, unwritten }), ...tables, ...notes].join('\n\n');
+}
+
+function withoutFiles(table: Survival): Survival {
+  const rows = table.rows.map((row) => ({ ...row, findings: row.findings.map((cell) => ({ ...cell, file: null })) }));
+  return { ...table, rows, fileToShrink: undefined };
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {
@@ -164,17 +181,14 @@ function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions
   }
   // `digest` is missing if a time limit ended the run. Shrinking would wait that long in every run.
   const shouldShrink = shrinkRuns > 0 && failureFound.digest !== undefined;
-  const isStopped = () => (currentTimeLimit()?.usedFraction() ?? 0) >= 1;
-  const failure = shouldShrink ? shrink(run, { runs: shrinkRuns, isStopped }) : failureFound;
+  const failure = shouldShrink ? shrink(run, { runs: shrinkRuns }) : failureFound;
   const loadedProtocol = run.prepared.chosen;
   const replayed = shouldShrink ? replay(failure, { protocol: loadedProtocol }) : { failure, result: run };
   if (failureFolder === false) return counterexampleText(replayed);
   try {
-    const { name } = run.prepared.system;
     // The file is named after the original failure, not the shrunk one.
-    return counterexampleText(replayed, {
-      file: writeFailureFile(failure, { folder: failureFolder, protocol: name, as: failureFound }),
-    });
+    const file = writeFailureFile(failure, failureFolder, failureFileName(failureFound, run.prepared.system.name));
+    return counterexampleText(replayed, { file });
   } catch (error) {
     // The report is worth more than the file.
     return `${counterexampleText(replayed)}\n\nno file was written: ${(error as Error).message}`;

@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { getHeapStatistics } from 'node:v8';
-import { availableHeapMb } from '../search/batch/memory.ts';
+import { availableHeapMb } from '../search/workers/memory.ts';
 import { ExitCode } from './exit-codes.ts';
 
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

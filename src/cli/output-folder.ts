@@ -83,15 +83,11 @@ export class OutputFolder {
   /** Removes all files that this command has created, except these. */
   removeCreatedExcept(names: ReadonlySet<string>): void {
     for (const name of this.#created) {
-      if (!names.has(name)) this.removeIfCreated(name);
+      if (names.has(name)) continue;
+      removeIfPossible(join(this.path, name));
+      this.#created.delete(name);
+      this.#written.delete(name);
     }
-  }
-
-  /** Keeps a file of an earlier command. */
-  removeIfCreated(name: string): void {
-    if (!this.#created.delete(name)) return;
-    removeIfPossible(join(this.path, name));
-    this.#written.delete(name);
   }
 
   /** Whether the file was written. */

@@ -1,17 +1,13 @@
 /** The runs that `tutti run` makes of each scenario: one for each seed, or one for each disk sync. */
+
 import type { Regression } from '../failures/file.ts';
-import {
-  formatSyncPoint,
-  parseSyncPoint,
-  type SyncPoint,
-  syncPointsOf,
-  withPowerLossAt,
-} from '../failures/sync-points.ts';
-import type { BatchDimension } from '../run/index.ts';
+import { parseSyncPoint, syncPointsOf } from '../failures/sync-points.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
-import { type PreparedScenario, scenarioForSchedule } from '../scenario/loader/prepare.ts';
-import { describeSeed, scheduleOfSeed } from '../simulator/random/index.ts';
+import type { PreparedScenario } from '../scenario/loader/prepare.ts';
+import type { ExplorePlan } from '../search/explore.ts';
+import type { PlannedRun } from '../search/results.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import type { Plan } from './inputs.ts';
 import { conflictError, maxSeeds, parseCount } from './options.ts';
 
@@ -29,12 +25,8 @@ export interface ScenarioRuns {
   readonly name: string;
   readonly runs: readonly PlannedRun[];
   readonly regression?: Regression;
-}
-
-export interface PlannedRun {
-  readonly seed: string;
-  /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
-  readonly syncPoint?: SyncPoint;
+  /** Has only this scenario or regression. */
+  readonly plan: ExplorePlan;
 }
 
 /** @throws InputError for a wrong seed or sync point. */
@@ -43,12 +35,14 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
     ...regressions.map((regression) => {
       const seed = describeSeed(regression.failureFile.failure.schedule);
       const { name, prepared } = regression;
-      return { name, prepared, runs: [{ seed }], regression };
+      return { name, prepared, runs: [{ seed }], regression, plan: { regressions: [regression], scenarios: [] } };
     }),
-    ...scenarios.map(({ prepared }) => {
+    ...scenarios.map((planned) => {
+      const { prepared } = planned;
       const { scenario } = prepared;
       const seeds = batchSeeds(scenario.seed, options.seed, options.seeds);
-      return { prepared, name: scenario.name, runs: seeds.flatMap((seed) => runsOf(prepared, seed, options)) };
+      const runs = seeds.flatMap((seed) => runsOf(prepared, seed, options));
+      return { prepared, name: scenario.name, runs, plan: { regressions: [], scenarios: [planned] } };
     }),
   ];
 }
@@ -70,22 +64,6 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
     throw InputError.of('--every-sync', message);
   }
   return points.map((syncPoint) => ({ seed, syncPoint }));
-}
-
-/** The scenario of one run: with the faults that `chaos` picks for the seed, and the power loss at the sync point. */
-export function scenarioOf(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
-  const generated = scenarioForSchedule(prepared, scheduleOfSeed(seed));
-  return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
-}
-
-/** Whether the runs of a batch differ by seed or by sync point. */
-export function batchUnit([first]: readonly PlannedRun[]): BatchDimension {
-  return first?.syncPoint === undefined ? 'seed' : 'sync';
-}
-
-/** The name of a run in results. */
-export function runLabel({ seed, syncPoint }: PlannedRun): string {
-  return syncPoint === undefined ? seed : `${seed} ${formatSyncPoint(syncPoint)}`;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 import chalk from 'chalk';
+import { Deadline } from '../failures/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { ExitCode } from './exit-codes.ts';
@@ -88,7 +89,8 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 }
 
 export interface Interrupts {
-  readonly isInterrupted: boolean;
+  /** The first signal interrupts it. */
+  readonly deadline: Deadline;
   /** Runs long synchronous code that Ctrl-C can end. Returns undefined then. */
   withInterrupts<Value extends object>(action: () => Value): Value | undefined;
   /** Restores the default effect of the signals. */
@@ -106,19 +108,19 @@ export function watchInterrupts(
   signals: readonly NodeJS.Signals[],
   onInterrupt: () => void = () => undefined,
 ): Interrupts {
+  const deadline = new Deadline();
   const state = { seen: false, atMs: 0 };
   const onSignal = () => {
     if (!state.seen) {
       state.seen = true;
       state.atMs = performance.now();
+      deadline.interrupt();
       onInterrupt();
     } else if (performance.now() - state.atMs > duplicateSignalMs) process.exit(130);
   };
   for (const signal of signals) process.on(signal, onSignal);
   return {
-    get isInterrupted() {
-      return state.seen;
-    },
+    deadline,
     withInterrupts(action) {
       const done = runInterruptible(action);
       if (done === undefined) onSignal();
@@ -131,24 +133,18 @@ export function watchInterrupts(
 }
 
 /**
- * Watches `stopSignals` while runs block this thread. A worker thread listens for the `polled` ones, so they set
- * `isInterrupted` even during a run. With `withInterrupts`, leave SIGINT out of `polled`: `node:vm` replaces the
+ * Watches `stopSignals` while runs block this thread. A worker thread listens for the `polled` ones, so they interrupt
+ * the deadline even during a run. With `withInterrupts`, leave SIGINT out of `polled`: `node:vm` replaces the
  * handler of the process, and libuv installs its own again only if no other thread listens.
  */
-export async function watchInterruptsDuringRuns(
-  polled: readonly NodeJS.Signals[],
-  onInterrupt?: () => void,
-): Promise<Interrupts> {
-  const interrupts = watchInterrupts(stopSignals, onInterrupt);
+export async function watchInterruptsDuringRuns(polled: readonly NodeJS.Signals[]): Promise<Interrupts> {
+  const interrupts = watchInterrupts(stopSignals);
   if (polled.length === 0) return interrupts;
-  const thread = await startSignalThread(polled);
+  const stopThread = await startSignalThread(polled, interrupts.deadline);
   return {
-    get isInterrupted() {
-      return interrupts.isInterrupted || thread.hasSignal();
-    },
-    withInterrupts: interrupts.withInterrupts,
+    ...interrupts,
     stop() {
-      thread.stop();
+      stopThread();
       interrupts.stop();
     },
   };

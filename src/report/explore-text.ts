@@ -4,8 +4,7 @@
  */
 
 import type { RunResult } from '../run/index.ts';
-import type { RecordedFailure, RunWithoutResult } from '../search/batch/records.ts';
-import type { ExplorationResults, TestCase } from '../search/results.ts';
+import type { ExplorationResults, RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';

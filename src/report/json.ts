@@ -2,7 +2,7 @@
 import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
-import type { ExplorationSummary } from '../search/summary.ts';
+import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
 import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
 
@@ -146,17 +146,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
   });
   return {
     ...report,
-    failures: failures.map(({ testCase, signature, description, seed, seeds, file }) => ({
-      scenario: testCase.name,
-      protocol: testCase.protocol,
-      mutant: testCase.mutant,
-      signature,
-      description,
-      seed,
-      seeds: [...seeds],
-      file: file === undefined ? null : pathInFolder(out, file.name),
-      counterexample: counterexampleJson(file?.recorded.failure.counterexample),
-    })),
+    failures: failures.map((failure) => failureJson(failure, out)),
     survival: exploration.survival.map(
       ({ testCase, rows, classesNotDrawn, classesWithoutEffect, vacuous, passingSettings }) => ({
         scenario: testCase.name,
@@ -191,6 +181,24 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
     runsNotStarted: results.runsNotStarted,
     shard: shard ?? null,
     measured: explorationTiming(exploration),
+  };
+}
+
+/** `out` is the folder of failure files. */
+export function failureJson(
+  { testCase, signature, description, seed, seeds, file }: FoundFailure,
+  out: string,
+): NonNullable<Report['failures']>[number] {
+  return {
+    scenario: testCase.name,
+    protocol: testCase.protocol,
+    mutant: testCase.mutant,
+    signature,
+    description,
+    seed,
+    seeds: [...seeds],
+    file: file === undefined ? null : pathInFolder(out, file.name),
+    counterexample: counterexampleJson(file?.recorded.failure.counterexample),
   };
 }
 

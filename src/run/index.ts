@@ -1,4 +1,7 @@
 /** Runs a scenario to its verdict, and evaluates batches of runs. */
+
+export { topologyOf } from './config.ts';
+export { describeEvent, type NameOf } from './describe.ts';
 export {
   type Batch,
   type BatchDimension,
@@ -7,9 +10,7 @@ export {
   evaluateBatch,
   isFailure,
   violatedPropertiesOf,
-} from './batch.ts';
-export { topologyOf } from './config.ts';
-export { describeEvent, type NameOf } from './describe.ts';
+} from './evaluate-expectations.ts';
 export type { Execution, Progress, RunOptions } from './execution.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
 export { materialize, materializeExecution } from './materialize.ts';

@@ -1,5 +1,7 @@
 /**
- * Runs scenarios with many seeds on all workers. Regressions run first, then one mutant of each protocol, which the
+ * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
+ *
+ * Regressions run first, then one mutant of each protocol, which the
  * checker must catch. Then all scenarios run with the first seed, all with the second, and so on. At the end, failures
  * are run again to record their random choices, and shrunk. With a fixed number of seeds, the results do not depend on
  * the number of workers.
@@ -8,58 +10,75 @@
  * groups.
  */
 
+import type { Deadline } from '../failures/deadline.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../scenario/loader/fingerprint.ts';
-import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
-import type { RecordedFailure } from './batch/records.ts';
-import { type FailedRun, type SeedListener, SeedLoop } from './batch/seed-loop.ts';
-import type { RunRequest } from './batch/tasks.ts';
-import { evaluateMutationCheck, isMissed, type PlannedMutationCheck, planMutationChecks } from './mutation-check.ts';
+import { toolVersion } from '../scenario/loader/version.ts';
+import {
+  type ExploredScenario,
+  evaluateMutationCheck,
+  isMissed,
+  type PlannedMutationCheck,
+  planMutationChecks,
+} from './mutation-check.ts';
+import type { RecordedFailure } from './results.ts';
 import {
   type ExplorationResults,
   isInShard,
   type MutationCheck,
+  type PlannedRun,
   type Shard,
   type TestCase,
   testCaseOf,
   unsharded,
 } from './results.ts';
+import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
-import { type FailureGroup, failedRunsOf, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
+import { type FailedRun, type FailureGroup, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
 import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
-import { openPool, type Pool, type PoolOptions, seedWorkersOf } from './workers/pool.ts';
+import { openPool, type Pool, type PoolOptions } from './workers/pool.ts';
+import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
-  readonly scenarios: readonly { readonly input: ScenarioInput; readonly prepared: PreparedScenario }[];
+  readonly scenarios: readonly ExploredScenario[];
 }
 
-export interface ExplorationOptions extends PoolOptions {
-  /** Name and version, for failure files. */
-  readonly toolVersion: string;
-  /** Number of seeds for each scenario. Undefined: as many as fit into `forMs`. */
-  readonly seeds: number | undefined;
+export interface ExplorationOptions extends PoolOptions, SeedLoopOptions {
+  /** The number of seeds to choose for each scenario, or exactly these runs. Undefined: as many as fit into `forMs`. */
+  readonly seeds: number | readonly PlannedRun[] | undefined;
   /** Default: 1. */
   readonly firstSeed?: number | undefined;
-  /** Real time, shrinking included. A run that is still in progress then is aborted. */
+  /** Shortens the deadline. Includes shrinking. A run that is still in progress then is aborted. */
   readonly forMs: number | undefined;
-  /** The longest real time for one run. Default: `programTimeoutMs` for programs, and no limit for protocols. */
-  readonly timeoutMs?: number | undefined;
   /** Repeats rounds of `seeds` until every coverage point was reached. */
   readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
-  /** The share of runs that are executed twice to check determinism, in parts per million. */
-  readonly selfCheckPpm: number;
-  readonly stopOnFirst: boolean;
+  readonly runsMutationChecks: boolean;
   /** The most runs for shrinking one failure; 0 does not shrink. */
   readonly shrinkRuns: number;
-  /** Ends the exploration early and keeps its results. */
-  readonly signal: AbortSignal | undefined;
-  readonly listener: SeedListener & ShrinkListener & { onStart?(testCases: readonly TestCase[]): void };
+  readonly listener: SeedListener & ShrinkListener;
 }
+
+export const defaultOptions = {
+  toolVersion,
+  seeds: 100,
+  forMs: undefined,
+  untilCovered: false,
+  shard: undefined,
+  selfCheckPpm: 20_000,
+  stopOnFirst: false,
+  buildsTimelines: false,
+  runsMutationChecks: true,
+  shrinkRuns: 2_000,
+  workers: 0,
+  heartbeatTimeoutMs: 120_000,
+  memoryMb: undefined,
+  listener: {},
+} satisfies Omit<ExplorationOptions, 'deadline'>;
 
 /** The most rounds for `untilCovered`. */
 const maxRounds = 20;
@@ -73,60 +92,36 @@ const maxShrunkGroups = 10;
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
 
-/** `limits.events` ends a run of a protocol within minutes. For programs, as many events could take days. */
-const programTimeoutMs = 300_000;
-
-/** After an interrupt, failures are recorded for this long. Docker kills after 10 seconds, Kubernetes after 30. */
-const graceMs = 8_000;
-
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
 
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
-export async function explore(plan: ExplorePlan, options: ExplorationOptions): Promise<ExplorationResults> {
+export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
   const startedMs = performance.now();
-  const { shard = unsharded, signal, toolVersion, forMs = Number.POSITIVE_INFINITY } = options;
-  const endMs = startedMs + forMs;
+  const options = { ...given, deadline: given.deadline.within(given.forMs) };
+  const { shard = unsharded, deadline } = options;
   const testCases = testCasesOf(plan);
-  options.listener.onStart?.(testCases);
   const isFirstShard = shard.index === 1;
-  const scenarios = plan.scenarios.map(({ input, prepared }) => {
-    return { source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier } as const, prepared };
-  });
-  const mutationChecks = isFirstShard ? planMutationChecks(scenarios) : [];
-  const sources: TestCaseSource[] = [
-    ...plan.regressions.map(
-      ({ failureFile }) => ({ kind: 'regression', file: failureFile.file, text: failureFile.text }) as const,
-    ),
-    ...scenarios.map(({ source }) => source),
-    ...mutationChecks.flatMap(({ source }) => (source === undefined ? [] : [source])),
-  ];
-  const pool = openPool(sources, options);
-  let grace: NodeJS.Timeout | undefined;
-  const stop = () => {
-    pool.stop();
-    grace = setTimeout(() => pool.giveUp(), graceMs);
-  };
-  signal?.addEventListener('abort', stop);
-  const loop = new SeedLoop(testCases, seedWorkersOf(pool), {
-    ...options,
-    buildsTimelines: false,
-    timeoutMsOf: (testCase) => options.timeoutMs ?? defaultTimeoutMs(plan, testCase),
-    failuresOf: (ran) => failedRunsOf(ran, testCases[ran.testCase]),
-    isInterrupted: () => signal?.aborted === true || options.isInterrupted?.() === true,
-  });
+  const mutationChecks = isFirstShard && options.runsMutationChecks ? planMutationChecks(plan.scenarios) : [];
+  const pool = openPool(sourcesOf(plan, mutationChecks, options.workers), options);
+  const loop = new SeedLoop(testCases, pool, options);
+  // `forMs` ends no regression and no mutation check.
+  const untimed = given.deadline;
   let mutationCheckResults: readonly MutationCheck[] = [];
   try {
-    const regressions = plan.regressions.map((_, testCase) => ({ testCase, seedIndex: 0, seed: '' }));
+    const regressions = plan.regressions.map((_, testCase) => ({
+      testCase,
+      seedIndex: 0,
+      seed: '',
+      deadline: untimed,
+    }));
     if (isFirstShard) await loop.run(regressions.values());
-    mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, signal);
-    if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, testCases, { ...options, endMs });
-    await recordFailures(loop, pool, testCases, { ...options, endMs });
+    mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, untimed);
+    if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, options);
+    await recordFailures(loop, pool, options);
     // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
-    await recordShortest(regrouped(testCases, loop), loop, endMs);
+    await recordShortest(regrouped(loop), loop, deadline);
   } finally {
-    signal?.removeEventListener('abort', stop);
-    clearTimeout(grace);
     await pool.close();
   }
   const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
@@ -134,10 +129,10 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
   const hasError = bug !== undefined || setupErrors.size > 0 || mutationCheckResults.some(isMissed);
   return {
-    toolVersion,
+    toolVersion: options.toolVersion,
     plan: explorationFingerprint(plan, options),
     testCases,
-    seeds: missing > 0 ? undefined : options.seeds,
+    seeds: missing > 0 ? undefined : seedCount(options),
     shard: options.shard,
     wantsCoverage: options.untilCovered,
     runs,
@@ -146,9 +141,7 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
     runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
     recorded: [
       ...new Set(
-        [...groupFailures({ testCases, runs }), ...regrouped(testCases, loop)].flatMap((group) =>
-          recordedFailuresOf(group, loop),
-        ),
+        [...groupFailures({ testCases, runs }), ...regrouped(loop)].flatMap((group) => recordedFailuresOf(group, loop)),
       ),
     ],
     mutationChecks: mutationCheckResults,
@@ -163,14 +156,33 @@ export async function explore(plan: ExplorePlan, options: ExplorationOptions): P
   };
 }
 
-function defaultTimeoutMs({ regressions, scenarios }: ExplorePlan, testCase: number): number | undefined {
-  const { prepared } = regressions[testCase] ?? scenarios[testCase - regressions.length]!;
-  return prepared.scenario.programs === undefined ? undefined : programTimeoutMs;
+/** In the order of the test cases, followed by the mutation checks that can run. Worker threads get only text. */
+function sourcesOf(
+  { regressions, scenarios }: ExplorePlan,
+  mutationChecks: readonly PlannedMutationCheck[],
+  workers: number,
+): readonly TestCaseSource[] {
+  const toLoad = ({ input, prepared }: ExploredScenario): TestCaseSource => {
+    return { kind: 'scenario', input, protocol: workers === 0 ? prepared.chosen : prepared.protocolSpecifier };
+  };
+  const mutants = mutationChecks.flatMap(({ source }) => (source === undefined ? [] : toLoad(source)));
+  if (workers === 0)
+    return [...[...regressions, ...scenarios].map((testCase) => ({ kind: 'loaded', testCase }) as const), ...mutants];
+  return [
+    ...regressions.map(({ failureFile: { file, text } }) => ({ kind: 'regression', file, text }) as const),
+    ...scenarios.map(toLoad),
+    ...mutants,
+  ];
+}
+
+function seedCount({ seeds }: ExplorationOptions): number | undefined {
+  return typeof seeds === 'object' ? seeds.length : seeds;
 }
 
 /** With `forMs`, the number of requested runs that were cut off or never started. */
 function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, runsWithoutResult }: SeedLoop): number {
-  const { seeds, forMs, shard = unsharded } = options;
+  const { forMs, shard = unsharded } = options;
+  const seeds = seedCount(options);
   if (seeds === undefined || forMs === undefined) return 0;
   const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
   return Math.ceil((seeds - shard.index + 1) / shard.of) * plan.scenarios.length - made;
@@ -213,18 +225,18 @@ async function runMutationChecks(
   planned: readonly PlannedMutationCheck[],
   firstSource: number,
   pool: Pool,
-  signal: AbortSignal | undefined,
+  deadline: Deadline,
 ): Promise<readonly MutationCheck[]> {
   const results: MutationCheck[] = [];
   let next = firstSource;
   for (const plannedMutationCheck of planned) {
     const { mutationCheck, source } = plannedMutationCheck;
-    if (source === undefined || mutationCheck.seed === null || signal?.aborted) {
+    if (source === undefined || mutationCheck.seed === null || deadline.isInterrupted) {
       results.push(mutationCheck);
       continue;
     }
     const reply = await pool.run(
-      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, hasSelfCheck: false },
+      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, hasSelfCheck: false, deadline },
       0,
     );
     if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
@@ -235,9 +247,6 @@ async function runMutationChecks(
   }
   return results;
 }
-
-/** `endMs` is a time of `performance.now()`. */
-type TimedOptions = ExplorationOptions & { readonly endMs: number };
 
 /** The choice of seeds for one test case. `order` has learned from the first `learnedRuns` of the `requests`. */
 interface Search {
@@ -257,14 +266,16 @@ function* learn(search: Search, loop: SeedLoop): Generator<Promise<void>> {
   }
 }
 
-async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options: TimedOptions): Promise<void> {
-  const { seeds = Number.POSITIVE_INFINITY, firstSeed = 1, shard = unsharded, forMs, endMs, shrinkRuns } = options;
+async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<void> {
+  const { testCases } = loop;
+  const { firstSeed = 1, shard = unsharded, forMs, deadline, shrinkRuns } = options;
+  const seeds = seedCount(options) ?? Number.POSITIVE_INFINITY;
+  const givenRuns = typeof options.seeds === 'object' ? options.seeds : undefined;
   const searches = testCases.map(
     (testCase): Search => ({ order: new SeedOrder(testCase, firstSeed, shard), requests: [], learnedRuns: 0 }),
   );
   // Reserves time for shrinking the failures found so far.
-  const leftMs = () =>
-    endMs - performance.now() - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
+  const leftMs = () => deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
   function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<void>> {
     for (let seedIndex = from; seedIndex < to; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
@@ -274,9 +285,9 @@ async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options:
         yield* learn(search, loop);
         const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
-        const request = { testCase, seedIndex, seed: search.order.next(), untilMs: Date.now() + allowedMs };
-        // Only for programs under `chaos` do results influence which seeds come next.
-        if (testCases[testCase]!.faultClasses !== null) search.requests.push(request);
+        const run = givenRuns?.[seedIndex] ?? { seed: search.order.next() };
+        const request = { ...run, testCase, seedIndex, deadline: deadline.endingIn(allowedMs) };
+        if (givenRuns === undefined && search.order.learnsFromResults) search.requests.push(request);
         yield request;
       }
     }
@@ -293,14 +304,11 @@ async function runSeeds(loop: SeedLoop, testCases: readonly TestCase[], options:
 /**
  * Records and shrinks the shortest failure (by events) of each group, then a few others, which may have another cause.
  */
-async function recordFailures(
-  loop: SeedLoop,
-  pool: Pool,
-  testCases: readonly TestCase[],
-  options: TimedOptions,
-): Promise<void> {
+async function recordFailures(loop: SeedLoop, pool: Pool, options: ExplorationOptions): Promise<void> {
+  const { testCases } = loop;
+  const { deadline } = options;
   const groups = groupFailures({ testCases, runs: loop.runs });
-  await recordShortest(groups, loop, options.endMs);
+  await recordShortest(groups, loop, deadline);
   if (options.shrinkRuns === 0) return;
   // A group's cell in the table of results: its class of faults and its kind of finding.
   const cellOfGroup = ({ testCase, runs }: FailureGroup) => cellOf(runs[0]!.result, testCases[testCase]);
@@ -311,14 +319,14 @@ async function recordFailures(
   });
   const shortest = shrunk.flatMap((group) => recordedFailuresOf(group, loop).slice(0, 1));
   await shrinkFailures(shortest, loop, pool, options);
-  if (loop.isInterrupted || performance.now() >= options.endMs) return;
+  if (deadline.hasPassed) return;
   // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
   const others = failedRunsIn(
     shrunk.filter(({ signature }) => signature !== 'contract/limit-exceeded'),
     1,
     maxPerGroup,
   );
-  await loop.record(others, Date.now() + options.endMs - performance.now());
+  await loop.record(others, deadline);
   await shrinkFailures(
     others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
     loop,
@@ -327,14 +335,12 @@ async function recordFailures(
   );
 }
 
-/**
- * Records the shortest failure of each group. Only a group without any recorded failure may take time after `endMs`.
- */
-async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, endMs: number): Promise<void> {
+/** Records the shortest failure of each group. Only a group without a recorded failure may outlast the deadline. */
+async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, deadline: Deadline): Promise<void> {
   const unrecorded = groups.filter((group) => recordedFailuresOf(group, loop).length === 0);
   const others = groups.filter((group) => !unrecorded.includes(group));
-  await loop.record(failedRunsIn(unrecorded, 0, 1));
-  await loop.record(failedRunsIn(others, 0, 1), Date.now() + endMs - performance.now());
+  await loop.record(failedRunsIn(unrecorded, 0, 1), deadline.endingIn(Number.POSITIVE_INFINITY));
+  await loop.record(failedRunsIn(others, 0, 1), deadline);
 }
 
 function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {
@@ -344,8 +350,8 @@ function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number)
 }
 
 /** The groups of failures, by the faults that are left after shrinking. */
-function regrouped(testCases: readonly TestCase[], loop: SeedLoop): readonly FailureGroup[] {
-  const { runs } = loop;
+function regrouped(loop: SeedLoop): readonly FailureGroup[] {
+  const { testCases, runs } = loop;
   const recorded = groupFailures({ testCases, runs }).flatMap((group) => recordedFailuresOf(group, loop));
   return groupFailures({ testCases, runs, recorded });
 }

@@ -6,24 +6,20 @@ import { readFileSync } from 'node:fs';
 import { type RunResult, violatedPropertiesOf } from '../run/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { PreparedScenario } from '../scenario/loader/prepare.ts';
+import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
 import { shippedScenarios } from '../scenario/loader/shipped-scenarios.ts';
 import { didYouMean } from '../scenario/values/wording.ts';
-import type { SystemUnderTest } from '../simulator/index.ts';
 import type { MutationCheck } from './results.ts';
-import type { TestCaseSource } from './workers/tasks.ts';
-
-type ScenarioTestCaseSource = Extract<TestCaseSource, { kind: 'scenario' }>;
 
 export interface ExploredScenario {
-  readonly source: ScenarioTestCaseSource;
+  readonly input: ScenarioInput;
   readonly prepared: PreparedScenario;
 }
 
-/** `source` is the scenario as a worker loads it. Without it, the mutation check cannot run. */
 export interface PlannedMutationCheck {
   readonly mutationCheck: MutationCheck;
-  readonly source: ScenarioTestCaseSource | undefined;
+  /** Its scenario, and an explored one that has the protocol. Undefined if the mutation check cannot run. */
+  readonly source: ExploredScenario | undefined;
   /** At least one of these properties must be violated. */
   readonly breaks: readonly string[];
   /** Set if the scenario does not exist. */
@@ -32,15 +28,12 @@ export interface PlannedMutationCheck {
 
 /** One for each protocol: its first mutant with `failsIn`. */
 export function planMutationChecks(explored: readonly ExploredScenario[]): readonly PlannedMutationCheck[] {
-  const protocols = new Map(explored.map(({ prepared, source }) => [prepared.system.name, { prepared, source }]));
-  return [...protocols.values()].map(({ prepared, source }) => planMutationCheck(prepared.system, source, explored));
+  const protocols = new Map(explored.map(({ prepared }) => [prepared.system.name, prepared]));
+  return [...protocols.values()].map((prepared) => planMutationCheck(prepared, explored));
 }
 
-function planMutationCheck(
-  protocol: SystemUnderTest,
-  { protocolSpecifier }: ScenarioTestCaseSource,
-  explored: readonly ExploredScenario[],
-): PlannedMutationCheck {
+function planMutationCheck(prepared: PreparedScenario, explored: readonly ExploredScenario[]): PlannedMutationCheck {
+  const { system: protocol, protocolSpecifier } = prepared;
   const mutants = Object.entries(protocol.mutants ?? {});
   const [name, mutant] = mutants.find(([, { failsIn }]) => failsIn !== undefined) ?? [];
   if (name === undefined || mutant?.failsIn === undefined) {
@@ -59,7 +52,7 @@ function planMutationCheck(
     const error = errorAt(location, `the mutation check "${name}" cannot be run: ${description}`, remedy);
     return { mutationCheck: { ...mutationCheck, description }, source: undefined, breaks, error };
   }
-  const source = { kind: 'scenario', input: { ...text, mutant: name }, protocolSpecifier } as const;
+  const source = { input: { ...text, mutant: name }, prepared };
   return { mutationCheck: { ...mutationCheck, description: 'it was not run' }, source, breaks };
 }
 
@@ -88,7 +81,7 @@ function scenarioText(
   name: string,
   explored: readonly ExploredScenario[],
 ): { readonly file: string; readonly text: string } | undefined {
-  const exploredInput = explored.find(({ prepared }) => prepared.scenario.name === name)?.source.input;
+  const exploredInput = explored.find(({ prepared }) => prepared.scenario.name === name)?.input;
   if (exploredInput !== undefined) return { file: exploredInput.file, text: exploredInput.text };
   const shipped = shippedScenarios().get(name);
   return shipped === undefined ? undefined : { file: `${name}.yaml`, text: readFileSync(shipped, 'utf8') };

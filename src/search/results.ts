@@ -1,13 +1,20 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
+import type { Failure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
-import type { FaultClass, ScenarioError } from '../scenario/index.ts';
+import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
+import type { FailureReport, RunResult, SelfCheck, Stuck } from '../run/index.ts';
+import type { Expectation, FaultClass, ScenarioError } from '../scenario/index.ts';
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
-import type { BatchTestCase, RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
+import type { RunCost } from '../simulator/index.ts';
 import { classesForSeeds } from './chaos/index.ts';
 
 /** A scenario or a regression that is explored. */
-export interface TestCase extends BatchTestCase {
+export interface TestCase {
+  readonly isRegression: boolean;
+  readonly expect: Expectation;
+  /** The scenario's own seed. */
+  readonly seed: string;
   readonly file: string;
   /** The name of the scenario, or of the regression's file. */
   readonly name: string;
@@ -28,6 +35,7 @@ export interface TestCase extends BatchTestCase {
    * without `chaos`, and unless the expected verdict is `held`.
    */
   readonly faultClasses: readonly FaultClass[] | null;
+  readonly cost: RunCost;
 }
 
 /** `sets` are the values of `--set`. */
@@ -45,9 +53,60 @@ export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]):
     expect: scenario.expect,
     seed: scenario.seed,
     sometimes: scenario.sometimes,
+    cost: system.cost,
     reachable: system.sometimes ?? [],
     faultClasses: scenario.expect.kind === 'held' ? (classesForSeeds(scenario) ?? null) : null,
   };
+}
+
+export interface PlannedRun {
+  readonly seed: string;
+  /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
+  readonly syncPoint?: SyncPoint | undefined;
+}
+
+/** The name of a run in reports. */
+export function runLabel({ seed, syncPoint }: PlannedRun): string {
+  return syncPoint === undefined ? seed : `${seed} ${formatSyncPoint(syncPoint)}`;
+}
+
+export function labelOfRecord({ result, syncPoint }: RunRecord): string {
+  return runLabel({ seed: result.seed, syncPoint });
+}
+
+/** `testCase` is an index into the test cases. `seedIndex` orders the runs of a test case. */
+export interface RunRecord extends Pick<PlannedRun, 'syncPoint'> {
+  readonly testCase: number;
+  readonly seedIndex: number;
+  readonly result: RunResult;
+  /** Set if the run was repeated to check that it is deterministic. */
+  readonly selfCheck: SelfCheck | undefined;
+}
+
+/** A run without a result, because its worker died or it ran out of real time. */
+export interface RunWithoutResult {
+  readonly testCase: number;
+  readonly seedIndex: number;
+  readonly seed: string;
+  /** Such as `out of memory, with 512 MB of heap`. */
+  readonly why: string;
+  /** The last lines that its programs printed. */
+  readonly output?: Stuck['output'];
+}
+
+export interface RecordedFailure {
+  readonly testCase: number;
+  readonly seedIndex: number;
+  /** The label of the run. */
+  readonly seed: string;
+  readonly signature: string;
+  /** Equal for failures with the same test case, signature and cell in the table that `explore` prints. */
+  readonly groupKey: string;
+  /** Number of events up to the first violation. */
+  readonly events: number;
+  readonly failure: Failure;
+  /** The failure with its timeline, for printing. */
+  readonly report?: FailureReport | undefined;
 }
 
 /** The result of running a mutant that the checks must catch, or why a protocol has none. */

@@ -42,6 +42,11 @@ export class SeedOrder {
     this.#shard = shard;
   }
 
+  /** Only the rows of a survival table are throttled. */
+  get learnsFromResults(): boolean {
+    return this.#testCase.faultClasses !== null;
+  }
+
   next(): string {
     // Null if the test case has no table of results.
     const allowed = this.#testCase.faultClasses;

@@ -8,8 +8,15 @@ import { createHash } from 'node:crypto';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { RecordedFailure, RunRecord, RunWithoutResult } from './batch/records.ts';
-import type { ExplorationResults, MutationCheck, Shard } from './results.ts';
+import type {
+  ExplorationResults,
+  MutationCheck,
+  RecordedFailure,
+  RunRecord,
+  RunWithoutResult,
+  Shard,
+  TestCase,
+} from './results.ts';
 import { maxPerGroup } from './summary.ts';
 
 export interface ShardFile {
@@ -73,7 +80,10 @@ function joinResults(
     runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
-    recorded: shortestFailures(all.flatMap(({ recorded }) => recorded)),
+    recorded: shortestFailures(
+      all.flatMap(({ recorded }) => recorded),
+      testCases,
+    ),
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
@@ -87,11 +97,13 @@ function joinResults(
 }
 
 /**
- * Of the failures with the same test case and signature (`groupKey`), keeps those with the fewest events: as many as
- * one machine would record. All failures of programs (which have a `folder`) stay: their key also includes the classes
- * of faults, and shrinking may have removed some.
+ * Of the failures of a group, keeps those with the fewest events: as many as one machine would record. All failures in
+ * a survival table stay, because shrinking may have moved them to another row.
  */
-function shortestFailures(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
+function shortestFailures(
+  recorded: readonly RecordedFailure[],
+  testCases: readonly TestCase[],
+): readonly RecordedFailure[] {
   const sorted = [...recorded].sort(
     (one, other) =>
       one.testCase - other.testCase ||
@@ -100,10 +112,10 @@ function shortestFailures(recorded: readonly RecordedFailure[]): readonly Record
       one.seedIndex - other.seedIndex,
   );
   const counts = new Map<string, number>();
-  return sorted.filter(({ groupKey, failure }) => {
+  return sorted.filter(({ groupKey, testCase }) => {
     const count = (counts.get(groupKey) ?? 0) + 1;
     counts.set(groupKey, count);
-    return count <= maxPerGroup || failure.folder !== undefined;
+    return count <= maxPerGroup || testCases[testCase]?.faultClasses !== null;
   });
 }
 
@@ -118,7 +130,7 @@ function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): s
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 9;
+const blobFormat = 10;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

@@ -7,11 +7,14 @@
 import { getOrCreate } from '../contract/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { elementsOf } from '../failures/shrink/elements.ts';
-import { type Batch, type FailureReport, type RunResult, signatureOf } from '../run/index.ts';
-import type { RecordedFailure, RunRecord } from './batch/records.ts';
-import { batchOf, eventsToFailure, unexpectedSignature } from './batch/records.ts';
-import type { FailedRun } from './batch/seed-loop.ts';
-import type { ExplorationResults, TestCase } from './results.ts';
+import { type Batch, evaluateBatch, type FailureReport, isFailure, type RunResult, signatureOf } from '../run/index.ts';
+import {
+  type ExplorationResults,
+  labelOfRecord,
+  type RecordedFailure,
+  type RunRecord,
+  type TestCase,
+} from './results.ts';
 import {
   alsoFailsWithoutFaults,
   type Cell,
@@ -71,17 +74,14 @@ type SaveFailure = (preferredName: string, failure: Failure) => string;
 /** If only some of the seeds were run, a batch does not fail because of coverage points that no seed reached. */
 export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { testCases, runs, ended, shard, testCasesEndedByError } = results;
-  const isPartial = ended !== 'done' || shard !== undefined;
+  const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
   const seedsWithoutResult = (testCase: TestCase) =>
     results.runsWithoutResult.flatMap((run) => (testCases[run.testCase] === testCase ? run.seed : []));
   const batches = testCases.flatMap((testCase, index) => {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
-    const batch = batchOf(testCase, own, {
-      isPartial: (isPartial || isAborted) && !testCase.isRegression,
-      byFinding: (result) => resultsByFinding(result, testCase),
-    });
+    const batch = batchOf(testCase, own, (isPartial || isAborted) && !testCase.isRegression);
     return isAborted && batch.asExpected
       ? []
       : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
@@ -98,6 +98,17 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase), own);
   });
   return { results, batches, failures, coverage: coverageOf(results), survival, slowestRuns: slowestRunsOf(results) };
+}
+
+/** `records` has at least one. `isPartial`: some runs are missing. */
+function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: boolean): Batch {
+  const runs = records.map((ran) => (ran.syncPoint ? { ...ran.result, seed: labelOfRecord(ran) } : ran.result));
+  return evaluateBatch(testCase, runs, {
+    isPartial,
+    unit: records[0]?.syncPoint === undefined ? 'seed' : 'sync',
+    selfChecks: records.flatMap((ran) => (ran.selfCheck ? { ...ran.selfCheck, seed: labelOfRecord(ran) } : [])),
+    byFinding: (result) => resultsByFinding(result, testCase),
+  });
 }
 
 function slowestRunsOf({ testCases, runs }: ExplorationResults): readonly SlowestRun[] {
@@ -155,7 +166,7 @@ function failuresOf(results: ExplorationResults, save: SaveFailure): readonly Un
     const [shortest] = runs;
     if (testCase === undefined || shortest === undefined) return [];
     const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
-    const seeds = bySeed.map(({ result }) => result.seed);
+    const seeds = bySeed.map(labelOfRecord);
     const ofSignature = results.recorded.filter((one) => one.testCase === index && one.signature === signature);
     const recorded = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
     const cell = cellOf(shortest.result, testCase);
@@ -221,13 +232,26 @@ export function groupFailures({
   return [...groups.values()].sort((one, other) => one.testCase - other.testCase || (one.key < other.key ? -1 : 1));
 }
 
+/** An unexpected failure. Similar failures have the same `groupKey`, and count as one. */
+export interface FailedRun {
+  readonly ran: RunRecord;
+  readonly signature: string;
+  readonly groupKey: string;
+}
+
 /** The unexpected failures of a run: one for each kind of finding, if the test case has a survival table. */
 export function failedRunsOf(record: RunRecord, testCase: TestCase | undefined): readonly FailedRun[] {
+  if (testCase === undefined || testCase.isRegression) return [];
   return resultsByFinding(record.result, testCase).flatMap((result) => {
     const ran = result === record.result ? record : { ...record, result };
-    const signature = unexpectedSignature(ran, testCase);
+    const signature = isFailure(testCase.expect, result) ? signatureOf(result) : undefined;
     return signature === undefined ? [] : { ran, signature, groupKey: groupKeyOf(ran, testCase) };
   });
+}
+
+/** Number of events up to the first violation. */
+export function eventsToFailure({ result }: RunRecord): number {
+  return result.violations[0]?.event ?? result.events;
 }
 
 function byFewestEvents(one: RunRecord, other: RunRecord): number {

@@ -8,9 +8,8 @@ import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { classOfFault } from '../faults/index.ts';
 import { type RunResult, withViolationKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import type { RecordedFailure } from './batch/records.ts';
 import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
-import type { TestCase } from './results.ts';
+import type { RecordedFailure, TestCase } from './results.ts';
 
 type TableTestCase = Pick<TestCase, 'faultClasses'>;
 
@@ -254,6 +253,8 @@ function findPassingSettings(
   if (chaos.length === 0 && testCase.faultClasses?.length !== 0) return undefined;
   const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
+  // `--seed` counts up only from a number.
+  if (!Number.isSafeInteger(firstSeed)) return undefined;
   const eligibleVerdicts: (string | undefined)[] = [];
   for (let seed = firstSeed; verdicts.has(String(seed)) || !isEligible(String(seed)); seed++) {
     if (isEligible(String(seed))) eligibleVerdicts.push(verdicts.get(String(seed)));

@@ -13,10 +13,10 @@ const lossy = loadScenario('tutti.yaml', { protocol, set: ['network.loss=1%'] })
 const steady = { summary: 'Six people talk.', protocol: 'chat-server', topology: { clients: 6 }, workload: { broadcasts: 10 } };
 const told = [];
 for (const workers of [0, 2]) {
-  const { batches, failing, runsWithoutResult, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
+  const { batches, failures, runsWithoutResult, asExpected } = await explore([lossy, steady], { seeds: 3, workers });
   const runs = batches.map(({ runs }) => runs.map(({ seed, digest, notes }) => [seed, digest, notes]));
   told.push({ runs, asExpected, runsWithoutResult, checks: batches.map(({ selfChecks }) => selfChecks) });
-  told.at(-1).failures = failing.map((run) => run.failure());
+  told.at(-1).failures = failures;
 }
 console.log(JSON.stringify(told));
 `;
@@ -33,7 +33,7 @@ describe.concurrent('a program', () => {
       checks: [[{ seed: '1' }], [{ seed: '1' }]],
     });
     expect(here.runs.map(({ length }: { length: number }) => length)).toEqual([3, 3]);
-    expect(here.failures).toMatchObject([{ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } }]);
+    expect(here.failures[0]).toMatchObject({ protocol: 'echo-room.ts', violation: { kind: 'not-delivered' } });
   });
 });
 

@@ -28,16 +28,11 @@ it.each(['--version', '--help'])('tutti %s loads no command, and none of the lar
   expect(files.filter((file) => /^dist\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
 });
 
-it.each([
-  ['tutti run', ['dist/cli/main.js', 'run', 'scenarios/tiny.yaml']],
-  [
-    'simulate()',
-    ['--input-type=module', '--eval', "import { simulate } from 'tutti'; simulate('scenarios/tiny.yaml')"],
-  ],
-])('%s loads nothing of explore', (_, words) => {
-  const files = loadedFiles(temporaryFolder(), ...words);
+it('simulate() loads nothing of explore', () => {
+  const program = "import { simulate } from 'tutti'; simulate('scenarios/tiny.yaml')";
+  const files = loadedFiles(temporaryFolder(), '--input-type=module', '--eval', program);
   expect(files).toContain('dist/run/run.js');
-  expect(files.filter((file) => /^dist\/search\/(?!batch|chaos)/.test(file))).toEqual([]);
+  expect(files.filter((file) => /^dist\/search\/(?!chaos)/.test(file))).toEqual([]);
 });
 
 /** Prints the paths of the properties that an import adds, removes or replaces, three levels deep. */

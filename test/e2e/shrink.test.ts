@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../src/contract/index.ts';
 import { isLivenessProbe } from '../../src/contract/index.ts';
+import { Deadline } from '../../src/failures/deadline.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
@@ -43,10 +44,10 @@ describe('a shrunk failure', () => {
     const some = shrink(prepared, failure, { runs: 5 });
     expect(some?.counterexample?.isMinimal).toBe(false);
     expect(some?.violation.signature).toBe(failure.violation.signature);
-    const atOnce = shrink(prepared, failure, { isStopped: () => true });
+    const atOnce = shrink(prepared, failure, { deadline: new Deadline().within(0) });
     expect(atOnce?.counterexample).toMatchObject({ runs: 1, isMinimal: false });
-    let asked = 0;
-    const stopped = shrink(prepared, failure, { isStopped: () => ++asked > 3 });
+    const deadline = new Deadline();
+    const stopped = shrink(prepared, failure, { deadline, onRunProgress: (runs) => runs > 3 && deadline.interrupt() });
     expect(stopped?.counterexample?.isMinimal).toBe(false);
     expect(stopped?.violation.signature).toBe(failure.violation.signature);
   });
@@ -72,7 +73,7 @@ describe('a shrunk failure', () => {
 
   it('is the original failure if it is stopped at once', () => {
     const { prepared, failure } = failing(forgets, '1');
-    const { counterexample, violation } = shrink(prepared, failure, { isStopped: () => true }) as Failure;
+    const { counterexample, violation } = shrink(prepared, failure, { deadline: new Deadline().within(0) }) as Failure;
     expect(violation).toEqual(failure.violation);
     expect(counterexample).toMatchObject({ runs: 1, isMinimal: false });
     expect(counterexample?.elements.length).toBe(counterexample?.sizeBeforeShrinking);

@@ -1,8 +1,7 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
-import type { RecordedFailure, RunRecord } from '../../src/search/batch/records.ts';
-import type { ExplorationResults, TestCase } from '../../src/search/results.ts';
+import type { ExplorationResults, RecordedFailure, RunRecord, TestCase } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
 
@@ -21,6 +20,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     sometimes: [],
     faultClasses: null,
     reachable: [],
+    cost: { timeoutMs: undefined, shrinkRuns: undefined, needsCodeCache: false },
     ...given,
   };
 }

@@ -1,25 +1,17 @@
 /** Explorations for tests: in this thread and with few seeds. */
-import { type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
+import { Deadline } from '../../src/failures/deadline.ts';
+import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
 import type { ExplorationResults } from '../../src/search/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';
 
 export function optionsWith(given: Partial<ExplorationOptions> = {}): ExplorationOptions {
   return {
+    ...defaultOptions,
     toolVersion: 'tutti 0',
     seeds: 3,
-    forMs: undefined,
-    untilCovered: false,
-    shard: undefined,
     selfCheckPpm: 0,
-    stopOnFirst: false,
     shrinkRuns: 0,
-    workers: 0,
-    heartbeatTimeoutMs: 60_000,
-    memoryMb: undefined,
-    signal: undefined,
-    onShrinkRun: () => undefined,
-    onOutput: () => undefined,
-    listener: {},
+    deadline: new Deadline(),
     ...given,
   };
 }

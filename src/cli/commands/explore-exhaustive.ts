@@ -1,4 +1,5 @@
 /** `explore --exhaustive`: tries every order of events, up to a number of deviations from the default order. */
+
 import { availableParallelism } from 'node:os';
 import { InputError } from '../../api/inputs.ts';
 import { failureFileName } from '../../failures/failure.ts';
@@ -17,6 +18,7 @@ import { formatError } from '../../scenario/index.ts';
 import { asScenarioError, type PreparedScenario } from '../../scenario/loader/prepare.ts';
 import { ignoredSections } from '../../search/exhaustive/deviations.ts';
 import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/exhaustive/index.ts';
+import { defaultOptions } from '../../search/explore.ts';
 import { errorJson } from '../errors.ts';
 import { ExitCode, mostSevere } from '../exit-codes.ts';
 import { planScenarios } from '../inputs.ts';
@@ -58,9 +60,6 @@ export type ExhaustiveRequest = OptionValues<typeof applicableOptions>;
 
 const defaultDeviations = 2;
 
-/** A worker that is silent for longer is ended. */
-const heartbeatTimeoutMs = 120_000;
-
 export async function exploreExhaustively(
   files: readonly string[],
   request: ExhaustiveRequest,
@@ -79,8 +78,7 @@ export async function exploreExhaustively(
   const { prepared } = scenario;
   const output = new OutputFolder(request.out ?? defaultFolder, (problem) => terminal.log(formatError(problem)));
   if (request.out !== undefined) output.requireWritable();
-  const abortController = new AbortController();
-  const interrupts = watchInterrupts(stopSignals, () => abortController.abort());
+  const interrupts = watchInterrupts(stopSignals);
   const startedMs = performance.now();
   try {
     const result = await searchExhaustively(prepared, {
@@ -88,11 +86,10 @@ export async function exploreExhaustively(
       workers,
       keepsGoing: request.keepGoing ?? false,
       toolVersion,
-      heartbeatTimeoutMs,
+      heartbeatTimeoutMs: defaultOptions.heartbeatTimeoutMs,
       memoryMb: undefined,
-      signal: abortController.signal,
+      deadline: interrupts.deadline,
       onOutput: (text) => terminal.log(text.trimEnd()),
-      onShrinkRun: () => undefined,
       onProgress: (progress) => terminal.progress(`${prepared.scenario.name}  ${describeProgress(progress)}`),
     });
     const wallMs = performance.now() - startedMs;

@@ -7,12 +7,12 @@ import { availableParallelism } from 'node:os';
 import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
-import type { RecordedFailure } from '../../search/batch/records.ts';
-import type { RunRequest } from '../../search/batch/tasks.ts';
-import { type ExplorationOptions, explore } from '../../search/explore.ts';
+import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
+import type { RecordedFailure } from '../../search/results.ts';
 import { type TestCase, unsharded } from '../../search/results.ts';
 import { recordedFileName } from '../../search/summary.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
+import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import {
@@ -42,7 +42,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { toolVersion as nameAndVersion, stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
+import { stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -104,13 +104,10 @@ export async function exploreScenarios(
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
-  // Any V8 flag invalidates Node's code cache, and programs then start more slowly.
-  if (plan.scenarios.every(({ prepared }) => prepared.scenario.programs === undefined)) setV8Flags();
-  const abortController = new AbortController();
+  if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
   // Without workers the runs block this thread, so no signal listener is called.
   const polledSignals = settings.workers === 0 ? stopSignals : [];
-  const interrupts = await watchInterruptsDuringRuns(polledSignals, () => abortController.abort());
-  const testCases: TestCase[] = [];
+  const interrupts = await watchInterruptsDuringRuns(polledSignals);
   const { index, of } = shardOption?.shard ?? unsharded;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
@@ -122,26 +119,22 @@ export async function exploreScenarios(
     const results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
-      signal: abortController.signal,
-      isInterrupted: () => interrupts.isInterrupted,
+      deadline: interrupts.deadline,
       onOutput: (text) => terminal.log(text.trimEnd()),
       onShrinkRun: () => {
         progress.addShrinkRun();
         show();
       },
       listener: {
-        onStart: (all) => testCases.push(...all),
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
-        onRunStart: (run) => progress.startRun(runName(run, testCases)),
-        onRunEnd: (run) => progress.endRun(runName(run, testCases)),
+        onRunStart: (run, testCase) => progress.startRun(runName(run, testCase)),
+        onRunEnd: (run, testCase) => progress.endRun(runName(run, testCase)),
         onRun: ({ result }) => {
           if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
           progress.addResult(result);
           show();
         },
-        onFailure: (recorded) => {
-          const testCase = testCases[recorded.testCase];
-          if (testCase === undefined) return;
+        onFailure: (recorded, testCase) => {
           progress.addFailure(saveFailure(output, recordedFileName(recorded, testCase), recorded.failure));
           announce(recorded, testCase);
         },
@@ -164,47 +157,40 @@ function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, testC
   };
 }
 
-function runName({ testCase, seed }: RunRequest, testCases: readonly TestCase[]): string {
-  const { name, isRegression } = testCases[testCase]!;
+function runName({ seed }: RunRequest, { name, isRegression }: TestCase): string {
   return isRegression ? name : `${name} seed ${seed}`;
 }
 
-type ExploreSettings = Omit<ExplorationOptions, 'signal' | 'listener' | 'onOutput' | 'onShrinkRun' | 'shard'> & {
+type ExploreSettings = Omit<ExplorationOptions, 'deadline' | 'seeds'> & {
+  readonly seeds: number | undefined;
   readonly shardOption: ShardOption | undefined;
 };
-
-const defaultSeeds = 100;
-/** The share of runs that are repeated to check determinism, in parts per million. */
-const defaultSelfCheckPpm = 20_000;
-const defaultHeartbeatTimeoutMs = 120_000;
-
-/** The most runs for shrinking one failure. */
-const shrinkRuns = 2_000;
 
 /** @throws InputError for a wrong value, or for options that exclude each other. */
 function readExploreOptions(request: ExploreRequest, environment: Environment): ExploreSettings {
   const { untilCovered = false, stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
   const forMs = request.for === undefined ? undefined : parseMs('--for', request.for);
-  const seeds = request.seeds ?? (forMs === undefined ? String(defaultSeeds) : undefined);
+  const seeds = request.seeds ?? (forMs === undefined ? String(defaultOptions.seeds) : undefined);
   if (untilCovered && forMs !== undefined)
     throw conflictError('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
   if (untilCovered && shardOption !== undefined) {
     throw conflictError('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
   }
   return {
-    toolVersion: nameAndVersion,
+    ...defaultOptions,
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
     seeds: seeds === undefined ? undefined : parseCount('--seeds', seeds, 1, maxSeeds),
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
-    selfCheckPpm: request.selfCheck === undefined ? defaultSelfCheckPpm : parsePpm('--self-check', request.selfCheck),
+    selfCheckPpm:
+      request.selfCheck === undefined ? defaultOptions.selfCheckPpm : parsePpm('--self-check', request.selfCheck),
     heartbeatTimeoutMs:
-      request.patience === undefined ? defaultHeartbeatTimeoutMs : parseMs('--patience', request.patience),
+      request.patience === undefined ? defaultOptions.heartbeatTimeoutMs : parseMs('--patience', request.patience),
     timeoutMs: request.timeout === undefined ? undefined : parseMs('--timeout', request.timeout),
-    shrinkRuns: shrink ? shrinkRuns : 0,
+    shrinkRuns: shrink ? defaultOptions.shrinkRuns : 0,
     memoryMb: request.memory === undefined ? undefined : parseCount('--memory', request.memory, 16, 1_000_000),
     untilCovered,
     stopOnFirst,

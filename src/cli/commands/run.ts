@@ -1,7 +1,10 @@
-/** `tutti run`: runs a batch of each scenario or regression, and prints the results. */
+/**
+ * `tutti run`: explores one scenario after another with the given seeds, in this thread, and shrinks nothing. Prints
+ * each scenario as soon as it is done.
+ */
+
 import { InputError } from '../../api/inputs.ts';
-import { failureFileName, fileNamePartsOf } from '../../failures/failure.ts';
-import { regressionExpectation } from '../../failures/file.ts';
+import type { Deadline } from '../../failures/deadline.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import {
   batchesSummary,
@@ -9,9 +12,9 @@ import {
   batchWidths,
   type CommandCall,
   commandLine,
+  failureJson,
   formatCount,
   pluralize,
-  type Report,
   reportOf,
   shortDuration,
 } from '../../report/index.ts';
@@ -19,14 +22,15 @@ import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { runOptionsOf } from '../../scenario/loader/prepare.ts';
-import { batchOf, type RecordedFailure, unexpectedSignature } from '../../search/batch/records.ts';
-import { SeedLoop } from '../../search/batch/seed-loop.ts';
+import { defaultOptions, explore } from '../../search/explore.ts';
+import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
+import { type FoundFailure, recordedFileName, summarize } from '../../search/summary.ts';
+import { scenarioOfRun, type TaskWrapper } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from '../errors.ts';
 import { batchExitCode, type ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
-import { MainThreadWorker } from '../main-thread-worker.ts';
 import {
   defaultFolder,
   defineCommand,
@@ -45,9 +49,10 @@ import {
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
-import { batchUnit, type PlannedRun, planRuns, runLabel, type ScenarioRuns, scenarioOf } from '../run-plan.ts';
-import { type Interrupts, type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
+import { planRuns, type ScenarioRuns } from '../run-plan.ts';
+import { type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
+import { watchRuns } from '../watch-runs.ts';
 
 const runOptions = {
   ...runAndExploreOptions,
@@ -85,18 +90,15 @@ export const runCommand = defineCommand({
 
 const reportName = 'report.html';
 
-type SavedFailure = NonNullable<Report['failures']>[number];
-
 /** The results so far. */
 interface RunOutcome {
   readonly batches: Batch[];
-  /** The first unexpected failure of each scenario. */
-  readonly failures: SavedFailure[];
+  readonly failures: FoundFailure[];
   readonly toDraw: RunToDraw[];
   readonly errors: ScenarioError[];
-  bug: SeedLoop['bug'];
+  bug: ExplorationResults['bug'];
   /** The virtual time at which an interrupt ended a run. */
-  reachedUs: number | undefined;
+  reachedUs: number;
 }
 
 /**
@@ -121,7 +123,7 @@ export async function runScenarios(
     toDraw: [],
     errors: [],
     bug: undefined,
-    reachedUs: undefined,
+    reachedUs: 0,
   };
   const addError = (error: ScenarioError | undefined) => {
     if (error === undefined) return;
@@ -136,27 +138,28 @@ export async function runScenarios(
   const startedMs = performance.now();
   const print = options.json ? undefined : batchPrinter(scenarios, options, terminal);
   const isDrawing = options.reporter !== undefined || pictureFiles(options).length > 0;
+  const { deadline } = interrupts;
+  const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
+  const context = { terminal, interrupts, trace, keepGoing: options.keepGoing, onReached };
   try {
     for (const planned of scenarios) {
-      const worker = new MainThreadWorker(planned, { terminal, interrupts, trace, keepGoing: options.keepGoing });
-      const { batch, failure, loop } = await runBatch(planned, worker, interrupts, output);
-      addError(loop.setupErrors.get(0));
-      outcome.bug = loop.bug;
-      outcome.reachedUs = worker.reachedUs;
-      if (failure !== undefined) outcome.failures.push(failure);
-      // If a setup error stopped the batch, do not report it as passed, even if its earlier seeds did pass.
-      if (batch !== undefined && !(batch.asExpected && loop.setupErrors.size > 0)) {
+      const { results, batches, failures } = await runScenario(planned, watchRuns(planned, context), deadline, output);
+      for (const error of results.errors) addError(error);
+      outcome.bug = results.bug;
+      outcome.failures.push(...failures);
+      output.removeCreatedExcept(new Set(outcome.failures.flatMap(({ file }) => file?.name ?? [])));
+      for (const { batch } of batches) {
         outcome.batches.push(batch);
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, failure?.file ?? undefined);
+        print?.(batch, planned, writtenFiles(failures, output));
       }
-      if (interrupts.isInterrupted || loop.bug !== undefined) break;
+      if (deadline.isInterrupted || results.bug !== undefined) break;
     }
   } finally {
     interrupts.stop();
     addError(trace?.close());
   }
-  const { isInterrupted } = interrupts;
+  const { isInterrupted } = deadline;
   try {
     if (outcome.toDraw[0] !== undefined) writePictures(outcome.toDraw[0], options, terminal);
   } catch (error) {
@@ -166,7 +169,7 @@ export async function runScenarios(
   const exitCode = batchExitCode(outcome, isInterrupted);
   const { batches, bug, reachedUs } = outcome;
   if (options.json) {
-    terminal.print(outcomeJson(outcome, exitCode, isInterrupted));
+    terminal.print(outcomeJson(outcome, exitCode, isInterrupted, output));
     return exitCode;
   }
   const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
@@ -180,62 +183,48 @@ export async function runScenarios(
   return exitCode;
 }
 
-function outcomeJson({ batches, failures, errors, bug }: RunOutcome, exitCode: ExitCode, interrupted: boolean): string {
+function outcomeJson(
+  { batches, failures, errors, bug }: RunOutcome,
+  exitCode: ExitCode,
+  interrupted: boolean,
+  output: OutputFolder,
+): string {
   const allErrors = bug === undefined ? errors : [...errors, usageError('tutti', bugReport(bug))];
   const report = reportOf({ toolVersion, exitCode, interrupted, errors: allErrors.map(errorJson), batches });
-  return JSON.stringify({ ...report, failures }, undefined, 2);
+  const saved = failures.map((failure) => {
+    return { ...failureJson(failure, output.path), file: writtenFiles([failure], output)[0] ?? null };
+  });
+  return JSON.stringify({ ...report, failures: saved }, undefined, 2);
 }
 
-/** Runs one scenario, and saves its first unexpected failure. `batch` is undefined if no run has a result. */
-async function runBatch(planned: ScenarioRuns, worker: MainThreadWorker, interrupts: Interrupts, output: OutputFolder) {
-  const { prepared, regression, runs } = planned;
-  const { expect, seed } = regression === undefined ? prepared.scenario : regressionExpectation;
-  // The loop has only this test case, with index 0.
-  const testCase = { expect, seed, isRegression: regression !== undefined };
-  let saved: { readonly recorded: RecordedFailure; readonly name: string } | undefined;
-  const nameParts = batchUnit(runs) === 'seed' ? fileNamePartsOf(prepared) : {};
-  const fileNameOf = ({ failure }: RecordedFailure) => failureFileName(failure, prepared.system.name, nameParts);
-  const loop = new SeedLoop([testCase], worker, {
-    toolVersion,
-    // The fraction of runs that are repeated and compared. The smallest fraction repeats only the first run.
-    selfCheckPpm: runs.length > 1 ? 1 : 0,
-    stopOnFirst: false,
-    buildsTimelines: true,
-    failuresOf(ran) {
-      const signature = unexpectedSignature(ran, testCase);
-      return signature === undefined ? [] : [{ ran, signature, groupKey: planned.name }];
-    },
-    isInterrupted: () => interrupts.isInterrupted,
-    listener: {
-      // Saved at once, in case the process is killed. A failure with fewer events replaces the file.
-      onFailure(shorter) {
-        const name = saveFailure(output, fileNameOf(shorter), shorter.failure);
-        if (saved !== undefined && saved.name !== name) output.removeIfCreated(saved.name);
-        saved = { recorded: shorter, name };
-      },
-    },
-  });
-  await loop.run(runs.map(({ seed }, seedIndex) => ({ testCase: 0, seedIndex, seed })).values());
-  const records = loop.runs.map(({ result, selfCheck, ...ran }) => {
-    const seed = runLabel(runs[ran.seedIndex] as PlannedRun);
-    return { ...ran, result: { ...result, seed }, selfCheck: selfCheck && { ...selfCheck, seed } };
-  });
-  const isPartial = records.length < runs.length;
-  const batch = records.length === 0 ? undefined : batchOf(testCase, records, { unit: batchUnit(runs), isPartial });
-  return { loop, batch, failure: batch && saved && savedFailureOf(saved.recorded, saved.name, batch, output) };
-}
-
-function savedFailureOf(
-  { failure, seed }: RecordedFailure,
-  name: string,
-  batch: Batch,
+async function runScenario(
+  { plan, runs }: ScenarioRuns,
+  wrapTask: TaskWrapper,
+  deadline: Deadline,
   output: OutputFolder,
-): SavedFailure {
-  const { scenario, protocol, mutant, runs } = batch;
-  const { signature, description } = failure.violation;
-  const file = output.failedFiles.has(name) ? null : output.pathOf(name);
-  const seeds = runs.filter((run) => signatureOf(run) === signature).map((run) => run.seed);
-  return { scenario, protocol, mutant, signature, description, seed, seeds, file, counterexample: null };
+) {
+  const results = await explore(plan, {
+    ...defaultOptions,
+    seeds: runs,
+    shrinkRuns: 0,
+    runsMutationChecks: false,
+    buildsTimelines: true,
+    // The smallest fraction repeats only the first run.
+    selfCheckPpm: runs.length > 1 ? 1 : 0,
+    // This command shows what a seed does that `tutti explore` has given up.
+    timeoutMs: Number.POSITIVE_INFINITY,
+    deadline,
+    wrapTask,
+    listener: {
+      // Saved at once, in case the process is killed.
+      onFailure: (recorded, testCase) => saveFailure(output, recordedFileName(recorded, testCase), recorded.failure),
+    },
+  });
+  return summarize(results, (name, failure) => saveFailure(output, name, failure));
+}
+
+function writtenFiles(failures: readonly FoundFailure[], output: OutputFolder): readonly string[] {
+  return failures.flatMap(({ file }) => (file && !output.failedFiles.has(file.name) ? output.pathOf(file.name) : []));
 }
 
 /**
@@ -268,7 +257,7 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const planned = one.runs[nth] as PlannedRun;
     if (!isOnlyRun && (signatures[nth] === undefined || signatures.indexOf(signatures[nth]) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
-    const options = runOptionsOf(scenarioOf(one.prepared, planned), schedule);
+    const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
     const names = nodeNamesOf(options);
     const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
     return { options, involvedNodes, signature: signatures[nth], command: commandLine(rerunOf(one, result, request)) };
@@ -306,13 +295,19 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, ter
   const { verbose } = options;
   const widths = batchWidths(
     planned.map(({ name, prepared: { system, mutant = null }, runs }) => {
-      return { scenario: name, protocol: system.name, mutant, seeds: runs.map(runLabel), unit: batchUnit(runs) };
+      return {
+        scenario: name,
+        protocol: system.name,
+        mutant,
+        seeds: runs.map(runLabel),
+        unit: runs[0]?.syncPoint ? 'sync' : 'seed',
+      };
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
-  return (batch: Batch, one: ScenarioRuns, failureFile: string | undefined) => {
+  return (batch: Batch, one: ScenarioRuns, failureFiles: readonly string[]) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shrink = failureFile === undefined ? [] : [commandLine({ command: 'shrink', file: failureFile })];
+    const shrink = failureFiles.map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       batchText(batch, { colors, widths, detail, rerun }),
       ...section('shrink', shrink, colors.strong),

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InputError } from '../../api/inputs.ts';
+import { type Deadline, unlessAborted } from '../../failures/deadline.ts';
 import type { Failure } from '../../failures/failure.ts';
 import { prepareFailure, readFailure } from '../../failures/file.ts';
 import { replay } from '../../failures/replay.ts';
@@ -8,7 +9,6 @@ import { shrinkInWorker } from '../../failures/shrink/in-worker.ts';
 import { changesSinceRecordingSection, commandLine, shortDuration, shrinkText } from '../../report/index.ts';
 import { requireWritable } from '../../scenario/files/write.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import { GivenUp, unlessGivenUp } from '../../search/batch/tasks.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
@@ -41,10 +41,9 @@ Exit codes:
 });
 
 export async function shrinkFailure(given: string, options: ShrinkRequest, terminal: Terminal): Promise<ExitCode> {
-  const abortController = new AbortController();
-  const interrupts = await watchInterruptsDuringRuns(['SIGTERM'], () => abortController.abort());
+  const interrupts = await watchInterruptsDuringRuns(['SIGTERM']);
   try {
-    return await replayAndShrink(given, options, { terminal, interrupts, signal: abortController.signal });
+    return await replayAndShrink(given, options, terminal, interrupts);
   } finally {
     interrupts.stop();
   }
@@ -53,8 +52,10 @@ export async function shrinkFailure(given: string, options: ShrinkRequest, termi
 async function replayAndShrink(
   given: string,
   options: ShrinkRequest,
-  { terminal, interrupts, signal }: Pick<ShrinkContext, 'terminal' | 'signal'> & { readonly interrupts: Interrupts },
+  terminal: Terminal,
+  interrupts: Interrupts,
 ): Promise<ExitCode> {
+  const { deadline } = interrupts;
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
   const opened = unlessInterrupted(interrupts, (poll) => openFailure(given, options.protocol, false, poll));
   if (opened === undefined) return reportUnchanged(given, options, terminal);
@@ -66,7 +67,7 @@ async function replayAndShrink(
   // Signal listeners run when the event loop polls. The first turn may end without a poll.
   await nextTurn();
   await nextTurn();
-  if (replayed === undefined || interrupts.isInterrupted) return reportUnchanged(file, options, terminal);
+  if (replayed === undefined || deadline.isInterrupted) return reportUnchanged(file, options, terminal);
   const changes = { ...replayed, toolVersion };
   const common = { toolVersion, file, codeChanged: replayed.isChanged };
   if (replayed.violation?.signature !== signature) {
@@ -84,12 +85,12 @@ async function replayAndShrink(
   }
   // Fails now rather than after minutes of shrinking.
   requireWritable(options.out ?? unusedFileName(file));
-  const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, signal, terminal });
+  const text = await shrinkUntilInterrupted(opened, { runs, protocol: options.protocol, deadline, terminal });
   if (text === undefined) return reportUnchanged(file, options, terminal);
   const shrunk = readFailure(text, file) as Failure;
   const saved = saveCounterexample(shrunk, { text, file, out: options.out });
   const { out, state, problem } = saved;
-  const exitCode = problem ? ExitCode.usage : interrupts.isInterrupted ? ExitCode.interrupted : ExitCode.asExpected;
+  const exitCode = problem ? ExitCode.usage : deadline.isInterrupted ? ExitCode.interrupted : ExitCode.asExpected;
   if (options.json) {
     const { violation, digest, counterexample } = shrunk;
     const result = { out: problem ? null : out, violation, digest, counterexample };
@@ -98,7 +99,7 @@ async function replayAndShrink(
     const prepared = prepareFailure({ file: out, text, failure: shrunk }, options.protocol);
     if ('errors' in prepared) throw new InputError(prepared.errors);
     const { colors } = terminal;
-    const { isInterrupted } = interrupts;
+    const { isInterrupted } = deadline;
     terminal.print(shrinkText(replay(shrunk, prepared), { colors, out, file: state, isInterrupted, changes }));
   }
   if (problem !== undefined) terminal.log(formatError(problem));
@@ -110,10 +111,7 @@ function unlessInterrupted<Value extends object>(
   interrupts: Interrupts,
   action: (poll: () => void) => Value,
 ): Value | undefined {
-  const poll = () => {
-    if (interrupts.isInterrupted) throw new GivenUp();
-  };
-  return unlessGivenUp(() => interrupts.withInterrupts(() => action(poll)));
+  return unlessAborted(() => interrupts.withInterrupts(() => action(() => interrupts.deadline.abortIfPassed())));
 }
 
 function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Terminal): ExitCode {
@@ -126,28 +124,31 @@ function reportUnchanged(file: string, { json }: ShrinkRequest, terminal: Termin
 interface ShrinkContext {
   readonly runs: number | undefined;
   readonly protocol: string | undefined;
-  readonly signal: AbortSignal;
+  readonly deadline: Deadline;
   readonly terminal: Terminal;
 }
 
 /** The text of the smallest failure found. Undefined after an interrupt before the first reduction. */
 async function shrinkUntilInterrupted(
   { file, text }: PreparedFailure,
-  { runs, protocol, signal, terminal }: ShrinkContext,
+  { runs, protocol, deadline, terminal }: ShrinkContext,
 ): Promise<string | undefined> {
   const startedMs = performance.now();
   let progressText = 'shrinking';
-  const shrinking = shrinkInWorker({ file, text, protocol, runs }, ({ elements, choices, events, runs: done }) => {
-    progressText = `${elements} elements with ${choices} random choices, ${events} events, after ${done} runs`;
-  });
-  signal.addEventListener('abort', () => shrinking.stop());
+  const shrinking = shrinkInWorker(
+    { file, text, protocol, runs, deadline },
+    ({ elements, choices, events, runs: done }) => {
+      progressText = `${elements} elements with ${choices} random choices, ${events} events, after ${done} runs`;
+    },
+  );
   const clock = setInterval(() => {
     const passed = shortDuration((performance.now() - startedMs) * 1_000);
     terminal.progress(`${file}  ${progressText}  ${passed}`);
   }, 200);
   try {
-    const smallest = await shrinking.text;
-    if (smallest === undefined && !signal.aborted) throw new Error('a failure that was just replayed does not fail');
+    const smallest = await shrinking;
+    if (smallest === undefined && !deadline.isInterrupted)
+      throw new Error('a failure that was just replayed does not fail');
     return smallest;
   } finally {
     clearInterval(clock);

@@ -1,5 +1,7 @@
 /** Shrinks in a worker thread, so that the main thread can handle an interrupt and keep the smallest failure so far. */
+
 import { Worker } from 'node:worker_threads';
+import type { Deadline } from '../deadline.ts';
 import type { ShrinkProgress } from './index.ts';
 
 export interface ShrinkTask {
@@ -11,47 +13,39 @@ export interface ShrinkTask {
   readonly protocol: string | undefined;
   /** The most runs that shrinking may take. */
   readonly runs: number | undefined;
-  /** One 32-bit word. A value other than 0 ends shrinking. */
-  readonly stopFlag: SharedArrayBuffer;
+  /** Ends shrinking with the smallest failure so far. */
+  readonly deadline: Deadline;
 }
 
 /** From the worker: progress, and at the end the text of the failure file. Null if the run no longer fails. */
 export type ShrinkMessage = { readonly progress: ShrinkProgress } | { readonly text: string | null };
 
-export interface ShrinkJob {
-  /** The text of the shrunk failure file. Undefined if the run no longer fails, or if `stop` came too early. */
-  readonly text: Promise<string | undefined>;
-  /** Ends shrinking with the smallest failure so far. Before the first reduction, ends at once without a result. */
-  stop(): void;
-}
+const deadlinePollMs = 100;
 
+/** The text of the shrunk failure file. Undefined if the run no longer fails, or at the deadline without a reduction. */
 export function shrinkInWorker(
-  options: Omit<ShrinkTask, 'stopFlag'>,
+  task: ShrinkTask,
   progress: (input: ShrinkProgress) => void,
-): ShrinkJob {
-  const stopFlag = new SharedArrayBuffer(4);
-  const task: ShrinkTask = { ...options, stopFlag };
+): Promise<string | undefined> {
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task, stdout: false });
   let hasReduced = false;
-  let isTerminated = false;
-  const text = new Promise<string | undefined>((resolve, reject) => {
+  return new Promise((resolve, reject) => {
+    const hasNothingToKeep = () => !hasReduced && task.deadline.hasPassed;
+    // The first run ignores the deadline, and may take minutes.
+    const poll = setInterval(() => {
+      if (hasNothingToKeep()) void worker.terminate();
+    }, deadlinePollMs);
     worker.on('message', (message: ShrinkMessage) => {
       if ('progress' in message) {
         hasReduced = true;
         progress(message.progress);
-      } else resolve(message.text ?? undefined);
+      } else resolve(hasNothingToKeep() ? undefined : (message.text ?? undefined));
     });
     worker.on('error', reject);
     worker.on('exit', (code) => {
-      if (isTerminated) resolve(undefined);
+      clearInterval(poll);
+      if (task.deadline.hasPassed) resolve(undefined);
       else reject(new Error(`the worker that shrinks ended with exit code ${code}`));
     });
   });
-  const stop = () => {
-    Atomics.store(new Int32Array(stopFlag), 0, 1);
-    if (hasReduced) return;
-    isTerminated = true;
-    void worker.terminate();
-  };
-  return { text, stop };
 }

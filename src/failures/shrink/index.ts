@@ -36,7 +36,7 @@ import { reducePrograms } from './programs/index.ts';
 import { dropScriptedOperations, dropUnusedLines } from './scenario-lines.ts';
 import { Shrinker } from './shrinker.ts';
 import { inSmallerCluster, reduceTopology } from './smaller-scenario.ts';
-import { type FailingCandidate, type TrialHooks, Trials } from './trials.ts';
+import { type FailingCandidate, type TrialLimits, Trials } from './trials.ts';
 
 /** The size of the smallest failure so far, and the number of runs. */
 export interface ShrinkProgress {
@@ -52,11 +52,9 @@ export interface ShrinkOptions {
   readonly runs?: number | undefined;
   /** Called for each smaller failure. */
   readonly progress?: ((input: ShrinkProgress) => void) | undefined;
-  /** Called before each run, with the number of runs so far. True ends shrinking, though never before the first run. */
-  readonly isStopped?: ((runs: number) => boolean) | undefined;
 }
 
-interface ShrinkSettings extends ShrinkOptions, TrialHooks {
+interface ShrinkSettings extends ShrinkOptions, TrialLimits {
   /** Only removes faults and operations, and gives up early. Only the shrinker of programs has this mode. */
   readonly isQuick?: boolean;
 }
@@ -93,9 +91,9 @@ export function shrinkAndExplain(
   options: ShrinkSettings,
 ): ExplainedFailure | undefined {
   const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
-  const { runs = defaultRuns, isStopped = () => false, abortsTrial, onRunProgress } = options;
+  const { runs = defaultRuns, deadline, onRunProgress } = options;
   const strategy = prepared.scenario.programs === undefined ? protocolStrategy : programStrategy;
-  const trialOptions = { runs, isStopped, abortsTrial, onRunProgress, tracesRuns: strategy.tracesRuns };
+  const trialOptions = { runs, deadline, onRunProgress, tracesRuns: strategy.tracesRuns };
   let runsBefore = 0;
   for (const { healWithinUs, ...attempt } of shortLimitsFor(prepared, failure)) {
     const trials = new Trials(failure, { ...trialOptions, runsBefore, healWithinUs });
@@ -378,12 +376,8 @@ function toFailure(
   });
   // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;
-  const shrunk = recordFailure(
-    withOwnTimeLimit,
-    schedule,
-    failing.result,
-    failure.toolVersion,
-    trials.hooks.onRunProgress,
+  const shrunk = recordFailure(withOwnTimeLimit, schedule, failing.result, failure.toolVersion, () =>
+    trials.limits.onRunProgress?.(trials.runs),
   );
   if (shrunk === undefined) return undefined;
   // `checkpoints` stay the last key of the failure file.

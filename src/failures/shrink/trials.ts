@@ -3,6 +3,7 @@
  * candidate with a changed scenario is also run without faults and operations. If it fails then, and the original
  * scenario does not fail that way, it shows another bug and is rejected.
  */
+
 import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../contract/maps.ts';
 import {
@@ -16,6 +17,7 @@ import {
 import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
+import type { Deadline } from '../deadline.ts';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
 import { elementOf, operationName } from './elements.ts';
 import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
@@ -66,18 +68,17 @@ const minFullRuns = 20;
 /** No faults and no operations, and every decision has its fault-free default. Only the probes remain. */
 const emptySchedule: Schedule = { base: 'defaults', overrides: [], operations: [], faults: [], healAtUs: 0 };
 
-export interface TrialHooks {
-  /** Polled during each trial but the first. True discards the trial; `isStopped` must then be true too. */
-  readonly abortsTrial?: (() => boolean) | undefined;
-  /** Called periodically during every run. An exception ends shrinking without a result. */
-  readonly onRunProgress?: (() => void) | undefined;
+export interface TrialLimits {
+  /** Discards the trial in progress and ends shrinking, though never before the first run is complete. */
+  readonly deadline?: Deadline | undefined;
+  /** Called periodically during every run, with the number of runs so far. An exception ends shrinking. */
+  readonly onRunProgress?: ((runs: number) => void) | undefined;
 }
 
 class TrialAborted extends Error {}
 
-interface TrialOptions extends TrialHooks {
+interface TrialOptions extends TrialLimits {
   readonly runs: number;
-  readonly isStopped: (runs: number) => boolean;
   readonly tracesRuns?: boolean;
   /** The runs of an earlier attempt to shrink this failure. */
   readonly runsBefore?: number;
@@ -92,7 +93,7 @@ export class Trials implements TrialRunner {
   runs: number;
   /** Events of all runs together. */
   events = 0;
-  readonly hooks: TrialHooks;
+  readonly limits: TrialLimits;
   readonly #signature: string;
   /** What a candidate's failure must match: the rule, the symptom, the node's role, and any exception. */
   readonly #kind: string;
@@ -107,7 +108,6 @@ export class Trials implements TrialRunner {
   readonly #maxEvents: number;
   #runLimit: number;
   #totalEventLimit: number;
-  readonly #isStopped: (runs: number) => boolean;
   /** The most events of a single run. Ends runs that seem endless. */
   #eventLimit = Number.POSITIVE_INFINITY;
   /**
@@ -129,14 +129,13 @@ export class Trials implements TrialRunner {
     this.#runLimit = options.runs;
     this.#maxEvents = Math.max(maxTotalEvents, minFullRuns * lastEventOf(failure));
     this.#totalEventLimit = this.#maxEvents;
-    this.#isStopped = options.isStopped;
-    this.hooks = options;
+    this.limits = options;
   }
 
   /** The first run is always allowed, because without it there is no result. */
   get isOver(): boolean {
     const isUsedUp = this.runs >= this.#runLimit || this.events >= this.#totalEventLimit;
-    return (isUsedUp || this.#isStopped(this.runs)) && this.runs > this.#runsBefore;
+    return (isUsedUp || this.limits.deadline?.hasPassed === true) && this.runs > this.#runsBefore;
   }
 
   /** Allows this many more runs, and this fraction of all events, within the total budget. */
@@ -156,8 +155,8 @@ export class Trials implements TrialRunner {
   }
 
   readonly #onProgress = (): void => {
-    this.hooks.onRunProgress?.();
-    if (this.#original !== undefined && this.hooks.abortsTrial?.()) throw new TrialAborted();
+    this.limits.onRunProgress?.(this.runs);
+    if (this.#original !== undefined && this.limits.deadline?.hasPassed) throw new TrialAborted();
   };
 
   #reproduce(candidate: Candidate, maxEvents: number): FailingCandidate | undefined {

@@ -1,11 +1,12 @@
 /** The worker thread of `shrinkInWorker`. */
+
 import { parentPort, workerData } from 'node:worker_threads';
+import { Deadline } from '../deadline.ts';
 import { failureText, prepareFailure, readFailure } from '../file.ts';
 import type { ShrinkMessage, ShrinkTask } from './in-worker.ts';
 import { shrink } from './index.ts';
 
-const { file, text, protocol, runs: maxRuns, stopFlag } = workerData as ShrinkTask;
-const stop = new Int32Array(stopFlag);
+const { file, text, protocol, runs: maxRuns, deadline } = workerData as ShrinkTask;
 const send = (message: ShrinkMessage) => parentPort?.postMessage(message);
 const failure = readFailure(text, file);
 if (!('schedule' in failure)) throw new Error(failure.message);
@@ -14,6 +15,6 @@ if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
 const shrunk = shrink(prepared, failure, {
   runs: maxRuns,
   progress: (progress) => send({ progress }),
-  isStopped: () => Atomics.load(stop, 0) !== 0,
+  deadline: new Deadline(deadline),
 });
 send({ text: shrunk === undefined ? null : failureText(shrunk) });

@@ -9,6 +9,7 @@
  * is not part of the state.
  */
 
+import type { Deadline } from '../../failures/deadline.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
 import { describeElements } from '../../failures/shrink/describe-elements.ts';
 import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
@@ -40,7 +41,7 @@ export interface SearchOptions extends PoolOptions {
   /** Name and version of tutti, for the failure file. */
   readonly toolVersion: string;
   /** Ends the search early and keeps its results. */
-  readonly signal: AbortSignal | undefined;
+  readonly deadline: Deadline;
   readonly onProgress: (progress: SearchProgress) => void;
 }
 
@@ -76,17 +77,16 @@ export interface SearchResult {
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
-  const { keepsGoing, prunes = true, signal, toolVersion } = options;
+  const { keepsGoing, prunes = true, deadline, toolVersion } = options;
   rejectStartOrder(prepared);
   const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withOutageFaults(prepared, allOutages);
   const counts = new SearchCounts();
-  const isStopped = () => signal?.aborted === true;
-  const isOver = () => isStopped() || (counts.failing.size > 0 && !keepsGoing);
+  const isOver = () => deadline.hasPassed || (counts.failing.size > 0 && !keepsGoing);
   const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
   const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
-  const pool = openPool([{ kind: 'scenario', input, protocolSpecifier: searched.protocolSpecifier }], options);
+  const pool = openPool([{ kind: 'scenario', input, protocol: searched.protocolSpecifier }], options);
   try {
     counts.startLevel();
     const defaultRun = executeAll(searched, [[]], branchOptions());
@@ -107,7 +107,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
         options.onProgress({ deviations, total, done, runs: totalOf(counts.runs), states: counts.states });
         return !isOver();
       };
-      await searchInParallel(pool, branches, branchOptions(), { take: addExpansion, isStopped });
+      await searchInParallel(pool, branches, branchOptions(), { take: addExpansion, deadline });
       branches = next;
     }
   } finally {
@@ -117,7 +117,7 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const found = [...failing.values()].map((deviations) =>
     failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), toolVersion }),
   );
-  const [isInterrupted, isComplete] = [isStopped(), workerDeaths.length === 0 && !isOver()];
+  const [isInterrupted, isComplete] = [deadline.hasPassed, workerDeaths.length === 0 && !isOver()];
   const hasMoreStates = states >= maxStates;
   return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, workerDeaths };
 }
@@ -207,18 +207,19 @@ async function searchInParallel(
   pool: Pool,
   branches: readonly Branch[],
   options: BranchOptions,
-  { take, isStopped }: { readonly take: (expansion: Expansion | string) => boolean; readonly isStopped: () => boolean },
+  { take, deadline }: { readonly take: (expansion: Expansion | string) => boolean; readonly deadline: Deadline },
 ): Promise<void> {
   const finished = new Map<number, Expansion | string>();
   let startedCount = 0;
   let takenCount = 0;
   let isOver = false;
   const work = async (_: unknown, worker: number) => {
-    while (!isOver && !isStopped() && startedCount < branches.length) {
+    while (!isOver && !deadline.hasPassed && startedCount < branches.length) {
       const index = startedCount++;
       const branch = branches[index] as Branch;
       // `testCase` is the index of the pool's only scenario.
-      const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options }, worker);
+      const reply = await pool.run({ kind: 'expand', testCase: 0, branch, options, deadline }, worker);
+      if (reply.kind === 'given-up') return;
       if (reply.kind === 'bug') throw Object.assign(new Error(reply.message), { stack: reply.stack });
       if (reply.kind !== 'expanded' && reply.kind !== 'worker-died')
         throw new Error(`a branch is not answered by ${reply.kind}`);

@@ -5,18 +5,10 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { availableHeapMb } from '../batch/memory.ts';
-import type { SeedWorkers } from '../batch/seed-loop.ts';
-import type { SeedReply } from '../batch/tasks.ts';
-import {
-  type Heartbeat,
-  openTaskRunner,
-  type ShrinkRun,
-  type Task,
-  type TaskResult,
-  type TestCaseSource,
-} from './tasks.ts';
-import type { WorkerData } from './worker.ts';
+import type { Deadline } from '../../failures/deadline.ts';
+import { availableHeapMb } from './memory.ts';
+import type { TaskWrapper } from './seed-tasks.ts';
+import { openTaskRunner, type Task, type TaskResult, type TaskStatus, type TestCaseSource } from './tasks.ts';
 
 export interface PoolOptions {
   /** Number of threads. 0 runs tasks in the main thread. */
@@ -25,11 +17,11 @@ export interface PoolOptions {
   readonly heartbeatTimeoutMs: number;
   /** Heap of each thread. Undefined: an equal share of the available memory. */
   readonly memoryMb: number | undefined;
-  /** Without threads, a task blocks the caller of `stop`. So tasks poll this too. */
-  readonly isInterrupted?: (() => boolean) | undefined;
-  readonly onShrinkRun: () => void;
-  /** Called with the output of protocol code. */
-  readonly onOutput: (text: string) => void;
+  /** Only without threads. */
+  readonly wrapTask?: TaskWrapper | undefined;
+  readonly onShrinkRun?: () => void;
+  /** Called with the output of protocol code in a worker thread. */
+  readonly onOutput?: (text: string) => void;
 }
 
 export interface Pool {
@@ -37,19 +29,7 @@ export interface Pool {
   readonly size: number;
   /** `worker` counts from 0. Each worker takes one task at a time. */
   run(task: Task, worker: number): Promise<TaskResult>;
-  /** Aborts the runs of seeds, and ends shrinking with the smallest failures so far. */
-  stop(): void;
-  /** Stops waiting: current and later tasks are answered with `given-up`. */
-  giveUp(): void;
   close(): Promise<void>;
-}
-
-/**
- * The pool with the narrower type that the loop over seeds needs. The cast is safe: that loop sends only a `SeedTask`,
- * whose result is always a `SeedReply`.
- */
-export function seedWorkersOf(pool: Pool): SeedWorkers {
-  return { size: pool.size, run: (task, worker) => pool.run(task, worker) as Promise<SeedReply> };
 }
 
 /** `sources` are the scenarios and failure files that tasks refer to by index. */
@@ -57,25 +37,16 @@ export function openPool(sources: readonly TestCaseSource[], options: PoolOption
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkRun, isInterrupted }: PoolOptions): Pool {
-  let isStopped = false;
-  let hasGivenUp = false;
-  const taskRunner = openTaskRunner(sources, () => isStopped || isInterrupted?.() === true);
+function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkRun, wrapTask }: PoolOptions): Pool {
+  const taskRunner = openTaskRunner(sources, wrapTask);
   return {
     size: 1,
     async run(task) {
       // Lets the process handle signals between tasks.
       await nextTurn();
-      if (hasGivenUp) return { kind: 'given-up' };
       return taskRunner.run(task, (status) => {
-        if (status.kind === 'shrink-run') onShrinkRun();
+        if (status.kind === 'shrink-run') onShrinkRun?.();
       });
-    },
-    stop() {
-      isStopped = true;
-    },
-    giveUp() {
-      hasGivenUp = true;
     },
     close: async () => undefined,
   };
@@ -86,20 +57,17 @@ const startTimeoutMs = 60_000;
 
 class ThreadPool implements Pool {
   readonly size: number;
-  readonly #stop = new Int32Array(new SharedArrayBuffer(4));
   readonly #start: () => WorkerThread;
   readonly #threads: (WorkerThread | undefined)[];
-  #hasGivenUp = false;
 
   constructor(sources: readonly TestCaseSource[], options: PoolOptions) {
     this.size = options.workers;
     const memoryMb = options.memoryMb ?? heapPerWorkerMb(options.workers);
-    this.#start = () => new WorkerThread({ sources, stop: this.#stop }, { ...options, memoryMb });
+    this.#start = () => new WorkerThread(sources, { ...options, memoryMb });
     this.#threads = Array.from({ length: options.workers });
   }
 
   async run(task: Task, worker: number): Promise<TaskResult> {
-    if (this.#hasGivenUp) return { kind: 'given-up' };
     const previous = this.#threads[worker];
     const thread = previous === undefined || previous.hasFailed ? this.#start() : previous;
     this.#threads[worker] = thread;
@@ -112,21 +80,13 @@ class ThreadPool implements Pool {
     return reply;
   }
 
-  stop(): void {
-    Atomics.store(this.#stop, 0, 1);
-  }
-
-  giveUp(): void {
-    this.#hasGivenUp = true;
-    for (const thread of this.#threads) thread?.giveUp();
-  }
-
   async close(): Promise<void> {
     await Promise.all(this.#threads.map((thread) => thread?.end()));
   }
 }
 
 const checksPerTimeout = 10;
+const interruptPollMs = 200;
 
 /** A thread with its current task. */
 class WorkerThread {
@@ -137,25 +97,26 @@ class WorkerThread {
   #isReady = false;
   #onReply: ((reply: TaskResult) => void) | undefined;
   #heartbeatTimer: NodeJS.Timeout | undefined;
+  #interruptTimer: NodeJS.Timeout | undefined;
   #checksWithoutHeartbeat = 0;
 
-  constructor(workerData: WorkerData, options: PoolOptions & { readonly memoryMb: number }) {
+  constructor(sources: readonly TestCaseSource[], options: PoolOptions & { readonly memoryMb: number }) {
     const { memoryMb, heartbeatTimeoutMs, onOutput, onShrinkRun } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
-      workerData,
+      workerData: sources,
       resourceLimits: { maxOldGenerationSizeMb: memoryMb },
       stdout: true,
     });
-    this.#worker.stdout.setEncoding('utf8').on('data', onOutput);
+    this.#worker.stdout.setEncoding('utf8').on('data', (text: string) => onOutput?.(text));
     this.#worker
-      .on('message', (message: 'ready' | ShrinkRun | Heartbeat | TaskResult) => {
+      .on('message', (message: 'ready' | TaskStatus | TaskResult) => {
         if (message === 'ready') {
           this.#started();
           return;
         }
         this.#checksWithoutHeartbeat = 0;
-        if (message.kind === 'shrink-run') onShrinkRun();
+        if (message.kind === 'shrink-run') onShrinkRun?.();
         else if (message.kind !== 'alive') this.#reply(message);
       })
       .on('error', (error: Error) => {
@@ -171,6 +132,7 @@ class WorkerThread {
       this.#watchHeartbeat(
         this.#isReady ? this.#heartbeatTimeoutMs : Math.max(this.#heartbeatTimeoutMs, startTimeoutMs),
       );
+      this.#watchInterrupt(task.deadline.endingIn(Number.POSITIVE_INFINITY).forSaving());
       this.#worker.postMessage(task);
     });
   }
@@ -189,8 +151,13 @@ class WorkerThread {
     }, ms / checksPerTimeout);
   }
 
-  giveUp(): void {
-    this.#reply({ kind: 'given-up' });
+  /** A worker in an endless handler does not see an interrupt, so its task is given up. */
+  #watchInterrupt(deadline: Deadline): void {
+    this.#interruptTimer = setInterval(() => {
+      if (!deadline.hasPassed) return;
+      this.hasFailed = true;
+      this.#reply({ kind: 'given-up' });
+    }, interruptPollMs);
   }
 
   async end(): Promise<void> {
@@ -199,6 +166,7 @@ class WorkerThread {
 
   #reply(reply: TaskResult): void {
     clearInterval(this.#heartbeatTimer);
+    clearInterval(this.#interruptTimer);
     this.#onReply?.(reply);
     this.#onReply = undefined;
   }

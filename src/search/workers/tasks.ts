@@ -3,94 +3,89 @@
  * themselves, so only text and results pass between threads. Errors are results too.
  */
 
+import { getOrCreate } from '../../contract/maps.ts';
+import { type Deadline, unlessAborted } from '../../failures/deadline.ts';
 import type { Failure } from '../../failures/failure.ts';
-import { prepareRegression, type Regression, readRegression } from '../../failures/file.ts';
+import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
 import { shrinkAndExplain } from '../../failures/shrink/index.ts';
-import type { InvalidScenario } from '../../scenario/index.ts';
+import { isInAtSyncRule } from '../../failures/sync-points.ts';
+import { SetupError } from '../../run/index.ts';
+import { errorAt } from '../../scenario/errors.ts';
+import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import {
+  asScenarioError,
   type ChosenProtocol,
   chooseProtocol,
-  type PreparedScenario,
   prepare,
   type ScenarioInput,
 } from '../../scenario/loader/prepare.ts';
-import {
-  catchErrors,
-  GivenUp,
-  type LoadedTestCase,
-  runSeedTask,
-  type SeedReply,
-  type SeedTask,
-  setupErrorOf,
-  unlessGivenUp,
-} from '../batch/tasks.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
+import { type LoadedTestCase, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
 
-/**
- * Worker threads load scenarios and protocols from text; only the main thread takes `prepared` ones, which are already
- * loaded.
- */
+/** Only the main thread takes a test case or a protocol that is already loaded. */
 export type TestCaseSource =
-  | { readonly kind: 'prepared'; readonly prepared: PreparedScenario }
-  | { readonly kind: 'scenario'; readonly input: ScenarioInput; readonly protocolSpecifier: string | undefined }
+  | { readonly kind: 'loaded'; readonly testCase: LoadedTestCase }
+  | { readonly kind: 'scenario'; readonly input: ScenarioInput; readonly protocol: string | ChosenProtocol | undefined }
   | { readonly kind: 'regression'; readonly file: string; readonly text: string };
 
+/** Makes every run that adds one deviation to the run of `branch`. */
+interface ExpandTask {
+  readonly kind: 'expand';
+  readonly testCase: number;
+  readonly branch: Branch;
+  readonly options: BranchOptions;
+  readonly deadline: Deadline;
+}
+
+interface ShrinkTask {
+  readonly kind: 'shrink';
+  readonly testCase: number;
+  readonly failure: Failure;
+  readonly runs: number;
+  /** Ends the task without a result, even in the first run or while it records the result. */
+  readonly deadline: Deadline;
+  /** After this time, or at an interrupt, shrinking records the smallest failure so far. */
+  readonly shareMs: number;
+}
+
 /** `testCase` is an index into the list of sources. */
-export type Task =
-  /** `run` a seed, or `record` its failure for a failure file. */
-  | SeedTask
-  /** For `explore --exhaustive`: make every run that adds one fault to the given run (`branch`). */
-  | { readonly kind: 'expand'; readonly testCase: number; readonly branch: Branch; readonly options: BranchOptions }
-  | {
-      readonly kind: 'shrink';
-      readonly testCase: number;
-      readonly failure: Failure;
-      readonly runs: number;
-      /** When shrinking ends with the smallest failure so far, as `Date.now()` gives it. */
-      readonly untilMs: number;
-      /** When the task ends without a result, even in the first run or while it records the result. */
-      readonly abortAtMs?: number;
-    };
+export type Task = SeedTask | ExpandTask | ShrinkTask;
 
 export type TaskResult = SeedReply | { readonly kind: 'expanded'; readonly expansion: Expansion };
 
-/** Sent when shrinking has made another run. */
-export interface ShrinkRun {
-  readonly kind: 'shrink-run';
-}
-
-/** Sent during a long run. */
-export interface Heartbeat {
-  readonly kind: 'alive';
-}
+/** A sign of life during a task. `shrink-run`: shrinking has made another run. */
+export type TaskStatus = { readonly kind: 'alive' } | { readonly kind: 'shrink-run' };
 
 export interface TaskRunner {
-  run(task: Task, report: (status: ShrinkRun | Heartbeat) => void): TaskResult;
+  run(task: Task, report: (status: TaskStatus) => void): TaskResult;
 }
 
-/** `isStopped` is called during runs and during shrinking. */
-export function openTaskRunner(sources: readonly TestCaseSource[], isStopped: () => boolean): TaskRunner {
+export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: TaskWrapper): TaskRunner {
   const protocols = new Map<string, ChosenProtocol>();
   const testCases = sources.map((source): (() => LoadedTestCase) => {
+    if (source.kind === 'loaded') return () => source.testCase;
     if (source.kind === 'regression') {
       const regression = openRegression(source);
       return () => regression;
     }
-    if (source.kind === 'prepared') return () => source;
-    const { input, protocolSpecifier } = source;
-    if (protocolSpecifier !== undefined && !protocols.has(protocolSpecifier))
-      protocols.set(protocolSpecifier, chooseProtocol(protocolSpecifier));
-    const protocol = protocolSpecifier === undefined ? undefined : protocols.get(protocolSpecifier);
-    return lazy(() => ({ prepared: requirePrepared(prepare(input, protocol)) }));
+    const { input, protocol } = source;
+    const chosen =
+      typeof protocol === 'string' ? getOrCreate(protocols, protocol, () => chooseProtocol(protocol)) : protocol;
+    return lazy(() => ({ prepared: requirePrepared(prepare(input, chosen)) }));
   });
   return {
     run(task, report) {
       const testCase = testCases[task.testCase];
       if (testCase === undefined) throw new Error(`there are ${testCases.length} test cases, and no ${task.testCase}`);
-      return catchErrors(
-        () => runTask(task, testCase(), report, isStopped),
-        (error) => setupErrorOf(testCase(), error),
-      );
+      // The setup of a large run takes long, and polls no deadline.
+      if (task.deadline.isInterrupted && task.deadline.hasPassed) return { kind: 'given-up' };
+      try {
+        return runTask(task, testCase(), report, wrapTask);
+      } catch (error) {
+        if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error, task, testCase()) };
+        const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
+        return { kind: 'bug', message, stack };
+      }
     },
   };
 }
@@ -98,39 +93,37 @@ export function openTaskRunner(sources: readonly TestCaseSource[], isStopped: ()
 function runTask(
   task: Task,
   testCase: LoadedTestCase,
-  report: (status: ShrinkRun | Heartbeat) => void,
-  isStopped: () => boolean,
+  report: (status: TaskStatus) => void,
+  wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
-  const { prepared } = testCase;
-  switch (task.kind) {
-    case 'run':
-    case 'record':
-      return runSeedTask(task, testCase, { isStopped, onProgress: () => report({ kind: 'alive' }) });
-    case 'expand':
-      return { kind: 'expanded', expansion: expandBranch(prepared, task.branch, task.options) };
-    case 'shrink': {
-      let reportedRuns = 0;
-      // Called before each run, so it also serves as a heartbeat.
-      const isOver = (runs: number) => {
-        report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
-        reportedRuns = runs;
-        return isStopped() || Date.now() >= task.untilMs;
-      };
-      // Runs of real programs take seconds, so shrinking only removes faults and operations, and gives up early.
-      const isQuick = prepared.scenario.programs !== undefined;
-      const onRunProgress = () => {
-        report({ kind: 'alive' });
-        if (Date.now() >= (task.abortAtMs ?? Infinity)) throw new GivenUp();
-      };
-      const abortsTrial = () => Date.now() >= task.untilMs;
-      const settings = { runs: task.runs, isQuick, isStopped: isOver, abortsTrial, onRunProgress };
-      const shrink = (): TaskResult => {
-        const shrunk = shrinkAndExplain(prepared, task.failure, settings);
-        return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
-      };
-      return unlessGivenUp(shrink) ?? { kind: 'given-up' };
-    }
-  }
+  if (task.kind === 'shrink') return unlessAborted(() => shrink(task, testCase, report)) ?? { kind: 'given-up' };
+  if (task.kind === 'expand')
+    return { kind: 'expanded', expansion: expandBranch(testCase.prepared, task.branch, task.options) };
+  return wrapTask(task, (hooks) => runSeedTask(task, testCase, hooks));
+}
+
+function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status: TaskStatus) => void): TaskResult {
+  const saving = task.deadline.forSaving();
+  let reportedRuns = 0;
+  const shrunk = shrinkAndExplain(prepared, task.failure, {
+    runs: task.runs,
+    deadline: task.deadline.within(task.shareMs),
+    isQuick: prepared.system.cost.shrinkRuns !== undefined,
+    onRunProgress(runs) {
+      report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
+      reportedRuns = runs;
+      saving.abortIfPassed();
+    },
+  });
+  return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
+}
+
+/** Finds the file and line of the error. */
+function locate(error: SetupError, task: Task, testCase: LoadedTestCase): ScenarioError {
+  if (task.kind === 'run' && task.syncPoint !== undefined && isInAtSyncRule(testCase.prepared, error.path))
+    return errorAt({ file: '--at-sync', line: 0, column: 0 }, error.message);
+  const inFailureFile = 'failureFile' in testCase ? setupErrorIn(testCase.failureFile, error) : undefined;
+  return inFailureFile ?? asScenarioError(error, testCase.prepared);
 }
 
 function openRegression({ text, file }: Extract<TestCaseSource, { kind: 'regression' }>): Regression {

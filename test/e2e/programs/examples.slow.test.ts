@@ -29,10 +29,7 @@ it('a failure of programs repeats from any folder, and reports that their code h
   const failure = simulate(join(folder, 'tests/http-chat.yaml')).failure();
   if (failure === undefined) throw new Error('the chat loses no message');
   // As if tutti had run in this folder.
-  const file = writeFailureFile(
-    { ...failure, folder: 'tests' },
-    { folder: join(folder, 'failures'), protocol: 'programs' },
-  );
+  const file = writeFailureFile({ ...failure, folder: 'tests' }, join(folder, 'failures'), 'moved.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
 
   const server = join(folder, 'tests/http-chat/server.mjs');

@@ -32,7 +32,7 @@ it.each([
   expect(small.violation.description).toContain(word);
   expect(small.schedule.faults).toHaveLength(1);
   expect(small.counterexample?.isMinimal).toBe(true);
-  const file = writeFailureFile(small, { folder: temporaryFolder(), protocol: 'programs' });
+  const file = writeFailureFile(small, temporaryFolder(), 'small.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 
@@ -77,7 +77,7 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   const small = shrink(run, { runs: 6 });
   expect(small.violation.description).toContain('two writers at once');
   expect(small.schedule.operations?.length).toBeLessThanOrEqual(4);
-  const file = writeFailureFile(small, { folder: temporaryFolder(), protocol: 'programs' });
+  const file = writeFailureFile(small, temporaryFolder(), 'small.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 

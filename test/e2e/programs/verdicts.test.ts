@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateBatch } from '../../../src/run/batch.ts';
+import { evaluateBatch } from '../../../src/run/evaluate-expectations.ts';
 import { signatureOf } from '../../../src/run/result.ts';
 import { lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 

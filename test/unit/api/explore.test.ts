@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explore, InputError, simulate } from '../../../src/api/index.ts';
+import { explore, InputError, replay } from '../../../src/api/index.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { forgets, powerLoss, twoPeople } from '../../support/failures.ts';
@@ -13,20 +13,22 @@ describe('explore()', () => {
       ['two-people', ['1', '2']],
       ['power-loss', ['1', '2']],
     ]);
-    expect(explored).toMatchObject({ asExpected: true, failing: [] });
+    expect(explored).toMatchObject({ asExpected: true, failures: [] });
   });
 
-  it('returns for each signature the run that fails first', async () => {
-    const { failing, batches } = await explore(forgets, { seeds: ['1', 2, 'three'] });
+  it('runs the seeds of a list, and returns shrunk failures that can be replayed', async () => {
+    const { failures, batches } = await explore(forgets, { seeds: ['1', 2, 'three'], set: ['expect=held'] });
     expect(batches[0]?.runs.map(({ seed }) => seed)).toEqual(['1', '2', 'three']);
-    const signatures = failing.map((run) => run.failure()?.violation.signature);
-    expect(new Set(signatures).size).toBe(signatures.length);
-    const alike = batches[0]?.runs.filter(
-      ({ violations: [one] }) => `${one?.property}/${one?.check}` === signatures[0],
-    );
-    const fewest = Math.min(...(alike ?? []).map(({ violations }) => violations[0]?.event ?? 0));
-    expect(failing[0]?.violations[0]?.event).toBe(fewest);
-    expect(simulate(forgets, { seed: failing[0]?.seed }).digest).toBe(failing[0]?.digest);
+    expect(failures[0]?.counterexample?.isMinimal).toBe(true);
+    expect(failures.map((failure) => replay(failure).outcome)).toEqual(failures.map(() => 'reproduced'));
+  });
+
+  it('runs no seed if the checks miss a known bug of the protocol', async () => {
+    const failsIn = { scenario: 'talk', seed: '1' };
+    const harmless = { summary: 'Changes nothing.', breaks: ['ordered'], failsIn, apply: () => relay };
+    const talk = { name: 'talk', protocol: relay.name, topology: { clients: 2 }, workload: { broadcasts: 5 } };
+    const explored = await explore(talk, { protocol: { ...relay, mutants: { harmless } } });
+    expect(explored).toMatchObject({ asExpected: false, batches: [] });
   });
 
   it('loads a protocol from its file', async () => {
@@ -63,16 +65,17 @@ describe('explore()', () => {
   it('returns the results so far when aborted', async () => {
     const talk = { summary: 'Two people talk.', protocol: relay.name, topology: { clients: 2 } };
     const controller = new AbortController();
+    let runs = 0;
     const layout: typeof relay.layout = (topology) => {
-      controller.abort();
+      if (++runs > 10) controller.abort();
       return relay.layout(topology);
     };
-    // The run under way comes to its end.
     const explored = await explore(talk, { protocol: { ...relay, layout }, signal: controller.signal });
     expect(explored).toMatchObject({ isInterrupted: true, asExpected: false, runsWithoutResult: [] });
-    expect(explored.batches[0]).toMatchObject({ verdict: 'held', runs: [{ seed: '1' }] });
+    expect(explored.batches[0]?.verdict).toBe('held');
+    expect(explored.batches[0]?.runs.length).toBeLessThan(11);
     const nothing = await explore(talk, { protocol: relay, signal: AbortSignal.abort() });
-    expect(nothing).toMatchObject({ isInterrupted: true, asExpected: false, batches: [], failing: [] });
+    expect(nothing).toMatchObject({ isInterrupted: true, asExpected: false, batches: [], failures: [] });
   });
 
   it('refuses unknown options', async () => {

@@ -10,6 +10,7 @@ import {
   shrink,
   simulate,
 } from '../../../src/api/index.ts';
+import { failureFileName } from '../../../src/failures/failure.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { ackBeforeSync, forgets, powerLoss, twoPeople } from '../../support/failures.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -28,7 +29,7 @@ describe('replay()', () => {
     if (failure === undefined) throw new Error('it fails with seed 2');
     expect(replay(failure).outcome).toBe('reproduced');
     const folder = join(temporaryFolder(), 'new', 'folder');
-    const file = writeFailureFile(failure, { folder, protocol: 'chat-server' });
+    const file = writeFailureFile(failure, folder, failureFileName(failure, 'chat-server'));
     expect(dirname(file)).toBe(folder);
     expect(basename(file)).toMatch(/^forgets-chat-server\+ack-before-sync-[a-z-]+-2-[0-9a-f]{6}\.json$/);
     expect(loadFailure(file)).toEqual(failure);

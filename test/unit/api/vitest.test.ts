@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, type RunnerTestCase, TestRunner, vi } from 'vitest';
 import { explore, loadFailure, replay, simulate } from '../../../src/api/index.ts';
 import '../../../src/api/vitest.ts';
 import countsRuns from '../../fixtures/protocols/counts-runs.ts';
@@ -85,40 +85,56 @@ describe('toHold()', () => {
     expect(complaintOf(() => expect(run).not.toHold({ allowVacuous: true }))).toMatch(/^expected not to hold, but/);
   });
 
-  it('checks all runs of an exploration, and prints the first failure', async () => {
+  it('checks all runs of an exploration, and prints what the command prints', async () => {
     expect(await explore(twoPeople, { seeds: 3 })).toHold();
     await expect(explore(twoPeople, { seeds: 1 })).resolves.toHold();
     const failures = temporaryFolder();
     const explored = await explore([twoPeople, forgets], {
-      seeds: [1, 2],
+      seeds: [1],
+      set: ['expect=held'],
     });
     expect(explored).not.toHold();
     const complaint = complaintOf(() => expect(explored).toHold({ failureFolder: failures }));
-    expect(complaint).toContain('held  two-people  chat-server  2 seeds');
-    expect(complaint).toContain('violated  forgets  chat-server  2 seeds');
+    expect(complaint).toMatch(/✓ {2}held +two-people /);
+    expect(complaint).toMatch(/✗ {2}violated +forgets /);
+    expect(complaint).toContain(`repeat      npx tutti replay ${failures}/forgets-`);
     expect(readdirSync(failures)).toHaveLength(1);
     expect(readFileSync(join(failures, readdirSync(failures)[0] ?? ''), 'utf8')).toContain('"counterexample"');
   });
 
   it('fails if runs have no result or differ when repeated', async () => {
     const explored = await explore(twoPeople, { seeds: 2 });
+    const { results } = explored.summary;
+    const lost = { testCase: 0, seedIndex: 2, seed: '3', why: 'out of memory' };
     const incomplete = {
       ...explored,
-      runsWithoutResult: [{ scenario: 'two-people', seed: '3', why: 'out of memory' }],
+      runsWithoutResult: [{ ...lost, scenario: 'two-people' }],
+      summary: { ...explored.summary, results: { ...results, runsWithoutResult: [lost] } },
     };
     const complaint = complaintOf(() => expect(incomplete).toHold({ allowVacuous: true }));
-    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\nheld /);
-    expect(complaint).toContain('no result  two-people  seed 3  out of memory');
+    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n✗ {2}unfinished /);
+    expect(complaint).toContain('no result   two-people seed 3: out of memory');
     expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(/^expected not to hold, but it proves nothing/);
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };
     const diverged = await explore(talk, { protocol: countsRuns, seeds: 2 });
-    expect(complaintOf(() => expect(diverged).toHold())).toMatch(/but it proves nothing\n\nheld .*\n.*\n {2}seed 1 /);
+    expect(complaintOf(() => expect(diverged).toHold())).toMatch(
+      /but it proves nothing\n\n✗ {2}held .*\n.*\n {2}seed 1 /,
+    );
   });
 
   it('fails for an interrupted exploration', async () => {
     const explored = await explore(twoPeople, { signal: AbortSignal.abort() });
     const complaint = complaintOf(() => expect(explored).toHold());
-    expect(complaint).toBe('expected to hold, but it proves nothing\n\ninterrupted before all seeds were run');
+    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n.*interrupted before all seeds were run$/s);
+  });
+
+  it('ends explore() before the timeout of the test, and says so', async () => {
+    const test = TestRunner.getCurrentTest<RunnerTestCase>();
+    // As if the test had used nearly all of its time.
+    test.result!.startTime = Date.now() - 0.9 * test.timeout;
+    const explored = await explore(twoPeople, { seeds: 1_000_000 });
+    expect(explored).toMatchObject({ isInterrupted: true, batches: [{ runs: [{ seed: '1' }] }] });
+    expect(complaintOf(() => expect(explored).toHold())).toContain('stopped early, because vitest ends this test');
   });
 
   it('refuses any other value', () => {

@@ -28,10 +28,10 @@ describe('an interrupt', () => {
     const exit = vi.spyOn(process, 'exit').mockImplementation(() => undefined as never);
     let told = 0;
     const interrupts = watchInterrupts(stopSignals, () => told++);
-    expect(interrupts.isInterrupted).toBe(false);
+    expect(interrupts.deadline.isInterrupted).toBe(false);
     process.emit(signal);
     process.emit(signal);
-    expect([interrupts.isInterrupted, told, exit.mock.calls]).toEqual([true, 1, []]);
+    expect([interrupts.deadline.isInterrupted, told, exit.mock.calls]).toEqual([true, 1, []]);
     now.mockReturnValue(6_500);
     process.emit(signal);
     expect([told, exit.mock.calls]).toEqual([1, [[130]]]);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Deadline } from '../../../src/failures/deadline.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
@@ -18,7 +19,7 @@ it('does not say that everything holds with fewer deviations if a worker died', 
     toolVersion: 'tutti',
     heartbeatTimeoutMs: 120_000,
     memoryMb: undefined,
-    signal: undefined,
+    deadline: new Deadline(),
     onOutput: ignore,
     onShrinkRun: ignore,
     onProgress: ignore,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Deadline } from '../../../src/failures/deadline.ts';
 import { replay } from '../../../src/failures/replay.ts';
 import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
 import {
@@ -32,7 +33,7 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
     toolVersion: 't',
     heartbeatTimeoutMs: 60_000,
     memoryMb: undefined,
-    signal: undefined,
+    deadline: new Deadline(),
     onOutput: () => undefined,
     onShrinkRun: () => undefined,
     onProgress: () => undefined,
@@ -120,11 +121,11 @@ describe('an exhaustive search', () => {
   });
 
   it('returns the results so far when stopped', async () => {
-    const stopping = new AbortController();
-    const onProgress = () => stopping.abort();
+    const deadline = new Deadline();
+    const onProgress = () => deadline.interrupt();
     const { runs, isInterrupted, isComplete } = await exhausted(world('chat-server'), {
       deviations: 2,
-      signal: stopping.signal,
+      deadline,
       onProgress,
     });
     expect([runs.length, isInterrupted, isComplete]).toEqual([2, true, false]);

@@ -1,14 +1,15 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Deadline } from '../../../src/failures/deadline.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import { protocolSystem } from '../../../src/run/index.ts';
-import { eventsToFailure } from '../../../src/search/batch/records.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
-import { summarize } from '../../../src/search/summary.ts';
+import { eventsToFailure, summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
 import { failing, forgets, protocolOfScenario } from '../../support/failures.ts';
+import { stopRealTime } from '../../support/real-time.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
@@ -21,8 +22,8 @@ const stand = vi.hoisted(
 
 vi.mock('../../../src/search/workers/tasks.ts', async (original) => {
   const actual = await original<typeof import('../../../src/search/workers/tasks.ts')>();
-  const openTaskRunner: typeof actual.openTaskRunner = (sources, isStopped) => {
-    const runner = actual.openTaskRunner(sources, isStopped);
+  const openTaskRunner: typeof actual.openTaskRunner = (sources, wrapTask) => {
+    const runner = actual.openTaskRunner(sources, wrapTask);
     return {
       run: (task, hear) =>
         stand.in?.(task) ?? stand.around?.(task, () => runner.run(task, hear)) ?? runner.run(task, hear),
@@ -169,10 +170,10 @@ describe('an exploration', () => {
   });
 
   it('ends at an interrupt, and records the failures so far', async () => {
-    const stopping = new AbortController();
-    const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && stopping.abort() };
+    const deadline = new Deadline();
+    const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && deadline.interrupt() };
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const results = await runExploration(plan, { seeds: 9, signal: stopping.signal, listener, shrinkRuns: 100 });
+    const results = await runExploration(plan, { seeds: 9, deadline, listener, shrinkRuns: 100 });
     expect(results.ended).toBe('interrupted');
     expect(seedsRun(results)).toEqual(['0:1', '0:2']);
     const { failures } = summarize(results);
@@ -219,12 +220,11 @@ describe('a run that does not finish', () => {
 
   /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
   async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
-    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
-    onTestFinished(() => void vi.useRealTimers());
+    const advance = stopRealTime();
     const answer = (task: Task): TaskResult | undefined => {
       if (task.kind !== 'run') return undefined;
       if (task.seed !== '2') return held(task.seed);
-      vi.advanceTimersByTime(240_000);
+      advance(240_000);
       return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, output };
     };
     const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
@@ -261,20 +261,19 @@ describe('the time limit of an exploration', () => {
 
   /** The tasks of `kind` take the rest of the time, from the first shrinking on. Returns their replies. */
   async function repliesAfterTimeIsUp(kind: Task['kind']) {
-    vi.useFakeTimers({ toFake: ['Date', 'performance'] });
+    const advance = stopRealTime();
     const replies: TaskResult['kind'][] = [];
     let isShrinking = false;
     stand.around = (task, run) => {
       isShrinking ||= task.kind === 'shrink';
       if (!isShrinking || task.kind !== kind) return run();
-      vi.advanceTimersByTime(60_000);
+      advance(60_000);
       const reply = run();
       replies.push(reply.kind);
       return reply;
     };
     onTestFinished(() => {
       stand.around = undefined;
-      vi.useRealTimers();
     });
     const { failures } = summarize(await runExploration(plan(), { seeds: 9, forMs: 60_000, shrinkRuns: 5 }));
     expect(failures.length).toBeGreaterThan(0);

@@ -5,13 +5,7 @@ import { planOf } from '../../support/exploration.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 function planned(texts: Readonly<Record<string, string>>) {
-  const scenarios = planOf(texts).scenarios;
-  return planMutationChecks(
-    scenarios.map(({ input, prepared }) => ({
-      source: { kind: 'scenario', input, protocolSpecifier: prepared.protocolSpecifier },
-      prepared,
-    })),
-  );
+  return planMutationChecks(planOf(texts).scenarios);
 }
 
 /** Where the mistake of the chat server is known to be caught. */

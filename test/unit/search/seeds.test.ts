@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { isSelfChecked } from '../../../src/search/batch/records.ts';
 import { isInShard } from '../../../src/search/results.ts';
+import { isSelfChecked } from '../../../src/search/seed-loop.ts';
 
 const places = Array.from({ length: 1_000 }, (_, place) => place);
 

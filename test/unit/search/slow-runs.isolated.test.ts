@@ -1,5 +1,7 @@
 /** An exploration of programs under `chaos`, on workers that take virtual time. */
+
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { explore } from '../../../src/api/index.ts';
 import { classesOfSeed } from '../../../src/search/chaos/index.ts';
 import type { Pool, PoolOptions } from '../../../src/search/workers/pool.ts';
 import { runExploration } from '../../support/exploration.ts';
@@ -49,4 +51,19 @@ it('the seeds depend on results, but not on the number or speed of workers', asy
     const finished = await finishedSeeds(workers, (seed) => 1 + ((seed * 37) % 11) ** 3);
     expect(finished.sort((a, b) => a - b)).toEqual(alone);
   }
+});
+
+it('explore() of the library gives a run of programs the timeout of the command', async () => {
+  const timeouts: unknown[] = [];
+  fake.run = async (task) => {
+    timeouts.push(task.kind === 'run' && task.timeoutMs);
+    return { kind: 'timed-out', wallMs: 300_000, virtualUs: 0, output: [] };
+  };
+  const client = { ...chatProgram('client', 'plain'), role: 'client' };
+  const explored = await explore(
+    { programs: { server: chatProgram('server', 'plain'), client } },
+    { seeds: 1, workers: 1 },
+  );
+  expect(timeouts).toEqual([300_000]);
+  expect(explored).toMatchObject({ asExpected: false, runsWithoutResult: [{ seed: '1' }] });
 });

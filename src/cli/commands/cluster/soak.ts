@@ -63,7 +63,7 @@ export const soakCommand = defineCommand({
       const checked = checkFiles([result.history], { isUnfinished: !result.isFinished }, terminal);
       const verdict = verdictOf(result, checked, forMs);
       terminal.print(soakText(verdict, result, checked, forMs, terminal.colors));
-      return exitCodes[interrupts.isInterrupted ? 'interrupted' : verdict];
+      return exitCodes[stop.signal.aborted ? 'interrupted' : verdict];
     } finally {
       interrupts.stop();
     }

@@ -19,8 +19,7 @@ const failure: Failure = { ...found.failure, toolVersion };
 const minimal = shrink(found.prepared, failure, { runs: 300 }) as Failure;
 
 function answering(small: Failure): void {
-  const text = Promise.resolve(failureText(small));
-  vi.mocked(shrinkInWorker).mockReturnValue({ text, stop: () => undefined });
+  vi.mocked(shrinkInWorker).mockResolvedValue(failureText(small));
 }
 
 beforeEach(() => {
@@ -57,13 +56,10 @@ describe('tutti shrink', () => {
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('ends at %s, and keeps the smallest failure so far', async (signal) => {
-    vi.mocked(shrinkInWorker).mockImplementation(() => {
-      let stop = () => {};
-      const text = new Promise<string>((resolve) => {
-        stop = () => resolve(failureText(minimal));
-      });
+    vi.mocked(shrinkInWorker).mockImplementation(async ({ deadline }) => {
       setImmediate(() => process.emit(signal));
-      return { text, stop: () => stop() };
+      await vi.waitUntil(() => deadline.hasPassed);
+      return failureText(minimal);
     });
     const { code, folder, printed } = await shrunk(failure);
     expect(code).toBe(130);
@@ -111,7 +107,7 @@ describe('tutti shrink', () => {
     vi.mocked(shrinkInWorker).mockImplementation(() => {
       rmSync(out);
       mkdirSync(out);
-      return { text: Promise.resolve(failureText(minimal)), stop: () => undefined };
+      return Promise.resolve(failureText(minimal));
     });
     expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
     expect(printed.join('\n')).toContain(', and each one is needed');

@@ -23,7 +23,7 @@ function whimsical(share: number, schedule: Schedule, faults = '[]'): { start: F
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const failure = failureOf(prepared, schedule, 'tutti 0');
   if (failure === undefined) throw new Error('it does not throw');
-  const trials = new Trials(failure, { runs: 1_000, isStopped: () => false });
+  const trials = new Trials(failure, { runs: 1_000 });
   const start = trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY);
   if (start === undefined) throw new Error('it does not throw twice');
   return { start, trials };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Deadline } from '../../../../src/failures/deadline.ts';
 import { failureOf } from '../../../../src/failures/failure.ts';
 import { Trials } from '../../../../src/failures/shrink/trials.ts';
 import { prepare } from '../../../../src/scenario/loader/prepare.ts';
@@ -9,9 +10,12 @@ import { failing, forgets } from '../../../support/failures.ts';
 
 it('aborts a trial in progress, but not the first one, and keeps no verdict of it', () => {
   const { prepared, failure } = failing(forgets, '1');
-  const trials = new Trials(failure, { runs: 10, isStopped: () => false, abortsTrial: () => true });
+  const deadline = new Deadline();
+  const trials = new Trials(failure, { runs: 10, deadline, onRunProgress: () => deadline.interrupt() });
   const other = { prepared, schedule: scheduleOfSeed('2') };
   expect(trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
+  // The deadline passes again during the next trial.
+  deadline.interruptedAtMs[0] = 0n;
   expect(trials.reproduce(other, Number.POSITIVE_INFINITY)).toBeUndefined();
   expect([trials.runs, trials.verdict(other)]).toEqual([1, undefined]);
 });
@@ -30,7 +34,7 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
   const busy = { prepared, schedule: scheduleOfSeed('1') };
   const schedule = { ...busy.schedule, overrides: [overrideOf('random s1/1 throws #1', 0)] };
-  const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10, isStopped: () => false });
+  const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10 });
   expect(trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
   expect(trials.reproduce(busy, Number.POSITIVE_INFINITY)).toBeUndefined();
   expect(trials.verdict(busy)).toBe('runs too long');

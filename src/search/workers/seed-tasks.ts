@@ -3,6 +3,7 @@
  * are data, so they can cross threads.
  */
 
+import { type Deadline, nowMs, unlessAborted } from '../../failures/deadline.ts';
 import {
   compressCheckpoints,
   type EncodedRunHashes,
@@ -10,37 +11,36 @@ import {
   firstDifference,
   recordFailure,
 } from '../../failures/failure.ts';
-import { asRegressionResult, type Regression, setupErrorIn } from '../../failures/file.ts';
+import { asRegressionResult, type Regression } from '../../failures/file.ts';
+import { withPowerLossAt } from '../../failures/sync-points.ts';
 import {
   checkDeterminism,
   type FailureReport,
   type Progress,
   type RunResult,
   type SelfCheck,
-  SetupError,
   type Stuck,
   signatureOf,
 } from '../../run/index.ts';
 import type { CheckedResult, NonDeterminism } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import {
-  asScenarioError,
   type ExtraRunOptions,
   type PreparedScenario,
   runOptionsOf,
   runWithCheckpoints,
+  scenarioForSchedule,
 } from '../../scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
+import type { PlannedRun } from '../results.ts';
 
-export interface RunRequest {
+/** A regression ignores the seed: it has its own schedule. */
+export interface RunRequest extends PlannedRun {
   /** An index into the test cases of the loop. */
   readonly testCase: number;
-  /** The number of this seed among those of the test case. */
+  /** The number of this run among those of the test case. */
   readonly seedIndex: number;
-  /** Ignored for a regression, which has its own schedule. */
-  readonly seed: string;
-  /** The run is given up at this time of `Date.now()`. */
-  readonly untilMs?: number | undefined;
+  readonly deadline: Deadline;
 }
 
 interface RunTask extends RunRequest {
@@ -48,12 +48,12 @@ interface RunTask extends RunRequest {
   readonly hasSelfCheck: boolean;
   /** Whether a failure gets its timeline, which takes another execution. */
   readonly buildsTimeline?: boolean;
-  /** The run is given up after this much real time. */
+  /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Runs a failing seed again up to its violation, for the failure file. */
-export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex' | 'untilMs'> {
+interface RecordTask extends Omit<RunRequest, 'seed'> {
   readonly kind: 'record';
   /** The result of the original run. */
   readonly found: CheckedResult;
@@ -65,11 +65,6 @@ export interface RecordTask extends Pick<RunRequest, 'testCase' | 'seedIndex' | 
 }
 
 export type SeedTask = RunTask | RecordTask;
-
-type ErrorReply =
-  /** A mistake in the scenario or the protocol. */
-  | { readonly kind: 'setup-error'; readonly error: ScenarioError }
-  | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 export type SeedReply =
   | {
@@ -86,68 +81,59 @@ export type SeedReply =
       readonly selfCheck?: SelfCheck;
       readonly report?: FailureReport | undefined;
     }
-  /** A run has reached its `untilMs` or `timeoutMs`. */
+  /** The time of the deadline has come. */
   | {
       readonly kind: 'timed-out';
       readonly wallMs: number;
       readonly virtualUs: number;
       readonly output: Stuck['output'];
     }
-  /** The command was interrupted. */
+  /** The deadline was interrupted. */
   | { readonly kind: 'given-up' }
   /** The worker thread died. */
   | { readonly kind: 'worker-died'; readonly why: string }
-  | ErrorReply;
+  /** A mistake in the scenario or the protocol. */
+  | { readonly kind: 'setup-error'; readonly error: ScenarioError }
+  | { readonly kind: 'bug'; readonly message: string; readonly stack: string };
 
 /** A loaded scenario or regression. */
 export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario };
 
-/** With `keepGoing`, a run continues after a violation. */
-export interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
-  /** Polled during a run. True gives the run up. */
-  isStopped?(): boolean;
+interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
   onProgress(progress: Progress): void;
-  /** Gets the result before the timeline is built (`explain`) and before the self-check. An interrupt may end both. */
-  onResult?(result: RunResult, next: 'explain' | 'self-check'): void;
+  /** Gets the result before the run is repeated. An interrupt may end the repetition. */
+  onResult?(result: RunResult, next: 'timeline' | 'self-check'): void;
 }
+
+/** Performs a task with hooks of its own. Only for the main thread. */
+export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedReply) => SeedReply;
 
 /** @throws SetupError if scenario and protocol do not fit each other. */
-export function runSeedTask(task: SeedTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  const { untilMs = Infinity } = task;
-  const timeoutMs = (task.kind === 'run' ? task.timeoutMs : undefined) ?? Infinity;
-  const startedMs = performance.now();
-  let withoutResult: SeedReply = { kind: 'given-up' };
+export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskHooks): SeedReply {
+  const startedMs = nowMs();
+  const deadline = task.kind === 'run' ? task.deadline.within(task.timeoutMs) : task.deadline;
+  const { syncPoint } = task;
+  const seed = task.kind === 'run' ? task.seed : task.found.seed;
+  const testCase = syncPoint === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, { seed, syncPoint }) };
+  let reached: { virtualUs: number; output: Stuck['output'] } = { virtualUs: 0, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
-    // Failures are still recorded after an interrupt.
-    if (task.kind === 'run' && hooks.isStopped?.()) throw new GivenUp();
-    const wallMs = performance.now() - startedMs;
-    if (Date.now() < untilMs && wallMs < timeoutMs) return;
-    withoutResult = { kind: 'timed-out', wallMs, virtualUs: progress.virtualUs, output: progress.lastOutput?.() ?? [] };
-    throw new GivenUp();
+    if (!deadline.hasPassed) return;
+    reached = { virtualUs: progress.virtualUs, output: progress.lastOutput?.() ?? [] };
+    deadline.abortIfPassed();
   };
   const limited = { ...hooks, onProgress };
-  const perform = () => (task.kind === 'run' ? run(task, testCase, limited) : record(task, testCase.prepared, limited));
-  return unlessGivenUp(perform) ?? withoutResult;
+  const reply = unlessAborted(() =>
+    task.kind === 'run' ? run(task, testCase, limited) : record(task, testCase.prepared, limited),
+  );
+  if (reply !== undefined) return reply;
+  return deadline.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
 }
 
-/** Turns exceptions into replies. `locate` finds the file and line of a SetupError. */
-export function catchErrors<Reply>(
-  action: () => Reply,
-  locate: (error: SetupError) => ScenarioError,
-): Reply | ErrorReply {
-  try {
-    return action();
-  } catch (error) {
-    if (error instanceof SetupError) return { kind: 'setup-error', error: locate(error) };
-    const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
-    return { kind: 'bug', message, stack };
-  }
-}
-
-export function setupErrorOf(testCase: LoadedTestCase, error: SetupError): ScenarioError {
-  const inFailureFile = 'failureFile' in testCase ? setupErrorIn(testCase.failureFile, error) : undefined;
-  return inFailureFile ?? asScenarioError(error, testCase.prepared);
+/** The scenario of one run: with the faults that `chaos` picks for the seed, and the power loss at the sync point. */
+export function scenarioOfRun(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
+  const generated = scenarioForSchedule(prepared, scheduleOfSeed(seed));
+  return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
 }
 
 function run({ seed, hasSelfCheck, buildsTimeline }: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
@@ -160,7 +146,7 @@ function run({ seed, hasSelfCheck, buildsTimeline }: RunTask, testCase: LoadedTe
     tracer,
     keepGoing,
     onProgress,
-    onResult: onResult && ((early) => onResult(withRegressionName(early), 'explain')),
+    onResult: onResult && ((early) => onResult(withRegressionName(early), 'timeline')),
     skipsTimeline: !buildsTimeline,
   });
   const repeat = () => {
@@ -170,7 +156,7 @@ function run({ seed, hasSelfCheck, buildsTimeline }: RunTask, testCase: LoadedTe
   return {
     kind: 'ran',
     result: withRegressionName(result),
-    selfCheck: hasSelfCheck ? unlessGivenUp(repeat) : undefined,
+    selfCheck: hasSelfCheck ? unlessAborted(repeat) : undefined,
     ...(signatureOf(result) !== undefined && { checkpoints: compressCheckpoints(checkpoints) }),
   };
 }
@@ -204,16 +190,4 @@ function differenceFromFound({ found, checkpoints }: RecordTask, prepared: Prepa
   // The hashes do not cover everything that leads to a violation. The runs differ at the violation at the latest.
   const { event } = violation;
   return difference !== undefined && difference.by <= event ? difference : { after: event - 1, by: event };
-}
-
-/** Thrown by `onProgress` to end a run early. */
-export class GivenUp extends Error {}
-
-export function unlessGivenUp<Value>(action: () => Value): Value | undefined {
-  try {
-    return action();
-  } catch (error) {
-    if (error instanceof GivenUp) return undefined;
-    throw error;
-  }
 }

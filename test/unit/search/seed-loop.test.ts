@@ -1,11 +1,13 @@
-import { describe, expect, it, vi } from 'vitest';
-import type { RecordedFailure, RunRecord } from '../../../../src/search/batch/records.ts';
-import { SeedLoop } from '../../../../src/search/batch/seed-loop.ts';
-import { shrinkFailures } from '../../../../src/search/shrink-failures.ts';
-import { failedRunsOf, groupFailures } from '../../../../src/search/summary.ts';
-import { type Pool, seedWorkersOf } from '../../../../src/search/workers/pool.ts';
-import type { Task, TaskResult } from '../../../../src/search/workers/tasks.ts';
-import { failingAt, ranAt, recordedAt, testCaseWith } from '../../../support/exploration-results.ts';
+import { describe, expect, it } from 'vitest';
+import { Deadline } from '../../../src/failures/deadline.ts';
+import type { RecordedFailure, RunRecord } from '../../../src/search/results.ts';
+import { SeedLoop } from '../../../src/search/seed-loop.ts';
+import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
+import { failedRunsOf, groupFailures } from '../../../src/search/summary.ts';
+import type { Pool } from '../../../src/search/workers/pool.ts';
+import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
+import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { stopRealTime } from '../../support/real-time.ts';
 
 /** A pool of two workers that answers when the test says so, in any order. */
 class HeldPool implements Pool {
@@ -24,11 +26,10 @@ class HeldPool implements Pool {
     for (let turn = 0; turn < 4; turn++) await Promise.resolve();
   }
 
-  stop(): void {}
-  giveUp(): void {}
   async close(): Promise<void> {}
 }
 
+const deadline = new Deadline();
 const testCases = [testCaseWith()];
 
 function loopOn(
@@ -36,19 +37,19 @@ function loopOn(
   stopOnFirst: boolean,
   onFailure: (recorded: RecordedFailure) => void = () => undefined,
 ): SeedLoop {
-  return new SeedLoop(testCases, seedWorkersOf(pool), {
+  return new SeedLoop(testCases, pool, {
     buildsTimelines: false,
-    failuresOf: (ran) => failedRunsOf(ran, testCases[0]),
     toolVersion: 't',
     selfCheckPpm: 0,
     stopOnFirst,
-    isInterrupted: () => false,
+    deadline,
     listener: { onFailure },
   });
 }
 
 function* seedRequests(count: number) {
-  for (let place = 0; place < count; place++) yield { testCase: 0, seedIndex: place, seed: String(place + 1) };
+  for (let place = 0; place < count; place++)
+    yield { testCase: 0, seedIndex: place, seed: String(place + 1), deadline };
 }
 
 /** Seeds from 3 on fail, the later the faster. */
@@ -112,6 +113,7 @@ describe('a seed loop', () => {
       groupFailures({ testCases, runs: loop.runs }).flatMap(({ runs: [fastest] }) =>
         failedRunsOf(fastest!, testCases[0]),
       ),
+      deadline,
     );
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await recording;
@@ -119,40 +121,36 @@ describe('a seed loop', () => {
   });
 
   it('gives each failure an equal share of the time for shrinking', async () => {
-    vi.useFakeTimers({ toFake: ['Date', 'performance'], now: 0 });
-    try {
-      const pool = new HeldPool();
-      const failures = [2, 3, 4, 5].map((seedIndex) => recordedAt(failingAt(seedIndex, 'ordered/gap', 100)));
-      const done = shrinkFailures(failures, loopOn(pool, false), pool, {
-        shrinkRuns: 9,
-        endMs: performance.now() + 40_000,
-        listener: {},
-      });
-      const deadlines = () => pool.open.map(({ task }) => task.kind === 'shrink' && task.untilMs);
-      // Two at once, of four and then of three.
-      expect(deadlines()).toEqual([20_000, 40_000 * (2 / 3)]);
-      vi.advanceTimersByTime(30_000);
-      await pool.answer(0, replyTo);
-      expect(deadlines()).toEqual([40_000 * (2 / 3), 40_000]);
-      vi.advanceTimersByTime(10_000);
-      while (pool.open.length > 0) await pool.answer(0, replyTo);
-      await done;
-    } finally {
-      vi.useRealTimers();
-    }
+    const advance = stopRealTime();
+    const pool = new HeldPool();
+    const failures = [2, 3, 4, 5].map((seedIndex) => recordedAt(failingAt(seedIndex, 'ordered/gap', 100)));
+    const done = shrinkFailures(failures, loopOn(pool, false), pool, {
+      shrinkRuns: 9,
+      deadline: deadline.within(40_000),
+      listener: {},
+    });
+    const shares = () => pool.open.map(({ task }) => task.kind === 'shrink' && task.shareMs);
+    // Two at once, of four and then of three.
+    expect(shares()).toEqual([20_000, 40_000 * (2 / 3)]);
+    advance(30_000);
+    await pool.answer(0, replyTo);
+    expect(shares()).toEqual([40_000 * (2 / 3), 10_000]);
+    advance(10_000);
+    while (pool.open.length > 0) await pool.answer(0, replyTo);
+    await done;
   });
 
   it('does not start to shrink a failure if its runs would end after the deadline', async () => {
     const pool = new HeldPool();
     const ran = failingAt(2, 'ordered/gap', 100);
     const loop = loopOn(pool, false);
-    const running = loop.run([{ testCase: 0, seedIndex: ran.seedIndex, seed: ran.result.seed }].values());
+    const running = loop.run([{ testCase: 0, seedIndex: ran.seedIndex, seed: ran.result.seed, deadline }].values());
     await pool.answer(0, () => ({ kind: 'ran', result: { ...ran.result, wallMs: 20_000 }, selfCheck: undefined }));
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await running;
     void shrinkFailures([recordedAt(ran)], loop, pool, {
       shrinkRuns: 9,
-      endMs: performance.now() + 40_000,
+      deadline: deadline.within(40_000),
       listener: {},
     });
     expect(pool.open).toEqual([]);

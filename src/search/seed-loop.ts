@@ -1,44 +1,31 @@
 /**
- * The loop over seeds that `run` and `explore` share. It hands runs to workers, repeats some to check that they are
+ * The loop over the runs of an exploration. It hands runs to workers, repeats some to check that they are
  * deterministic, records the first of similar failures for replay, and stops at an interrupt or a bug. Its results do
  * not depend on the workers' speed.
  */
 
-import type { EncodedRunHashes } from '../../failures/failure.ts';
-import type { RunResult } from '../../run/index.ts';
-import { formatDuration, type ScenarioError } from '../../scenario/index.ts';
+import type { Deadline } from '../failures/deadline.ts';
+import type { EncodedRunHashes } from '../failures/failure.ts';
+import type { RunResult } from '../run/index.ts';
+import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import {
-  type BatchTestCase,
-  eventsToFailure,
-  isSelfChecked,
+  labelOfRecord,
   type RecordedFailure,
   type RunRecord,
   type RunWithoutResult,
-} from './records.ts';
-import type { RunRequest, SeedReply, SeedTask } from './tasks.ts';
-
-export interface SeedWorkers {
-  /** Number of parallel tasks, at least 1. */
-  readonly size: number;
-  /** `worker` counts from 0. Each worker takes one task at a time. */
-  run(task: SeedTask, worker: number): Promise<SeedReply>;
-}
-
-/** An unexpected failure. The caller gives similar failures the same `groupKey`, and they count as one. */
-export interface FailedRun {
-  readonly ran: RunRecord;
-  readonly signature: string;
-  readonly groupKey: string;
-}
+  type TestCase,
+} from './results.ts';
+import { eventsToFailure, type FailedRun, failedRunsOf } from './summary.ts';
+import type { Pool } from './workers/pool.ts';
+import type { RunRequest, SeedReply } from './workers/seed-tasks.ts';
 
 export interface SeedListener {
-  onRunStart?(request: RunRequest): void;
+  onRunStart?(request: RunRequest, testCase: TestCase): void;
   /** Called also if the run has no result. */
-  onRunEnd?(request: RunRequest): void;
+  onRunEnd?(request: RunRequest, testCase: TestCase): void;
   onRun?(ran: RunRecord): void;
-  onRunWithoutResult?(run: RunWithoutResult): void;
   /** A failure was recorded, or replaced by a smaller one. */
-  onFailure?(recorded: RecordedFailure): void;
+  onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
 }
 
 export interface SeedLoopOptions {
@@ -49,12 +36,10 @@ export interface SeedLoopOptions {
   readonly stopOnFirst: boolean;
   /** Whether every failure gets its timeline. Regressions and recorded ones always do. */
   readonly buildsTimelines: boolean;
-  /** The failures of a run that are worth a failure file. */
-  readonly failuresOf: (ran: RunRecord) => readonly FailedRun[];
-  /** The longest real time for one run of a test case. Default: no limit. */
-  readonly timeoutMsOf?: (testCase: number) => number | undefined;
-  /** Whether to start no more runs. */
-  readonly isInterrupted: () => boolean;
+  /** The longest real time for one run. Default: that of the system under test. */
+  readonly timeoutMs?: number | undefined;
+  /** After its interrupt, no more runs start. */
+  readonly deadline: Deadline;
   readonly listener: SeedListener;
 }
 
@@ -71,8 +56,8 @@ export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
   bug: { readonly message: string; readonly stack: string } | undefined;
-  readonly #testCases: readonly BatchTestCase[];
-  readonly #workers: SeedWorkers;
+  readonly testCases: readonly TestCase[];
+  readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
   #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died or they hang. */
@@ -92,9 +77,9 @@ export class SeedLoop {
   /** Failures that wait for recording, each with its checkpoints. */
   readonly #toRecord: (readonly [FailedRun, EncodedRunHashes | undefined])[] = [];
 
-  constructor(testCases: readonly BatchTestCase[], workers: SeedWorkers, options: SeedLoopOptions) {
-    this.#testCases = testCases;
-    this.#workers = workers;
+  constructor(testCases: readonly TestCase[], pool: Pool, options: SeedLoopOptions) {
+    this.testCases = testCases;
+    this.#pool = pool;
     this.#options = options;
   }
 
@@ -113,7 +98,7 @@ export class SeedLoop {
   }
 
   get isInterrupted(): boolean {
-    return this.#options.isInterrupted();
+    return this.#options.deadline.isInterrupted;
   }
 
   get isStoppedByFailure(): boolean {
@@ -130,10 +115,11 @@ export class SeedLoop {
    * of a request waits for it, and asks again.
    */
   async run(requests: Iterator<RunRequest | Promise<void>>): Promise<void> {
-    await onEachWorker(this.#workers.size, (worker) => {
+    const withoutTimeLimit = this.#options.deadline.endingIn(Number.POSITIVE_INFINITY);
+    await onEachWorker(this.#pool.size, (worker) => {
       if (this.isInterrupted || this.bug !== undefined) return undefined;
       const failed = this.#toRecord.shift();
-      if (failed !== undefined) return this.#record(worker, ...failed);
+      if (failed !== undefined) return this.#record(worker, ...failed, withoutTimeLimit);
       const request = this.#nextOf(requests);
       if (request === undefined || request instanceof Promise) return request;
       const run = this.#run(worker, request).finally(() => this.#inProgress.delete(request));
@@ -151,15 +137,12 @@ export class SeedLoop {
     return this.#runs.findLast((ran) => ran.testCase === testCase && ran.seedIndex === seedIndex)?.result;
   }
 
-  /**
-   * Records those of the failures that are not recorded yet, even after an interrupt. Gives up at `untilMs` of
-   * `Date.now()`.
-   */
-  async record(failures: readonly FailedRun[], untilMs = Number.POSITIVE_INFINITY): Promise<void> {
+  /** Records those of the failures that are not recorded yet, also for a short time after an interrupt. */
+  async record(failures: readonly FailedRun[], deadline: Deadline): Promise<void> {
     const queue = failures.filter(({ ran, signature }) => this.recorded(ran, signature) === undefined);
-    await onEachWorker(this.#workers.size, (worker) => {
-      const failed = this.bug === undefined && Date.now() < untilMs ? queue.shift() : undefined;
-      return failed && this.#record(worker, failed, undefined, untilMs);
+    await onEachWorker(this.#pool.size, (worker) => {
+      const failed = this.bug === undefined && !deadline.forSaving().hasPassed ? queue.shift() : undefined;
+      return failed && this.#record(worker, failed, undefined, deadline);
     });
   }
 
@@ -171,7 +154,7 @@ export class SeedLoop {
   /** Adds a failure, or replaces it with a shrunk one. */
   store(recorded: RecordedFailure): void {
     this.#recorded.set(failureKey(recorded, recorded.signature), recorded);
-    this.#options.listener.onFailure?.(recorded);
+    this.#options.listener.onFailure?.(recorded, this.testCases[recorded.testCase]!);
   }
 
   #nextOf(requests: Iterator<RunRequest | Promise<void>>): RunRequest | Promise<void> | undefined {
@@ -184,15 +167,15 @@ export class SeedLoop {
   }
 
   async #run(worker: number, request: RunRequest): Promise<void> {
-    const { testCase, seedIndex, seed } = request;
-    const { selfCheckPpm, buildsTimelines, listener } = this.#options;
-    const isRegression = this.#testCases[testCase]?.isRegression === true;
+    const { testCase, seedIndex, seed, syncPoint } = request;
+    const explored = this.testCases[testCase]!;
+    const { isRegression } = explored;
+    const { selfCheckPpm, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
     const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
-    const task = { kind: 'run', ...request, hasSelfCheck, buildsTimeline: buildsTimelines || isRegression } as const;
-    const timeoutMs = this.#options.timeoutMsOf?.(testCase);
-    listener.onRunStart?.(request);
-    const reply = await this.#workers.run({ ...task, timeoutMs }, worker);
-    listener.onRunEnd?.(request);
+    const buildsTimeline = buildsTimelines || isRegression;
+    listener.onRunStart?.(request, explored);
+    const reply = await this.#pool.run({ kind: 'run', ...request, hasSelfCheck, buildsTimeline, timeoutMs }, worker);
+    listener.onRunEnd?.(request, explored);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'worker-died') this.#addRunWithoutResult({ testCase, seedIndex, seed, why: reply.why });
@@ -200,11 +183,11 @@ export class SeedLoop {
     else if (reply.kind === 'ran') {
       const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
       if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
-      const ran = { testCase, seedIndex, result, selfCheck: reply.selfCheck };
+      const ran = { testCase, seedIndex, result, selfCheck: reply.selfCheck, ...(syncPoint && { syncPoint }) };
       this.#runs.push(ran);
       listener.onRun?.(ran);
       if ((isRegression && !result.asExpected) || ran.selfCheck?.divergence !== undefined) this.#stopAt(ran);
-      for (const failed of this.#options.failuresOf(ran)) {
+      for (const failed of failedRunsOf(ran, explored)) {
         this.#stopAt(ran);
         if (!this.#knownGroups.has(failed.groupKey)) this.#toRecord.push([failed, reply.checkpoints]);
         this.#knownGroups.add(failed.groupKey);
@@ -214,7 +197,6 @@ export class SeedLoop {
 
   #addRunWithoutResult(run: RunWithoutResult): void {
     this.#runsWithoutResult.push(run);
-    this.#options.listener.onRunWithoutResult?.(run);
     this.#stopAt(run);
   }
 
@@ -244,21 +226,20 @@ export class SeedLoop {
     worker: number,
     { ran, signature, groupKey }: FailedRun,
     checkpoints: EncodedRunHashes | undefined,
-    untilMs?: number,
+    deadline: Deadline,
   ): Promise<void> {
-    const { testCase, seedIndex } = ran;
+    const { testCase, seedIndex, syncPoint } = ran;
     const { seed, digest, violations } = ran.result;
     const { toolVersion } = this.#options;
     const found = { seed, digest, violations };
-    const reply = await this.#workers.run(
-      { kind: 'record', testCase, seedIndex, found, signature, toolVersion, checkpoints, untilMs },
-      worker,
-    );
+    const task = { testCase, seedIndex, syncPoint, found, signature, toolVersion, checkpoints };
+    const reply = await this.#pool.run({ kind: 'record', ...task, deadline: deadline.forSaving() }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'recorded') return;
     const { failure, report, selfCheck } = reply;
     const events = eventsToFailure(ran);
-    if (failure !== undefined) this.store({ testCase, seedIndex, seed, signature, groupKey, events, failure, report });
+    if (failure !== undefined)
+      this.store({ testCase, seedIndex, seed: labelOfRecord(ran), signature, groupKey, events, failure, report });
     if (selfCheck === undefined) return;
     this.#runs = this.#runs.map((each) => {
       // An existing self-check is more precise: it compared with the original run, and found the range of events
@@ -280,7 +261,7 @@ export class SeedLoop {
   }
 
   #orderOf({ testCase, seedIndex }: RunId): number {
-    return seedIndex * this.#testCases.length + testCase;
+    return seedIndex * this.testCases.length + testCase;
   }
 
   #inOrder<Item extends RunId>(items: readonly Item[]): Item[] {
@@ -298,6 +279,13 @@ export async function onEachWorker(
     for (let task = startTask(worker); task !== undefined; task = startTask(worker)) await task;
   };
   await Promise.all(Array.from({ length: workers }, work));
+}
+
+/** Whether a run is repeated: always the first one, then the given fraction, spread evenly. */
+export function isSelfChecked(seedIndex: number, fractionPpm: number): boolean {
+  if (fractionPpm === 0) return false;
+  const upTo = (count: number) => Math.floor((count * fractionPpm) / 1_000_000);
+  return seedIndex === 0 || upTo(seedIndex) > upTo(seedIndex - 1);
 }
 
 /** Runs of a scenario have equal lists. Sharing them saves most of the memory. */

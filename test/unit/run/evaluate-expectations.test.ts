@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateBatch } from '../../../src/run/batch.ts';
+import { evaluateBatch } from '../../../src/run/evaluate-expectations.ts';
 import { run } from '../../../src/run/index.ts';
 import type { UnmetExpectation } from '../../../src/run/result.ts';
 import { describeNonDeterminism } from '../../../src/run/self-check.ts';

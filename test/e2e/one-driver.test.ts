@@ -1,0 +1,47 @@
+/** `tutti run`, `tutti explore` and `explore()` have one driver, so they must find the same. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { explore, loadFailure } from '../../src/api/index.ts';
+import { type Report, reportSchema } from '../../src/report/index.ts';
+import { tutti } from '../support/command.ts';
+import { chaosChat } from '../support/fixture-chat.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+async function reportOf(folder: string, ...words: readonly string[]): Promise<Report> {
+  return reportSchema.parse(JSON.parse((await tutti(folder, [...words, '--json'])).out));
+}
+
+function seedsAndDigests(runs: readonly { seed: string; digest: string }[] = []): string[] {
+  return runs.map(({ seed, digest }) => `${seed} ${digest}`);
+}
+
+it('explore() has the seeds, the table and the failures of the command', async () => {
+  const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
+  const report = await reportOf(folder, 'explore', 'chat.yaml', '--seeds', '2', '--workers', '1');
+  const { asExpected, batches, tables, failures } = await explore(join(folder, 'chat.yaml'), { seeds: 2 });
+
+  // Seeds of other classes of faults are skipped.
+  expect(report.runs.map(({ seed }) => seed)).not.toEqual(['1', '2']);
+  expect(seedsAndDigests(batches[0]?.runs)).toEqual(seedsAndDigests(report.runs));
+  expect(report.survival).toMatchObject(tables);
+  expect([asExpected, report.asExpected]).toEqual([false, false]);
+  const saved = report.failures?.map(({ file }) => loadFailure(join(folder, file ?? ''))) ?? [];
+  expect(saved[0]?.counterexample).toBeDefined();
+  expect(failures.map(({ violation, digest }) => [violation, digest])).toEqual(
+    saved.map(({ violation, digest }) => [violation, digest]),
+  );
+});
+
+it('tutti run has the runs and the failure files of tutti explore without shrinking', async () => {
+  const lossy = 'protocol: newsfeed\ntopology: { clients: 3 }\nworkload: { broadcasts: 6 }\nnetwork: { loss: 20% }\n';
+  const [one, other] = [temporaryFolder({ 'lossy.yaml': lossy }), temporaryFolder({ 'lossy.yaml': lossy })];
+  const ran = await reportOf(one, 'run', 'lossy.yaml', '--seeds', '6');
+  const explored = await reportOf(other, 'explore', 'lossy.yaml', '--seeds', '6', '--workers', '0', '--no-shrink');
+
+  expect(seedsAndDigests(ran.runs)).toEqual(seedsAndDigests(explored.runs));
+  expect(ran.failures?.length).toBeGreaterThan(1);
+  expect(ran.failures).toEqual(explored.failures);
+  for (const { file } of ran.failures ?? [])
+    expect(readFileSync(join(one, file ?? ''), 'utf8')).toBe(readFileSync(join(other, file ?? ''), 'utf8'));
+});
