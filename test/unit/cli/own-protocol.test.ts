@@ -11,7 +11,7 @@ it("loads a scenario's protocol file from the scenario's folder", () => {
   });
   const [planned] = planScenarios([join(folder, 'scenarios')], {}).scenarios;
   expect(planned?.prepared).toMatchObject({
-    protocol: { name: 'echo-room' },
+    system: { name: 'echo-room' },
     protocolSpecifier: join(folder, 'protocols/echo-room.ts'),
   });
 });
