@@ -21,7 +21,8 @@ export function project(
   const folder = temporaryFolder({ 'package.json': manifest, 'tsconfig.json': config, ...files }, atEnd);
   const modules = join(folder, 'node_modules');
   mkdirSync(join(modules, 'tutti'), { recursive: true });
-  for (const part of ['dist', 'package.json']) cpSync(part, join(modules, 'tutti', part), { recursive: true });
+  for (const part of ['dist', 'scenarios', 'package.json'])
+    cpSync(part, join(modules, 'tutti', part), { recursive: true });
   for (const name of readdirSync('node_modules')) {
     if (!name.startsWith('.')) symlinkSync(resolve('node_modules', name), join(modules, name));
   }
