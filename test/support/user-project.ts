@@ -82,11 +82,6 @@ export async function compile(folder: string): Promise<string> {
   return (await outcomeOf(folder, [resolve('node_modules/typescript/bin/tsc'), '-p', '.'])).printed;
 }
 
-/** What `tutti` prints in the project. */
-export function runTutti(folder: string, ...words: readonly string[]): Promise<string> {
-  return runProgram(folder, 'node_modules/tutti/dist/cli/main.js', ...words);
-}
-
 /** What a program prints in the project. */
 export async function runProgram(folder: string, ...words: readonly string[]): Promise<string> {
   const { code, printed } = await outcomeOf(folder, words);
