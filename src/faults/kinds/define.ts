@@ -2,6 +2,7 @@
 import type { z } from 'zod';
 import { quantityRange } from '../../scenario/values/fields.ts';
 import type { CutShape, Target } from '../../scenario/values/targets.ts';
+import type { TimingInput } from '../../scenario/values/timing.ts';
 import { duration, type Issue } from '../../scenario/values/units.ts';
 import type { FaultContext } from './context.ts';
 import type { FaultDecisions } from './decisions.ts';
@@ -72,7 +73,7 @@ export type ActionOf<Verb, Keys, Takes extends keyof Subjects> = { readonly verb
 
 export function defineFault<
   const Verb extends string,
-  Keys extends z.core.$ZodShape,
+  Keys extends z.core.$ZodShape & { readonly [Key in keyof TimingInput]?: never },
   Takes extends keyof Subjects = 'target',
 >(
   kind: { readonly verb: Verb; readonly keys: Keys; readonly takes?: Takes } & NoInfer<
