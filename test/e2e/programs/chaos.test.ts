@@ -137,8 +137,8 @@ describe('drawn scenarios', () => {
 
   it('deploy the workers of a queue, and leave jobs in it across a restart', () => {
     const folder = chaosChat('queue roles', { guarantees: { to: 'one' }, chaos: ['deploys', 'crashes'] });
-    const deploys = drawn(folder, 1).flatMap(({ faults }) => faults.filter(({ verb }) => verb === 'deploy'));
-    const names = deploys.flatMap(targetsOf).flatMap(([target]) => ('names' in target ? target.names : []));
+    const deploys = drawn(folder, 1).flatMap(({ faults }) => faults.filter((rule) => rule.verb === 'deploy'));
+    const names = deploys.flatMap(({ target }) => ('names' in target ? target.names : []));
     expect(new Set(names)).toEqual(new Set(['server', 'c2']));
     // This queue forgets its waiting jobs in a crash.
     expect(simulate(join(folder, 'chat.yaml'), { seed: 5 }).violations).toMatchObject([{ kind: 'not-delivered' }]);
