@@ -21,6 +21,8 @@ export type DiskCallback<Value = undefined> = (error: DiskError | undefined, val
  *
  * Operations complete later and in any order, even on the same file: if the order matters, wait for the callback. Bytes
  * are copied at the call. A power loss may destroy any subset of the unsynced sectors, or half of a sector.
+ * It may undo a truncation together with the later changes of that file. It keeps unsynced changes of names up to some
+ * point, in order.
  */
 export interface Disk {
   /** Names of all files, sorted. */

@@ -244,10 +244,11 @@ describe('a power loss', () => {
         const powerless = twin(salt, acts, initial);
         powerless.losePower();
         const cuts = acts.flatMap((step) => (step.act === 'truncate' ? [step.size] : []));
+        const ends = acts.flatMap((step) => (step.act === 'write' ? [step.offset + step.content.length] : []));
         for (const name of names) {
           const cached = crashed.content(name);
           const durable = crashed.durable.get(name)!;
-          expectSectorsOf(powerless.content(name), [cached, durable], cuts);
+          expectSectorsOf(powerless.content(name), [cached, durable], cuts, ends);
         }
       }),
       { numRuns: runs(500) },
@@ -269,7 +270,7 @@ describe('a power loss', () => {
           reference.take(step);
         }
         world.losePower();
-        expect(reference.possible()).toContainEqual(world.files());
+        expect(reference.states).toContainEqual(world.files());
       }),
       { numRuns: runs(500) },
     );
@@ -365,10 +366,18 @@ function shown(model: ReadonlyMap<string, Uint8Array>): Record<string, string> {
   return Object.fromEntries([...model].map(([name, content]) => [name, text(content)]));
 }
 
-/** Each sector is that of one of the sources, which a truncation may have cut; so is the size, or a sector's end. */
-function expectSectorsOf(actual: Uint8Array, sources: readonly Uint8Array[], cuts: readonly number[]): void {
+/**
+ * Each sector is that of one of the sources, which a truncation may have cut. The file ends with a sector, or where a
+ * source, a truncation or a write ends.
+ */
+function expectSectorsOf(
+  actual: Uint8Array,
+  sources: readonly Uint8Array[],
+  cuts: readonly number[],
+  ends: readonly number[],
+): void {
   const sizes = [...sources.map((source) => source.length), ...cuts];
-  expect(actual.length % sectorBytes === 0 || sizes.includes(actual.length)).toBe(true);
+  expect(actual.length % sectorBytes === 0 || [...sizes, ...ends].includes(actual.length)).toBe(true);
   expect(actual.length).toBeLessThanOrEqual(Math.max(...sizes));
   for (let from = 0; from < actual.length; from += sectorBytes) {
     const choices = sources.flatMap((source) =>
@@ -385,39 +394,14 @@ function sector(source: Uint8Array, from: number, size: number): string {
   return text(padded);
 }
 
-/** Every state that names may be in after a power loss, by brute force over subsets of the unsynced changes. */
+/** The states that names have had since the last sync of the directory. */
 class NamesReference {
   readonly current = new Map<string, Uint8Array>();
-  #durable = new Map<string, Uint8Array>();
-  #unsynced: { readonly step: Step; readonly touches: readonly string[] }[] = [];
+  states: Record<string, string>[] = [{}];
 
   take(step: Step): void {
-    if (step.act === 'syncDirectory') {
-      this.#durable = new Map(this.current);
-      this.#unsynced = [];
-      return;
-    }
-    const touches = step.act === 'rename' ? [step.file, step.to] : 'file' in step ? [step.file] : [];
-    if (step.act !== 'write' && !this.current.has(touches[0]!)) return;
-    if (step.act === 'rename' && step.file === step.to) return;
+    if (step.act === 'syncDirectory') this.states = [];
     applyTo(this.current, step);
-    this.#unsynced.push({ step, touches });
-  }
-
-  possible(): Record<string, string>[] {
-    const states: Record<string, string>[] = [];
-    for (let subset = 0; subset < 1 << this.#unsynced.length; subset++) {
-      const isKept = (i: number) => ((subset >> i) & 1) === 1;
-      const skips = this.#unsynced.some(({ touches }, i) =>
-        this.#unsynced.slice(0, i).some((earlier, j) => {
-          return isKept(i) && !isKept(j) && earlier.touches.some((name) => touches.includes(name));
-        }),
-      );
-      if (skips) continue;
-      const state = new Map(this.#durable);
-      for (const [i, { step }] of this.#unsynced.entries()) if (isKept(i)) applyTo(state, step);
-      states.push(shown(state));
-    }
-    return states;
+    this.states.push(shown(this.current));
   }
 }

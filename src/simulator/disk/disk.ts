@@ -1,7 +1,7 @@
 /**
  * A node's disk: files by name behind a write-back cache. An operation takes effect in the cache when it completes, and
- * a sync makes it durable. A crash keeps the cache. A power loss keeps or loses each unsynced change, sector by sector
- * and name by name; the default is to keep all, so that a shrunk failure lists only the losses that matter.
+ * a sync makes it durable. A crash keeps the cache. A power loss keeps or loses unsynced changes; the default is to keep
+ * all, so that a shrunk failure lists only the losses that matter.
  */
 
 import type { Disk } from '../../contract/index.ts';
@@ -10,18 +10,10 @@ import type { LatencyDistribution } from '../engine/latency.ts';
 import type { OperationKind } from '../engine/trace.ts';
 import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskContext, PowerLoss } from './context.ts';
-import { DiskDirectory, FileNames } from './directory.ts';
-import { DiskFile } from './file.ts';
-import {
-  DiskFaultInjector,
-  type DiskFaults,
-  DiskOperations,
-  type DiskOwner,
-  DurableChangeFeed,
-  noFaults,
-} from './operations.ts';
-import { type DiskParts, lastBatchWithDurableName, ProcessDisk } from './process-disk.ts';
-import type { Device, StoredFiles, Volume } from './volume.ts';
+import { FlatVolume } from './flat-volume.ts';
+import { DiskFaultInjector, type DiskFaults, DiskOperations, type DiskOwner, noFaults } from './operations.ts';
+import { ProcessDisk } from './process-disk.ts';
+import type { Device, Volume } from './volume.ts';
 
 export interface DiskModel {
   /** The latency of one write. A read takes half as long, a sync ten times as long, other operations the same. */
@@ -76,7 +68,7 @@ export class SimDisk {
   readonly #model: DiskModel;
   readonly #context: DiskContext;
   /** Created on first use: most clients never touch their disk. */
-  #created: DiskParts | undefined;
+  #created: Device | undefined;
   #volume: Volume | undefined;
   #hasNoRandomFaults = false;
   /** Whether all data is permanently lost. */
@@ -92,17 +84,17 @@ export class SimDisk {
     this.#node = options.node;
     this.#model = options.model;
     this.#context = options.context;
-    for (const [name, bytes] of options.initial ?? []) this.#addInitialFile(name, bytes);
+    for (const [name, bytes] of options.initial ?? []) this.#flatVolume().install(name, bytes);
   }
 
   /** The disk API for one incarnation. Each method first calls `check` with its name. */
   processDisk(incarnation: number, check: (call: keyof Disk) => void): Disk {
-    return new ProcessDisk(() => this.#parts(), incarnation, check);
+    return new ProcessDisk(() => this.#flatVolume(), incarnation, check);
   }
 
   /** The file system on this disk. `format` creates it at the first call, and again after a wipe. */
   mount<Mounted extends Volume>(format: (device: Device) => Mounted): Mounted {
-    this.#volume ??= format(this.#parts());
+    this.#volume ??= format(this.#device());
     return this.#volume as Mounted;
   }
 
@@ -114,22 +106,14 @@ export class SimDisk {
   /** The cache is gone: each unsynced change is kept or lost. */
   losePower(): void {
     if (this.#created === undefined) return;
-    const { operations, directory, changeFeed } = this.#created;
+    const { operations, faultInjector } = this.#created;
     operations.crash();
-    const { faultInjector } = this.#created;
     const loss: PowerLoss = {
       tornHalf: (decision) => faultInjector.tornHalf(decision),
       isKept: (decision) => this.#context.decisions.decide(decision, 1, (word) => uniformBelow(word, 2)) === 1,
       count: (counter) => this.#context.counters.count(counter),
     };
     this.#volume?.losePower(loss);
-    const names = directory.losePower(loss);
-    // A file with a new name is reported as a whole, after all its sectors are decided.
-    for (const [name, file] of directory.durable()) {
-      const changes = file.losePower(loss);
-      if (!names.added.has(name)) changeFeed.changed(file, changes);
-    }
-    changeFeed.renamed(names);
   }
 
   /** Removes all data, and all operations in flight. `context.durableChangeListener` is not notified. */
@@ -143,14 +127,13 @@ export class SimDisk {
 
   /** All durable files, by name. */
   durable(): ReadonlyMap<string, Uint8Array> {
-    const files = [...(this.#files?.durable() ?? [])];
-    return new Map(files.map(([name, file]) => [name, file.bytesForChecker()]));
+    return this.#volume?.bytesForChecker() ?? new Map();
   }
 
   /** All files as a process would read them, by name. */
   cached(): ReadonlyMap<string, { readonly bytes: Uint8Array; readonly hasDurableName: boolean }> {
-    const durable = this.#files?.durable();
-    const files = [...(this.#files?.cached() ?? [])];
+    const durable = this.#volume?.durable();
+    const files = [...(this.#volume?.cached() ?? [])];
     return new Map(
       files.map(([name, file]) => [name, { bytes: file.cachedBytes(), hasDurableName: durable?.get(name) === file }]),
     );
@@ -159,13 +142,13 @@ export class SimDisk {
   /** The size of all files, synced or not. */
   get sizeBytes(): number {
     let sizeBytes = 0;
-    for (const file of this.#files?.cached().values() ?? []) sizeBytes += file.size;
+    for (const file of this.#volume?.cached().values() ?? []) sizeBytes += file.size;
     return sizeBytes;
   }
 
   unsyncedChanges(): UnsyncedChanges {
-    const durable = this.#files?.durable();
-    const files = [...(this.#files?.cached() ?? [])]
+    const durable = this.#volume?.durable();
+    const files = [...(this.#volume?.cached() ?? [])]
       .map(([name, file]) => ({ file: name, sectors: file.unsyncedSectors, isNamed: durable?.get(name) === file }))
       .filter(({ sectors, isNamed }) => sectors > 0 || !isNamed)
       .map(({ file, sectors }) => ({ file, sectors }))
@@ -175,10 +158,10 @@ export class SimDisk {
 
   /** A digest of the cache, the durable data, and the unsynced changes. */
   get digest(): number {
-    const directory = this.#files;
-    if (directory === undefined) return 0;
+    const volume = this.#volume;
+    if (volume === undefined) return 0;
     let digest = 0;
-    for (const names of [directory.cached(), directory.durable()]) {
+    for (const names of [volume.cached(), volume.durable()]) {
       digest = mix32(digest);
       // A sum, so that the order in which files were created does not matter.
       for (const [name, file] of names) digest = (digest + hashAppend(hashString(name), file.digest)) | 0;
@@ -187,12 +170,12 @@ export class SimDisk {
   }
 
   powerLossDecisions(): PowerLossDecisions {
-    const directory = this.#files;
-    if (directory === undefined) return { kept: [], inFlight: [] };
-    const files = new Set([...directory.cached().values(), ...directory.durable().values()]);
+    const volume = this.#volume;
+    if (volume === undefined) return { kept: [], inFlight: [] };
+    const files = new Set([...volume.cached().values(), ...volume.durable().values()]);
     return {
-      kept: [...directory.powerLossDecisions, ...[...files].flatMap((file) => file.powerLossDecisions)],
-      inFlight: this.#parts().operations.changesAtRisk,
+      kept: [...volume.journal.powerLossDecisions, ...[...files].flatMap((file) => file.powerLossDecisions)],
+      inFlight: this.#device().operations.changesAtRisk,
     };
   }
 
@@ -211,21 +194,21 @@ export class SimDisk {
 
   /** No operation completes until `resume`. */
   stall(): void {
-    this.#parts().operations.stall();
+    this.#device().operations.stall();
   }
 
   resume(): void {
-    this.#parts().operations.resume();
+    this.#device().operations.resume();
   }
 
   /** On a full disk no file grows, and none is created. */
   setFull(isFull: boolean): void {
-    this.#parts().isFull = isFull;
+    this.#device().isFull = isFull;
   }
 
   /** Durable names, sorted. */
   durableFiles(): readonly string[] {
-    return [...(this.#files?.durable().keys() ?? [])].sort();
+    return [...(this.#volume?.durable().keys() ?? [])].sort();
   }
 
   /** How many bytes of a file bit rot may corrupt. */
@@ -235,7 +218,7 @@ export class SimDisk {
 
   /** Bit rot: XORs the `nth` (from 0) of the `rottableBytes` with `bits`. */
   rot(target: RotTarget, nth: number, bits: number): void {
-    const file = this.#files?.durable().get(target.file);
+    const file = this.#volume?.durable().get(target.file);
     let left = nth;
     let sector: { readonly from: number } | undefined;
     for (const { from, length } of this.#rottableSectors(target)) {
@@ -257,12 +240,12 @@ export class SimDisk {
 
   /** Undefined if no durable file has this name. */
   durableBytes(name: string): Uint8Array | undefined {
-    return this.#files?.durable().get(name)?.durableBytes();
+    return this.#volume?.durable().get(name)?.durableBytes();
   }
 
   /** Replaces the durable bytes of a file while the power is off; false if no durable file has this name. */
   rollBack(name: string, bytes: Uint8Array): boolean {
-    const file = this.#files?.durable().get(name);
+    const file = this.#volume?.durable().get(name);
     if (file === undefined) return false;
     file.rollBack(bytes);
     this.#context.counters.count('roll-back');
@@ -277,45 +260,24 @@ export class SimDisk {
   }: RotTarget): readonly { readonly from: number; readonly length: number }[] {
     const { sectorBytes } = this.#model;
     const spared = excludesLastBatch ? this.#lastBatch(name) : new Set<number>();
-    const sectors = this.#files?.durable().get(name)?.durableSectors() ?? [];
+    const sectors = this.#volume?.durable().get(name)?.durableSectors() ?? [];
     return sectors.filter(({ from }) => !spared.has(from / sectorBytes));
   }
 
-  /** The last batch: the sectors of this file that the last sync of any file with its masked name made durable. */
   #lastBatch(name: string): ReadonlySet<number> {
-    if (this.#volume !== undefined) return new Set(this.#volume.lastBatch(name));
-    const { names, directory, lastBatches } = this.#parts();
-    const last = lastBatchWithDurableName(lastBatches.get(names.maskedNameOf(name)));
-    return new Set(last !== undefined && last.file === directory.durable().get(name) ? last.sectors : []);
+    return new Set(this.#volume?.lastBatch(name));
   }
 
-  #addInitialFile(name: string, bytes: Uint8Array): void {
-    const { names, directory, changeFeed, sectorBytes } = this.#parts();
-    // Throws if the name is invalid.
-    names.maskedNameOf(name);
-    const file = new DiskFile(sectorBytes, bytes);
-    directory.addDurable(name, file);
-    changeFeed.changed(file, [file.uncorruptedContent()]);
+  #flatVolume(): FlatVolume {
+    return this.mount((device) => new FlatVolume(device, this.#node.id, this.#context.durableChangeListener));
   }
 
-  get #files(): StoredFiles | undefined {
-    return this.#volume ?? this.#created?.directory;
-  }
-
-  #parts(): DiskParts {
+  #device(): Device {
     if (this.#created !== undefined) return this.#created;
     const { latency, sectorBytes, faults = noFaults } = this.#model;
     const faultInjector = new DiskFaultInjector(this.#node, this.#hasNoRandomFaults ? noFaults : faults, this.#context);
-    this.#created = {
-      sectorBytes,
-      directory: new DiskDirectory(),
-      operations: new DiskOperations(this.#node, latency, this.#context, faultInjector),
-      names: new FileNames(),
-      changeFeed: new DurableChangeFeed(this.#node, this.#context),
-      faultInjector,
-      lastBatches: new Map(),
-      isFull: false,
-    };
+    const operations = new DiskOperations(this.#node, latency, this.#context, faultInjector);
+    this.#created = { sectorBytes, operations, faultInjector, isFull: false };
     return this.#created;
   }
 }

@@ -10,9 +10,7 @@ import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { DiskArgument, OperationKind } from '../engine/trace.ts';
 import { bernoulli, type DiskDecision, diskDecision, type OperationId, uniformBelow } from '../random/index.ts';
-import type { DiskCompletion, DiskContext, DurableChangeListener } from './context.ts';
-import type { DurableNames } from './directory.ts';
-import type { DiskFile, DurableChange } from './file.ts';
+import type { DiskCompletion, DiskContext } from './context.ts';
 
 export interface DiskOwner {
   readonly id: NodeId;
@@ -330,38 +328,5 @@ export class DiskFaultInjector {
     if (ppm === 0) return 0;
     const mode = this.#context.decisions.decide(decision, 0, (word) => (bernoulli(word, ppm) ? 1 + (word & 1) : 0));
     return mode === 1 || mode === 2 ? mode : 0;
-  }
-}
-
-/**
- * Reports durable changes to the listener, under durable file names. A new file is first reported, as a whole, when a
- * sync of the directory makes its name durable.
- */
-export class DurableChangeFeed {
-  readonly #node: DiskOwner;
-  readonly #listener: DurableChangeListener | undefined;
-
-  constructor(node: DiskOwner, { durableChangeListener }: DiskContext) {
-    this.#node = node;
-    this.#listener = durableChangeListener;
-  }
-
-  /** The durable bytes of a file have changed. */
-  changed(file: DiskFile, changes: readonly DurableChange[]): void {
-    if (file.durableName === undefined || changes.length === 0) return;
-    this.#report(file.durableName, changes);
-    this.#listener?.synced(this.#node.id);
-  }
-
-  /** The durable names have changed. A file with a new name is reported with all its bytes. */
-  renamed({ removed, added }: DurableNames): void {
-    if (removed.length === 0 && added.size === 0) return;
-    for (const name of removed) this.#listener?.removed(this.#node.id, name);
-    for (const [name, file] of added) this.#report(name, [file.uncorruptedContent()]);
-    this.#listener?.synced(this.#node.id);
-  }
-
-  #report(name: string, changes: readonly DurableChange[]): void {
-    for (const { from, to, bytes } of changes) this.#listener?.changed(this.#node.id, name, from, to, bytes);
   }
 }

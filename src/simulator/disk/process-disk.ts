@@ -3,67 +3,42 @@
  * `effect` runs later. A wrong argument throws at once; a disk failure is passed to the callback, with the operation's
  * `valueOnError` in place of a result.
  */
+
 import { copyOf } from '../../contract/bytes/index.ts';
 import type { Disk, DiskCallback, DiskError } from '../../contract/index.ts';
 import type { OperationId } from '../random/index.ts';
-import type { DiskDirectory, FileNames } from './directory.ts';
-import { DiskFile } from './file.ts';
-import type { DiskFaultInjector, DiskOperation, DiskOperations, DiskResult, DurableChangeFeed } from './operations.ts';
+import type { FlatVolume } from './flat-volume.ts';
+import type { DiskOperation, DiskResult } from './operations.ts';
 
 export const maxFileBytes = 2 ** 30;
-
-export interface DiskParts {
-  readonly sectorBytes: number;
-  readonly directory: DiskDirectory;
-  readonly operations: DiskOperations;
-  readonly names: FileNames;
-  readonly changeFeed: DurableChangeFeed;
-  readonly faultInjector: DiskFaultInjector;
-  /** By masked name. These sectors can be exempt from bit rot. */
-  readonly lastBatches: Map<string, LastBatch>;
-  /** While full, no file grows, and none is created. */
-  isFull: boolean;
-}
-
-/** The last synced batch that is sure to survive a power loss: its file's name must be durable too. */
-export function lastBatchWithDurableName(last: LastBatch | undefined): LastBatch | undefined {
-  return last?.file.durableName === undefined ? last?.previous : last;
-}
-
-export interface LastBatch {
-  /** The fallback while the name of `file` is not durable: the latest batch in a file with a durable name. */
-  readonly previous?: LastBatch | undefined;
-  readonly file: DiskFile;
-  readonly sectors: readonly number[];
-}
 
 const noBytes = new Uint8Array(0);
 
 export class ProcessDisk implements Disk {
-  readonly #parts: () => DiskParts;
+  readonly #volume: () => FlatVolume;
   readonly #incarnation: number;
   readonly #check: (call: keyof Disk) => void;
 
   /**
-   * `parts` creates the disk's parts on first use, so that an unused disk costs nothing. `check` rejects a call from
+   * `volume` mounts the file system on first use, so that an unused disk costs nothing. `check` rejects a call from
    * outside the process's own event handlers.
    */
-  constructor(parts: () => DiskParts, incarnation: number, check: (call: keyof Disk) => void) {
+  constructor(volume: () => FlatVolume, incarnation: number, check: (call: keyof Disk) => void) {
     this.#check = check;
-    this.#parts = parts;
+    this.#volume = volume;
     this.#incarnation = incarnation;
   }
 
   readonly list = (done: DiskCallback<readonly string[]>): void => {
     this.#check('list');
-    const { directory } = this.#parts();
+    const volume = this.#volume();
     this.#issue(
       {
         kind: 'list',
         maskedName: 'directory',
         diskArguments: [],
         valueOnError: [],
-        effect: () => succeeded(directory.list()),
+        effect: () => succeeded([...volume.cached().keys()].sort()),
       },
       done,
     );
@@ -71,10 +46,10 @@ export class ProcessDisk implements Disk {
 
   readonly size = (file: string, done: DiskCallback<number>): void => {
     this.#check('size');
-    const { names, directory } = this.#parts();
-    const maskedName = names.maskedNameOf(file);
+    const volume = this.#volume();
+    const maskedName = volume.names.maskedNameOf(file);
     const effect = () => {
-      const found = directory.find(file);
+      const found = volume.cached().get(file);
       return found === undefined ? fileMissing(file, 0) : succeeded(found.size);
     };
     this.#issue({ kind: 'size', maskedName, diskArguments: [file], valueOnError: 0, effect }, done);
@@ -82,12 +57,12 @@ export class ProcessDisk implements Disk {
 
   readonly read = (file: string, offset: number, length: number, done: DiskCallback<Uint8Array>): void => {
     this.#check('read');
-    const { names, directory } = this.#parts();
-    const maskedName = names.maskedNameOf(file);
+    const volume = this.#volume();
+    const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
     checkCount('length', length);
     const effect = () => {
-      const found = directory.find(file);
+      const found = volume.cached().get(file);
       if (found === undefined) return fileMissing(file, noBytes);
       if (offset + length > found.size) {
         return failed('range', `${file} has ${found.size} bytes, not ${length} from ${offset}`, noBytes);
@@ -102,22 +77,23 @@ export class ProcessDisk implements Disk {
 
   readonly write = (file: string, offset: number, bytes: Uint8Array, done: DiskCallback): void => {
     this.#check('write');
-    const parts = this.#parts();
-    const { names, directory, sectorBytes, faultInjector } = parts;
-    const maskedName = names.maskedNameOf(file);
+    const volume = this.#volume();
+    const { sectorBytes, faultInjector } = volume.device;
+    const maskedName = volume.names.maskedNameOf(file);
     checkCount('offset', offset);
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`the data written to ${file} is not a Uint8Array`);
     checkSize(file, offset + bytes.length);
     const copy = copyOf(bytes);
     const effect = (operationId: OperationId) => {
-      let found = directory.find(file);
-      if (parts.isFull && offset + copy.length > (found?.size ?? -1)) return this.#refuseGrowth(file);
-      if (found === undefined) {
-        found = new DiskFile(sectorBytes, noBytes);
-        directory.create(file, found, operationId);
-      }
+      let found = volume.cached().get(file);
+      if (volume.device.isFull && offset + copy.length > (found?.size ?? -1)) return this.#refuseGrowth(file);
+      found ??= volume.create(file, operationId);
       const intendedSector = Math.floor(offset / sectorBytes);
-      const wrongSector = faultInjector.misdirectedSector(operationId, intendedSector, found.sectorCount);
+      const wrongSector = faultInjector.misdirectedSector(
+        operationId,
+        intendedSector,
+        Math.ceil(found.size / sectorBytes),
+      );
       found.write(offset, copy, operationId, wrongSector);
       return succeeded(undefined);
     };
@@ -129,15 +105,14 @@ export class ProcessDisk implements Disk {
 
   readonly truncate = (file: string, size: number, done: DiskCallback): void => {
     this.#check('truncate');
-    const parts = this.#parts();
-    const { names, directory } = parts;
-    const maskedName = names.maskedNameOf(file);
+    const volume = this.#volume();
+    const maskedName = volume.names.maskedNameOf(file);
     checkCount('size', size);
     checkSize(file, size);
     const effect = (operationId: OperationId) => {
-      const found = directory.find(file);
+      const found = volume.cached().get(file);
       if (found === undefined) return fileMissing(file, undefined);
-      if (parts.isFull && size > found.size) return this.#refuseGrowth(file);
+      if (volume.device.isFull && size > found.size) return this.#refuseGrowth(file);
       found.truncate(size, operationId);
       return succeeded(undefined);
     };
@@ -146,24 +121,14 @@ export class ProcessDisk implements Disk {
 
   readonly sync = (file: string, done: DiskCallback): void => {
     this.#check('sync');
-    const { names, directory, changeFeed, faultInjector, lastBatches } = this.#parts();
-    const maskedName = names.maskedNameOf(file);
-    const found = directory.find(file);
+    const volume = this.#volume();
+    const maskedName = volume.names.maskedNameOf(file);
+    const found = volume.cached().get(file);
     // The sync covers only the sectors that are dirty now.
     const snapshot = found?.snapshot();
     const effect = (operationId: OperationId) => {
       if (found === undefined || snapshot === undefined) return fileMissing(file, undefined);
-      if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
-      changeFeed.changed(found, found.makeDurable(snapshot));
-      if (snapshot.sectors.length > 0) {
-        const previous =
-          found.durableName === undefined ? lastBatchWithDurableName(lastBatches.get(maskedName)) : undefined;
-        lastBatches.set(maskedName, {
-          file: found,
-          sectors: snapshot.sectors,
-          previous: previous && { file: previous.file, sectors: previous.sectors },
-        });
-      }
+      if (!volume.device.faultInjector.isLyingSync(operationId)) volume.sync(found, snapshot, maskedName);
       return succeeded(undefined);
     };
     // After a failed sync the cache keeps the sectors (mode 1), or evicts them (mode 2).
@@ -175,11 +140,11 @@ export class ProcessDisk implements Disk {
 
   readonly rename = (from: string, to: string, done: DiskCallback): void => {
     this.#check('rename');
-    const { names, directory } = this.#parts();
-    const maskedName = `${names.maskedNameOf(from)}>${names.maskedNameOf(to)}`;
+    const volume = this.#volume();
+    const maskedName = `${volume.names.maskedNameOf(from)}>${volume.names.maskedNameOf(to)}`;
     const effect = (operationId: OperationId) => {
-      if (directory.find(from) === undefined) return fileMissing(from, undefined);
-      directory.rename(from, to, operationId);
+      if (volume.cached().get(from) === undefined) return fileMissing(from, undefined);
+      volume.rename(from, to, operationId);
       return succeeded(undefined);
     };
     this.#issue({ kind: 'rename', maskedName, diskArguments: [from, to], valueOnError: undefined, effect }, done);
@@ -187,11 +152,11 @@ export class ProcessDisk implements Disk {
 
   readonly remove = (file: string, done: DiskCallback): void => {
     this.#check('remove');
-    const { names, directory } = this.#parts();
-    const maskedName = names.maskedNameOf(file);
+    const volume = this.#volume();
+    const maskedName = volume.names.maskedNameOf(file);
     const effect = (operationId: OperationId) => {
-      if (directory.find(file) === undefined) return fileMissing(file, undefined);
-      directory.remove(file, operationId);
+      if (volume.cached().get(file) === undefined) return fileMissing(file, undefined);
+      volume.remove(file, operationId);
       return succeeded(undefined);
     };
     this.#issue({ kind: 'remove', maskedName, diskArguments: [file], valueOnError: undefined, effect }, done);
@@ -199,11 +164,10 @@ export class ProcessDisk implements Disk {
 
   readonly syncDirectory = (done: DiskCallback): void => {
     this.#check('syncDirectory');
-    const { directory, changeFeed, faultInjector } = this.#parts();
-    const snapshot = directory.snapshot();
+    const volume = this.#volume();
+    const { lastSequence } = volume.journal;
     const effect = (operationId: OperationId) => {
-      if (faultInjector.isLyingSync(operationId)) return succeeded(undefined);
-      changeFeed.renamed(directory.makeDurable(snapshot));
+      if (!volume.device.faultInjector.isLyingSync(operationId)) volume.syncDirectory(lastSequence);
       return succeeded(undefined);
     };
     // The file system's journal keeps unsynced names: the next sync may still make them durable.
@@ -215,13 +179,13 @@ export class ProcessDisk implements Disk {
   };
 
   #refuseGrowth(file: string): DiskResult<undefined> {
-    this.#parts().faultInjector.countRefusedWrite();
+    this.#volume().device.faultInjector.countRefusedWrite();
     return failed('full', `there is no room for ${file} to grow`, undefined);
   }
 
   #issue<Value>(operation: DiskOperation<Value>, done: DiskCallback<Value>): void {
     if (typeof done !== 'function') throw new TypeError(`${operation.kind} takes a callback, not ${typeof done}`);
-    this.#parts().operations.issue(this.#incarnation, operation, done);
+    this.#volume().device.operations.issue(this.#incarnation, operation, done);
   }
 }
 

@@ -1,38 +1,18 @@
-/** The interface between a simulated disk and a file system on it. A disk without a file system has one directory. */
-
-import type { DiskDecision } from '../random/index.ts';
+/** The interface between a simulated disk and the file system on it: that of protocols, or that of programs. */
 import type { PowerLoss } from './context.ts';
+import type { FileContent } from './file-content.ts';
+import type { Journal } from './journal.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
 
-/** A file as faults and reports see it. */
-export interface StoredFile {
-  readonly size: number;
-  readonly digest: number;
-  readonly unsyncedSectors: number;
-  /** The decisions that a power loss makes about unsynced sectors and truncations. */
-  readonly powerLossDecisions: readonly DiskDecision[];
-  cachedBytes(): Uint8Array;
-  durableBytes(): Uint8Array;
-  /** The durable bytes for the checker: without injected corruption, if the file keeps a clean copy. */
-  bytesForChecker(): Uint8Array;
-  /** The byte ranges of the durable sectors, ascending. */
-  durableSectors(): readonly { readonly from: number; readonly length: number }[];
-  /** Bit rot: XORs one durable byte with `bits`. */
-  rot(offset: number, bits: number): void;
-  /** Replaces the durable bytes with those of an older state. */
-  rollBack(bytes: Uint8Array): void;
-}
-
-/** Files by the names that reports show. */
-export interface StoredFiles {
-  cached(): ReadonlyMap<string, StoredFile>;
-  durable(): ReadonlyMap<string, StoredFile>;
-  /** The decisions that a power loss makes about unsynced directory entries. */
-  readonly powerLossDecisions: readonly DiskDecision[];
-}
-
-export interface Volume extends StoredFiles {
-  /** The sectors that the last sync of a durable file wrote. */
+/** A file system as faults and reports see it. */
+export interface Volume {
+  readonly journal: Pick<Journal, 'powerLossDecisions'>;
+  /** The files that processes see, by the names that reports show. */
+  cached(): ReadonlyMap<string, FileContent>;
+  durable(): ReadonlyMap<string, FileContent>;
+  /** The durable bytes of all files: without injected corruption, if the file system keeps such a copy. */
+  bytesForChecker(): ReadonlyMap<string, Uint8Array>;
+  /** The sectors of a durable file that belong to the last batch. */
   lastBatch(name: string): readonly number[];
   losePower(loss: PowerLoss): void;
 }
@@ -40,7 +20,8 @@ export interface Volume extends StoredFiles {
 /** The parts of a simulated disk that a file system uses. */
 export interface Device {
   readonly sectorBytes: number;
-  readonly operations: Pick<DiskOperations, 'issue' | 'crash' | 'nextId' | 'inBackground'>;
-  readonly faultInjector: Pick<DiskFaultInjector, 'isLyingSync' | 'misdirectedSector' | 'countRefusedWrite'>;
-  readonly isFull: boolean;
+  readonly operations: DiskOperations;
+  readonly faultInjector: DiskFaultInjector;
+  /** While full, no file grows, and none is created. */
+  isFull: boolean;
 }

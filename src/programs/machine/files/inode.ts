@@ -1,6 +1,7 @@
 /** A file, directory, symbolic link or device, as in inode(7). Modes, owners and times are durable without a sync. */
+
+import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { FileKind, FileStatus } from './calls.ts';
-import type { FileContent } from './file-content.ts';
 import { childPath, isTmpfsPath, type SourceNode } from './source-tree.ts';
 
 export class Inode {

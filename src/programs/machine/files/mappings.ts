@@ -2,8 +2,9 @@
  * Keeps the memory behind mmap(2) coherent with the page cache. A change of a file is copied to the memory at once.
  * Stores to the memory are found by comparison: at a read, a sync, a write-back, and the end of the process.
  */
+
+import type { FileContent, Mirror } from '../../../simulator/disk/file-content.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
-import type { FileContent, Mirror } from './file-content.ts';
 import type { Inode } from './inode.ts';
 import type { WriteBack } from './write-back.ts';
 

@@ -3,10 +3,10 @@
  * sync (O_DSYNC) failed.
  */
 
+import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
 import { openFlags } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
-import type { FileContent } from './file-content.ts';
 import type { Inode } from './inode.ts';
 import type { Overlay } from './overlay.ts';
 import { DiskWork, type Plan } from './requests.ts';

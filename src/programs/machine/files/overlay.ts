@@ -15,12 +15,12 @@ import {
 } from 'node:fs';
 import { posix } from 'node:path';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
+import { FileContent } from '../../../simulator/disk/file-content.ts';
+import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
 import type { Device, Volume } from '../../../simulator/disk/volume.ts';
-import type { DiskDecision, OperationId } from '../../../simulator/random/index.ts';
+import type { OperationId } from '../../../simulator/random/index.ts';
 import type { DirectoryEntry, FileKind } from './calls.ts';
-import { FileContent } from './file-content.ts';
 import { applyEdit, type EntryEdit, Inode } from './inode.ts';
-import { Journal } from './journal.ts';
 import { Mappings } from './mappings.ts';
 import { locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
@@ -65,7 +65,7 @@ export const offDiskOperation: OperationId = { operation: '', node: '', file: ''
 export class Overlay implements Volume {
   readonly device: Device;
   readonly root: Inode;
-  readonly journal = new Journal();
+  readonly journal = new Journal<Inode>();
   readonly writeBack: WriteBack;
   readonly mappings: Mappings;
   /** The paths that may differ from the lower layer. The set only grows. */
@@ -127,10 +127,10 @@ export class Overlay implements Volume {
 
   /**
    * Changes directory entries in the cache, as one transaction. Each name must have been looked up. `operationId` names
-   * the transaction in `powerLossDecisions`.
+   * the transaction's decision at a power loss.
    */
   edit(operationId: OperationId, edits: readonly EntryEdit[]): void {
-    if (!edits[0]!.directory.isOnTmpfs) this.journal.add(operationId, edits);
+    if (!edits[0]!.directory.isOnTmpfs) this.journal.add(transactionOf(operationId, edits));
     for (const edit of edits) {
       const { directory, name, node } = edit;
       const replaced = directory.entries.get(name);
@@ -195,9 +195,9 @@ export class Overlay implements Volume {
     return this.#contents('durableEntries');
   }
 
-  /** The decisions that a power loss makes about unsynced directory changes. */
-  get powerLossDecisions(): readonly DiskDecision[] {
-    return this.journal.powerLossDecisions;
+  /** They include any injected corruption. */
+  bytesForChecker(): ReadonlyMap<string, Uint8Array> {
+    return new Map(Array.from(this.durable(), ([name, content]) => [name, content.durableBytes()]));
   }
 
   /** The sectors that the file's last sync wrote. */
@@ -234,6 +234,20 @@ export class Overlay implements Volume {
     if (text !== undefined) node.content = new FileContent(this.device.sectorBytes, new TextEncoder().encode(text));
     this.edit(offDiskOperation, [{ directory: location.directory, name: location.name, node }]);
   }
+}
+
+/** Call this before the edits take effect in the cache. */
+function transactionOf(operationId: OperationId, edits: readonly EntryEdit[]): Transaction<Inode> {
+  const directories = edits
+    .flatMap(({ directory, name, node }) => [directory, directory.entries.get(name), node])
+    .filter((node): node is Inode => node?.kind === 'directory');
+  const isBarrier = edits.some(
+    ({ directory, node }) => node?.kind === 'directory' && directory !== edits[0]?.directory,
+  );
+  const makeDurable = () => {
+    for (const edit of edits) applyEdit(edit, 'durableEntries');
+  };
+  return { operationId, directories, isBarrier, makeDurable };
 }
 
 /** A real file that cannot be read is empty. */

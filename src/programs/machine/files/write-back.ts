@@ -3,9 +3,11 @@
  * dirty_writeback_centisecs). A stalled disk delays the flusher. Left out: its failures, and write-back under memory
  * pressure.
  */
+
+import type { FileContent } from '../../../simulator/disk/file-content.ts';
+import type { Journal } from '../../../simulator/disk/journal.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
-import type { FileContent } from './file-content.ts';
-import type { Journal } from './journal.ts';
+import type { Inode } from './inode.ts';
 
 /** The flusher runs one round in each interval. A change is flushed in the seventh round after it. */
 const intervalUs = 5_000_000;
@@ -13,7 +15,7 @@ const expiryRounds = 7;
 
 export class WriteBack {
   readonly #device: Device;
-  readonly #journal: Journal;
+  readonly #journal: Journal<Inode>;
   /** The round that flushes each file. */
   readonly #files = new Map<FileContent, number>();
   /** The journal holds the changes of directories. For each round, the sequence number up to which it commits them. */
@@ -22,7 +24,7 @@ export class WriteBack {
   #isScheduled = false;
   #findChanges: (() => void) | undefined;
 
-  constructor(device: Device, journal: Journal) {
+  constructor(device: Device, journal: Journal<Inode>) {
     this.#device = device;
     this.#journal = journal;
   }

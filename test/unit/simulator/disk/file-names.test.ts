@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FileNames } from '../../../../src/simulator/disk/directory.ts';
+import { FileNames } from '../../../../src/simulator/disk/file-names.ts';
 
 describe('FileNames', () => {
   it('masks numbers', () => {

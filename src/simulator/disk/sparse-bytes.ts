@@ -1,3 +1,5 @@
+import { copyOf, newBytes } from '../../contract/bytes/index.ts';
+
 /** The bytes of a sparse file, in sectors. Sectors are immutable, so copies share them. */
 export class SparseBytes {
   /** Invariant: each sector begins below `size`, and is zero from `size` on. */
@@ -29,18 +31,17 @@ export class SparseBytes {
 
   /** One whole sector, with zeros from the offset `end` of the file on. */
   sector(sector: number, end = Infinity): Uint8Array {
-    const bytes = this.sectors.get(sector) ?? new Uint8Array(this.#sectorBytes);
+    const bytes = this.sectors.get(sector) ?? newBytes(this.#sectorBytes);
     const length = Math.max(0, end - sector * this.#sectorBytes);
-    return length < bytes.length ? new Uint8Array(bytes).fill(0, length) : bytes;
+    return length < bytes.length ? copyOf(bytes).fill(0, length) : bytes;
   }
 
   /** A copy, which is shorter at the end of the file. */
   read(offset: number, length: number): Uint8Array {
     const bytes = new Uint8Array(Math.max(0, Math.min(length, this.#size - offset)));
     for (const sector of this.sectorsOf(offset, bytes.length)) {
-      const at = sector * this.#sectorBytes - offset;
-      const part = this.sectors.get(sector)?.subarray(Math.max(0, -at), bytes.length - at);
-      if (part !== undefined) bytes.set(part, Math.max(0, at));
+      const stored = this.sectors.get(sector);
+      if (stored !== undefined) copyOverlap(stored, bytes, sector * this.#sectorBytes - offset);
     }
     return bytes;
   }
@@ -49,10 +50,14 @@ export class SparseBytes {
   write(offset: number, bytes: Uint8Array): void {
     for (const sector of this.sectorsOf(offset, bytes.length)) {
       const at = sector * this.#sectorBytes - offset;
-      const part = bytes.subarray(Math.max(0, at), at + this.#sectorBytes);
-      const whole = part.length === this.#sectorBytes ? part : new Uint8Array(this.sector(sector));
-      if (whole !== part) whole.set(part, Math.max(0, -at));
-      this.sectors.set(sector, whole);
+      if (at >= 0 && at + this.#sectorBytes <= bytes.length) {
+        this.sectors.set(sector, bytes.subarray(at, at + this.#sectorBytes));
+        continue;
+      }
+      const old = this.sectors.get(sector);
+      const merged = old === undefined ? newBytes(this.#sectorBytes) : copyOf(old);
+      copyOverlap(bytes, merged, -at);
+      this.sectors.set(sector, merged);
     }
     if (bytes.length > 0) this.#size = Math.max(this.#size, offset + bytes.length);
   }
@@ -64,4 +69,11 @@ export class SparseBytes {
     }
     this.#size = size;
   }
+}
+
+/** Copies `source` to the offset `at` of `target`, which may be negative. Bytes outside `target` are left out. */
+export function copyOverlap(source: Uint8Array, target: Uint8Array, at: number): void {
+  const from = Math.max(0, -at);
+  const to = Math.min(source.length, target.length - at);
+  if (from < to) target.set(to - from === source.length ? source : source.subarray(from, to), at + from);
 }

@@ -1,18 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { DiskFile } from '../../../../src/simulator/disk/file.ts';
+import type { DurableUpdate } from '../../../../src/simulator/disk/file-content.ts';
+import { FlatFile } from '../../../../src/simulator/disk/flat-volume.ts';
 import { bytes, losing, named, text } from '../fake-disk-context.ts';
 
-const file = (content: string) => new DiskFile(4, bytes(content));
-const cached = (it: DiskFile) => text(it.read(0, it.size));
-const durable = (it: DiskFile) => text(it.uncorruptedContent().bytes);
+const file = (content: string) => new FlatFile(4, bytes(content));
+const cached = (it: FlatFile) => text(it.read(0, it.size));
+const durable = (it: FlatFile) => text(it.durableBytes());
+/** The changes that a disk reader gets. */
+const reported = (it: FlatFile, update: DurableUpdate | undefined) => it.uncorrupted.apply(update!);
 
-describe('DiskFile: syncs', () => {
+describe('a sync', () => {
   it('brings to the platter what the cache held when the sync was issued', () => {
     const it = file('aaaa');
     it.write(2, bytes('bbb'), named('w1'));
     const capture = it.snapshot();
     it.write(0, bytes('ccc'), named('w2'));
-    expect(it.makeDurable(capture)).toEqual([{ from: 2, to: 5, bytes: bytes('bbb') }]);
+    expect(reported(it, it.makeDurable(capture))).toEqual([
+      { from: 2, to: 4, bytes: bytes('bb') },
+      { from: 4, to: 5, bytes: bytes('b') },
+    ]);
     expect([durable(it), cached(it)]).toEqual(['aabbb', 'cccbb']);
   });
 
@@ -35,7 +41,7 @@ describe('DiskFile: syncs', () => {
     it.truncate(2, named('t1'));
     const second = it.snapshot();
     it.makeDurable(second);
-    expect(it.makeDurable(first)).toEqual([]);
+    expect(it.makeDurable(first)).toBeUndefined();
     expect(durable(it)).toBe('ne');
   });
 
@@ -65,7 +71,7 @@ describe('DiskFile: syncs', () => {
 
   it('tells of an append as an append, of a cut as a cut, and of nothing as nothing', () => {
     const it = file('aaaaa');
-    const sync = () => it.makeDurable(it.snapshot());
+    const sync = () => reported(it, it.makeDurable(it.snapshot()));
     it.write(5, bytes('bb'), named('w1'));
     expect(sync()).toEqual([{ from: 5, to: 7, bytes: bytes('bb') }]);
     it.truncate(3, named('t1'));
@@ -78,24 +84,24 @@ describe('DiskFile: syncs', () => {
 
   it('tells of changes far apart one by one, and of what was cut and grew again as one', () => {
     const it = file('aaaaaaaaaaaaaaaa');
-    it.write(9, bytes('b'), named('w1'));
-    it.write(0, bytes('b'), named('w2'));
-    expect(it.makeDurable(it.snapshot())).toEqual([
+    it.write(0, bytes('b'), named('w1'));
+    it.write(9, bytes('b'), named('w2'));
+    expect(reported(it, it.makeDurable(it.snapshot()))).toEqual([
       { from: 0, to: 1, bytes: bytes('b') },
       { from: 9, to: 10, bytes: bytes('b') },
     ]);
     it.truncate(10, named('t1'));
     it.write(12, bytes('cc'), named('w3'));
-    expect(it.makeDurable(it.snapshot())).toEqual([{ from: 10, to: 16, bytes: bytes('\0\0cc') }]);
+    expect(reported(it, it.makeDurable(it.snapshot()))).toEqual([{ from: 10, to: 16, bytes: bytes('\0\0cc') }]);
   });
 });
 
-describe('DiskFile: power losses', () => {
+describe('a power loss', () => {
   it('keeps or loses sector by sector, and leaves holes of zeros', () => {
     const it = file('');
     it.write(2, bytes('aabbbbcc'), named('w1'));
     const loss = losing('w1 sector 2 kept');
-    expect(it.losePower(loss)).toEqual([{ from: 0, to: 10, bytes: bytes('\0\0aa\0\0\0\0cc') }]);
+    expect(reported(it, it.losePower(loss))).toEqual([{ from: 0, to: 10, bytes: bytes('\0\0aa\0\0\0\0cc') }]);
     expect([cached(it), durable(it)]).toEqual(['..aa....cc', '..aa....cc']);
     expect(loss.asked).toEqual(['w1 sector 1 kept', 'w1 sector 2 kept', 'w1 sector 3 kept']);
     expect(loss.counted.sort()).toEqual(['kept-sector', 'kept-sector', 'lost-sector', 'torn-write']);
@@ -130,21 +136,23 @@ describe('DiskFile: power losses', () => {
   it('keeps or loses a truncation', () => {
     const kept = file('aaaabbbb');
     kept.truncate(2, named('t1'));
-    expect(kept.losePower(losing())).toEqual([{ from: 2, to: 8, bytes: bytes('') }]);
+    expect(reported(kept, kept.losePower(losing()))).toEqual([{ from: 2, to: 8, bytes: bytes('') }]);
     expect(cached(kept)).toBe('aa');
 
     const lost = file('aaaabbbb');
     lost.truncate(2, named('t1'));
-    expect(lost.losePower(losing('t1 kept'))).toEqual([]);
+    expect(reported(lost, lost.losePower(losing('t1 kept')))).toEqual([]);
     expect(cached(lost)).toBe('aaaabbbb');
   });
 
-  it('may lose a truncation and keep what was written behind it', () => {
+  it('loses the writes and truncations after a lost truncation, but not those before', () => {
     const it = file('aaaabbbbcccc');
-    it.truncate(2, named('t1'));
-    it.write(2, bytes('d'), named('w1'));
+    it.write(0, bytes('dddd'), named('w1'));
+    it.truncate(6, named('t1'));
+    it.write(8, bytes('e'), named('w2'));
+    it.truncate(10, named('t2'));
     it.losePower(losing('t1 kept'));
-    expect(cached(it)).toBe('aad.bbbbcccc');
+    expect(cached(it)).toBe('ddddbbbbcccc');
   });
 
   it('may keep an extension whose bytes it loses', () => {

@@ -1,13 +1,13 @@
 /**
- * The bytes of one inode, in the page cache and on the disk. A power loss keeps or loses each unsynced sector. It never
+ * The bytes of one file, in the page cache and on the disk. A power loss keeps or loses each unsynced sector. It never
  * keeps a change without the earlier truncations, because Linux journals those.
  */
-import { hashAppend, hashBytes } from '../../../simulator/digest/value-hash.ts';
-import type { PowerLoss } from '../../../simulator/disk/context.ts';
-import { type CachedWrite, sectorDecision, survivingSectors } from '../../../simulator/disk/surviving-sectors.ts';
-import type { StoredFile } from '../../../simulator/disk/volume.ts';
-import { type DiskDecision, diskDecision, type OperationId } from '../../../simulator/random/index.ts';
+
+import { hashAppend, hashBytes } from '../digest/value-hash.ts';
+import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
+import type { PowerLoss } from './context.ts';
 import { SparseBytes } from './sparse-bytes.ts';
+import { type CachedWrite, sectorDecision, survivingSectors } from './surviving-sectors.ts';
 
 /**
  * The checker, and the fault that rolls a file back to old content, see only this much of a file, because they need its
@@ -28,10 +28,19 @@ interface Change {
 type Write = Change & CachedWrite;
 
 /** The unsynced changes at the time when a sync was issued. */
-interface Snapshot {
+export interface Snapshot {
   readonly nth: number;
   readonly size: number;
   readonly sectors: readonly { readonly sector: number; readonly write: Write; readonly bytes: Uint8Array }[];
+}
+
+/** The effect of a sync or a power loss on the durable bytes, as if no write were misdirected. */
+export interface DurableUpdate {
+  /** First the file is truncated to this size, which may be infinite. */
+  readonly truncatedTo: number;
+  /** Then it grows to this size, and gets these whole sectors. */
+  readonly size: number;
+  readonly sectors: readonly { readonly sector: number; readonly bytes: Uint8Array }[];
 }
 
 /** A second copy of the cached bytes, which gets every change. */
@@ -41,7 +50,7 @@ export interface Mirror {
   clearFrom(offset: number): void;
 }
 
-export class FileContent implements StoredFile {
+export class FileContent {
   /** The sectors that the last sync wrote. */
   lastBatch: readonly number[] = [];
   /** The memory of mmap(2), while the file is mapped. It gets every change of the page cache. */
@@ -57,7 +66,7 @@ export class FileContent implements StoredFile {
   #nth = 0;
   #durableNth = 0;
 
-  /** The `initial` bytes are durable. */
+  /** The `initial` bytes are durable. Keeps references to them, and to the bytes of each write. */
   constructor(sectorBytes: number, initial: Uint8Array) {
     this.#sectorBytes = sectorBytes;
     this.#durable = new SparseBytes(sectorBytes);
@@ -105,6 +114,7 @@ export class FileContent implements StoredFile {
 
   /** `targetSector` is set for a misdirected write: correct in the cache, but in the wrong sector on the disk. */
   write(offset: number, bytes: Uint8Array, operationId: OperationId, targetSector?: number): void {
+    if (bytes.length === 0) return;
     this.#cache.write(offset, bytes);
     this.mirror?.write(offset, bytes);
     const firstSector = Math.floor(offset / this.#sectorBytes);
@@ -127,24 +137,22 @@ export class FileContent implements StoredFile {
   }
 
   snapshot(): Snapshot {
-    const sectors = Array.from(this.#dirty, ([sector, write]) => ({
-      sector,
-      write,
-      bytes: this.#cache.sector(sector),
-    }));
+    const sectors = [];
+    for (const [sector, write] of this.#dirty) sectors.push({ sector, write, bytes: this.#cache.sector(sector) });
     return { nth: this.#nth, size: this.size, sectors };
   }
 
   /** Does nothing if a later snapshot is durable already. */
-  makeDurable(snapshot: Snapshot): void {
-    if (snapshot.nth <= this.#durableNth) return;
-    this.#makeTruncationsDurable(snapshot.nth);
+  makeDurable(snapshot: Snapshot): DurableUpdate | undefined {
+    if (snapshot.nth <= this.#durableNth) return undefined;
+    const truncatedTo = this.#makeTruncationsDurable(snapshot.nth);
     this.#durable.resize(snapshot.size);
     for (const { sector, write, bytes } of snapshot.sectors) {
       this.#store(sector, write, bytes);
       if (this.#dirty.get(sector) === write) this.#dirty.delete(sector);
     }
     if (snapshot.sectors.length > 0) this.lastBatch = snapshot.sectors.map(({ sector }) => sector);
+    return { truncatedTo, size: snapshot.size, sectors: snapshot.sectors };
   }
 
   /** Linux marks the pages of a failed sync as clean (fsyncgate). If they are evicted, reads show the disk again. */
@@ -159,25 +167,31 @@ export class FileContent implements StoredFile {
     }
   }
 
-  losePower(loss: PowerLoss): void {
+  /** Keeps or loses each unsynced change. Afterwards the cache equals the durable bytes. */
+  losePower(loss: PowerLoss): DurableUpdate {
     const firstLost =
       this.#truncations.find(({ operationId }) => !loss.isKept(diskDecision(operationId, 'kept')))?.nth ?? Infinity;
-    this.#makeTruncationsDurable(firstLost - 1);
+    const truncatedTo = this.#makeTruncationsDurable(firstLost - 1);
     const candidates = [...this.#dirty].filter(([, { nth }]) => nth < firstLost);
     const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss);
-    for (const sector of kept) {
+    const sectors = kept.map((sector) => ({ sector, bytes: this.#survivingBytes(sector, torn.get(sector)) }));
+    for (const { sector, bytes } of sectors) {
       const write = this.#dirty.get(sector)!;
       this.#durable.resize(Math.max(this.#durable.size, Math.min((sector + 1) * this.#sectorBytes, write.size)));
-      this.#store(sector, write, this.#survivingBytes(sector, torn.get(sector)));
+      this.#store(sector, write, bytes);
     }
     this.#dirty.clear();
     this.#truncations = [];
     this.#durableNth = this.#nth;
     this.#cache = this.#durable.clone();
+    return { truncatedTo, size: this.#durable.size, sectors };
   }
 
+  /** A digest of the cache, the durable bytes, and the unsynced changes. */
   get digest(): number {
-    return [hashBytes(this.cachedBytes()), hashBytes(this.durableBytes()), ...this.#dirty.keys()].reduce(hashAppend, 0);
+    const contents = [this.cachedBytes(), this.durableBytes()].map(hashBytes);
+    const sectors = [...this.#dirty.keys()].sort((a, b) => a - b);
+    return [...contents, ...sectors, -1, ...this.#truncations.map(({ size }) => size)].reduce(hashAppend, 0);
   }
 
   get unsyncedSectors(): number {
@@ -198,11 +212,7 @@ export class FileContent implements StoredFile {
     return this.#durable.read(0, maxContiguousBytes);
   }
 
-  /** The bytes in which the checker looks for persisted messages. They include any injected corruption. */
-  bytesForChecker(): Uint8Array {
-    return this.durableBytes();
-  }
-
+  /** The byte ranges of the durable sectors, ascending. */
   durableSectors(): readonly { readonly from: number; readonly length: number }[] {
     const starts = Array.from(this.#durable.sectors.keys(), (sector) => sector * this.#sectorBytes).sort(
       (a, b) => a - b,
@@ -210,7 +220,7 @@ export class FileContent implements StoredFile {
     return starts.map((from) => ({ from, length: Math.min(this.#sectorBytes, this.#durable.size - from) }));
   }
 
-  /** Bit rot. Processes see the damage at once, unless the cache holds a newer sector. */
+  /** Bit rot: XORs one durable byte with `bits`. Processes see the damage at once, unless the cache holds a newer sector. */
   rot(offset: number, bits: number): void {
     const sector = Math.floor(offset / this.#sectorBytes);
     const isClean = !this.#dirty.has(sector) && this.#truncations.every(({ size }) => offset < size);
@@ -221,22 +231,30 @@ export class FileContent implements StoredFile {
     if (isClean) this.mirror?.write(offset, this.read(offset, 1));
   }
 
+  /** Replaces the durable bytes with those of an older state. Called without power, when there is no cache. */
   rollBack(bytes: Uint8Array): void {
     if (bytes.length < maxContiguousBytes) this.#durable.resize(0);
     this.#durable.write(0, bytes);
     this.#cache = this.#durable.clone();
   }
 
-  /** Up to and including change `nth`. */
-  #makeTruncationsDurable(nth: number): void {
-    for (const truncation of this.#truncations) if (truncation.nth <= nth) this.#durable.resize(truncation.size);
-    this.#truncations = this.#truncations.filter((truncation) => truncation.nth > nth);
+  /** Up to and including change `nth`. Returns the smallest of their sizes. */
+  #makeTruncationsDurable(nth: number): number {
+    let smallestSize = Infinity;
+    while (this.#truncations.length > 0 && this.#truncations[0]!.nth <= nth) {
+      const { size } = this.#truncations.shift()!;
+      this.#durable.resize(size);
+      smallestSize = Math.min(smallestSize, size);
+    }
     this.#durableNth = nth;
+    return smallestSize;
   }
 
+  /** A misdirected sector does not extend the file. */
   #store(sector: number, { firstSector, targetSector }: Write, bytes: Uint8Array): void {
     const offset = (sector - firstSector + targetSector) * this.#sectorBytes;
-    this.#durable.write(offset, bytes.subarray(0, Math.max(0, this.#durable.size - offset)));
+    if (targetSector === firstSector) this.#durable.sectors.set(sector, bytes);
+    else this.#durable.write(offset, bytes.subarray(0, Math.max(0, this.#durable.size - offset)));
   }
 
   /** `half` is set for a torn sector: only its first (1) or second (2) half is new. */

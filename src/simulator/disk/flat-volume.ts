@@ -1,0 +1,161 @@
+/**
+ * The file system of a protocol: one directory. It reports each durable change to the `DurableChangeListener`, under
+ * the file's durable name. A new file is first reported, as a whole, when its name becomes durable. Background
+ * write-back is left out: it looks like a change that a power loss kept.
+ */
+
+import { copyOf } from '../../contract/bytes/index.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { OperationId } from '../random/index.ts';
+import type { DurableChangeListener, PowerLoss } from './context.ts';
+import { type DurableUpdate, FileContent, type Snapshot } from './file-content.ts';
+import { FileNames } from './file-names.ts';
+import { Journal } from './journal.ts';
+import { type DurableChange, UncorruptedCopy } from './uncorrupted-copy.ts';
+import type { Device, Volume } from './volume.ts';
+
+export class FlatFile extends FileContent {
+  /** Undefined while no name of the file is durable. */
+  durableName: string | undefined;
+  readonly uncorrupted: UncorruptedCopy;
+
+  constructor(sectorBytes: number, initial: Uint8Array = new Uint8Array(0)) {
+    super(sectorBytes, initial);
+    this.uncorrupted = new UncorruptedCopy(initial);
+  }
+}
+
+type Entries = Map<string, FlatFile>;
+
+export class FlatVolume implements Volume {
+  readonly device: Device;
+  readonly journal = new Journal();
+  readonly names = new FileNames();
+  readonly #node: NodeId;
+  readonly #listener: DurableChangeListener | undefined;
+  #cached: Entries = new Map();
+  readonly #durable: Entries = new Map();
+  /**
+   * By masked name, the file that was synced last. While its name is not durable, the last batch is still that of
+   * `previous`.
+   */
+  readonly #lastSynced = new Map<string, { readonly file: FlatFile; readonly previous: FlatFile | undefined }>();
+
+  constructor(device: Device, node: NodeId, listener: DurableChangeListener | undefined) {
+    this.device = device;
+    this.#node = node;
+    this.#listener = listener;
+  }
+
+  cached(): ReadonlyMap<string, FlatFile> {
+    return this.#cached;
+  }
+
+  durable(): ReadonlyMap<string, FlatFile> {
+    return this.#durable;
+  }
+
+  bytesForChecker(): ReadonlyMap<string, Uint8Array> {
+    return new Map(Array.from(this.#durable, ([name, file]) => [name, file.uncorrupted.content.bytes]));
+  }
+
+  lastBatch(name: string): readonly number[] {
+    const file = this.#fileOfLastBatch(this.names.maskedNameOf(name));
+    return file?.durableName === name ? file.lastBatch : [];
+  }
+
+  /** Adds a file that is durable from the start. Throws if the name is invalid. */
+  install(name: string, bytes: Uint8Array): void {
+    this.names.maskedNameOf(name);
+    const file = new FlatFile(this.device.sectorBytes, copyOf(bytes));
+    const before = new Map(this.#durable);
+    this.#cached.set(name, file);
+    this.#durable.set(name, file);
+    this.#reportNames(before);
+  }
+
+  /** `name` must not exist yet. */
+  create(name: string, operationId: OperationId): FlatFile {
+    const file = new FlatFile(this.device.sectorBytes);
+    this.#edit(operationId, (entries) => entries.set(name, file));
+    return file;
+  }
+
+  /** `from` must exist. `to` is replaced if it does. */
+  rename(from: string, to: string, operationId: OperationId): void {
+    if (from === to) return;
+    this.#edit(operationId, (entries) => {
+      entries.set(to, entries.get(from)!);
+      entries.delete(from);
+    });
+  }
+
+  remove(name: string, operationId: OperationId): void {
+    this.#edit(operationId, (entries) => entries.delete(name));
+  }
+
+  sync(file: FlatFile, snapshot: Snapshot, maskedName: string): void {
+    const update = file.makeDurable(snapshot);
+    if (update === undefined) return;
+    this.#reportUpdate(file, update, file.durableName);
+    if (update.sectors.length === 0) return;
+    const previous = file.durableName === undefined ? this.#fileOfLastBatch(maskedName) : undefined;
+    this.#lastSynced.set(maskedName, { file, previous });
+  }
+
+  /** Commits the journal up to `sequence`. */
+  syncDirectory(sequence: number): void {
+    const before = new Map(this.#durable);
+    this.journal.commit(sequence);
+    this.#reportNames(before);
+  }
+
+  losePower(loss: PowerLoss): void {
+    const before = new Map(this.#durable);
+    this.journal.losePower(loss);
+    this.#cached = new Map(this.#durable);
+    // A file with a new name is reported as a whole, after all its sectors are decided.
+    for (const [name, file] of this.#durable) {
+      this.#reportUpdate(file, file.losePower(loss), name === file.durableName ? name : undefined);
+    }
+    this.#reportNames(before);
+  }
+
+  /** Applies `edit` to the cached entries now, and to the durable ones at the commit. */
+  #edit(operationId: OperationId, edit: (entries: Entries) => void): void {
+    edit(this.#cached);
+    this.journal.add({ operationId, makeDurable: () => edit(this.#durable) });
+  }
+
+  #fileOfLastBatch(maskedName: string): FlatFile | undefined {
+    const last = this.#lastSynced.get(maskedName);
+    return last?.file.durableName === undefined ? last?.previous : last.file;
+  }
+
+  /** Without a `name`, only the uncorrupted copy changes. */
+  #reportUpdate(file: FlatFile, update: DurableUpdate, name: string | undefined): void {
+    const changes = file.uncorrupted.apply(update);
+    if (name === undefined || changes.length === 0) return;
+    for (const change of changes) this.#reportChange(name, change);
+    this.#listener?.synced(this.#node);
+  }
+
+  /** A name that has another file is first removed, and then added. */
+  #reportNames(before: Entries): void {
+    const removed = [...before].filter(([name, file]) => this.#durable.get(name) !== file);
+    const added = [...this.#durable].filter(([name, file]) => before.get(name) !== file);
+    for (const [name, file] of removed) {
+      file.durableName = undefined;
+      this.#listener?.removed(this.#node, name);
+    }
+    for (const [name, file] of added) {
+      file.durableName = name;
+      this.#reportChange(name, file.uncorrupted.content);
+    }
+    if (removed.length + added.length > 0) this.#listener?.synced(this.#node);
+  }
+
+  #reportChange(name: string, { from, to, bytes }: DurableChange): void {
+    this.#listener?.changed(this.#node, name, from, to, bytes);
+  }
+}
