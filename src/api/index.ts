@@ -36,11 +36,23 @@ export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
 export type { NodeOutput, RootCause } from '../simulator/diagnosis.ts';
 export type {
+  BurstDecision,
+  Count,
+  Decision,
+  DiskDecision,
+  FaultDecision,
+  FaultId,
   FaultTime,
+  OperationId,
   Override,
+  PacketDecision,
+  PacketId,
+  ProcessDecision,
+  RuleId,
   Schedule,
   ScheduledFault,
   ScheduledOperation,
+  WorkloadDecision,
 } from '../simulator/random/index.ts';
 export { type Exploration, type ExploreOptions, explore, type SurvivalTable } from './explore.ts';
 export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';

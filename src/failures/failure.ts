@@ -5,12 +5,12 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
+import { runWithCausalTrace } from '../report/timeline/causes.ts';
 import {
   type FailureReport,
   failureReportOf,
   type RunOptions,
   type RunResult,
-  runWithCausalTrace,
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';

@@ -3,9 +3,10 @@
  * differ, the recorded checkpoints show where.
  */
 
+import { causesOf } from '../report/timeline/causes.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
-import { causesOf, type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
+import { type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';

@@ -1,9 +1,9 @@
 /** Finds out which replicas had a message on disk when it was lost. Needs the disk readers of the protocol. */
 import type { DiskReader, MessageId, NodeId, RoomId, Violation } from '../contract/index.ts';
-import { mentions } from '../report/timeline/mentions.ts';
 import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { type Execution, execute, type RunOptions } from './execution.ts';
+import { mentions } from './mentions.ts';
 import type { CopiesBeforeLoss, ReplicaCopy } from './result.ts';
 
 /** The message that a violation is about. */

@@ -1,10 +1,9 @@
 /** Lists the events of a run in words. */
 import type { NodeId } from '../contract/index.ts';
-import { isFault, sidesOf } from '../report/timeline/fault-lines.ts';
-import { mentions } from '../report/timeline/mentions.ts';
-import { eventKinds, type TraceEntry } from '../simulator/index.ts';
+import { eventKinds, isFault, sidesOf, type TraceEntry } from '../simulator/index.ts';
 import { describeEvent, type NameOf } from './describe.ts';
 import { execute, type RunOptions } from './execution.ts';
+import { mentions } from './mentions.ts';
 import type { TimelineStep } from './result.ts';
 
 /** A trace of twice this length drops its older half. */

@@ -34,7 +34,7 @@ import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 import { recordPersistence } from './persistence.ts';
 import { planRun, type RunPlan } from './plan.ts';
 import { Requests } from './requests.ts';
-import type { RunResult, Stuck } from './result.ts';
+import type { Stuck } from './result.ts';
 import { RunPhases } from './run-phases.ts';
 import { ReconnectTimes, Statistics } from './statistics.ts';
 import { printableOutput } from './stuck.ts';
@@ -62,14 +62,8 @@ export interface RunOptions {
    * causes.
    */
   readonly onProgress?: ((at: Progress) => void) | undefined;
-  /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
-  readonly onResult?: ((result: RunResult) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss`. */
-  readonly skipsTimeline?: boolean | undefined;
-  /** A clock in milliseconds, which fills `wallMs`. Without one `wallMs` is 0. */
-  readonly stopwatch?: (() => number) | undefined;
   /** Called at the end with checkpoints of the digest, to compare this run with a later one. */
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */

@@ -29,5 +29,5 @@ export {
   type Verdict,
   withViolationKindFirst,
 } from './result.ts';
-export { causesOf, recordedDecisions, run, runWithCausalTrace, runWithDetails } from './run.ts';
+export { recordedDecisions, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';

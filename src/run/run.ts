@@ -1,19 +1,10 @@
-/**
- * Runs a scenario with a protocol, and finds the causes of its first violation: its timeline, and the state of the
- * disks when its message was lost.
- */
+/** Runs a scenario with a system, and makes its result. */
 
 import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
-import type { Violation } from '../contract/index.ts';
-import { DiskDamage } from '../report/timeline/disk-damage.ts';
-import { Removals } from '../report/timeline/removals.ts';
-import { timelineOf } from '../report/timeline/timeline.ts';
-import type { TimelineFinding } from '../report/timeline/types.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
-import type { EndReason, Simulator, TraceEntry } from '../simulator/index.ts';
-import { describeSeed, type RecordedDecision, seedOf } from '../simulator/random/index.ts';
-import { copiesBeforeLossOf } from './copies-before-loss.ts';
+import type { EndReason, Simulator } from '../simulator/index.ts';
+import { describeSeed, type RecordedDecision } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
@@ -22,43 +13,26 @@ import { decideVerdict, unmetExpectations } from './verdict.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and
- * schedule, except for `wallMs`. After a violation the run is executed again, to find its causes.
+ * schedule. The result has no timeline.
  *
  * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`.
  */
 export function run(options: RunOptions): RunResult {
-  const { onCheckpoints, tracer, onResult, stopwatch = () => 0 } = options;
-  const startedMs = stopwatch();
+  const { onCheckpoints, tracer } = options;
   const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
   const { result, execution } = runWithDetails(options, executionOptions);
   rejectMisuse(result, execution);
   onCheckpoints?.(execution.simulator.digest.checkpoints());
-  onResult?.({ ...result, wallMs: stopwatch() - startedMs });
-  return { ...result, ...(!options.skipsTimeline && causesOf(options, result)), wallMs: stopwatch() - startedMs };
+  return result;
 }
 
-/** The result without the causes of a violation, and the execution itself. */
+/** The result, and the execution itself. */
 export function runWithDetails(
   options: RunOptions,
   executionOptions: ExecutionOptions,
 ): { readonly result: RunResult; readonly execution: Execution } {
   const execution = execute(options, executionOptions);
   return { result: resultOf(options, execution), execution };
-}
-
-/**
- * Repeats a run whose first finding is known, and finds its causes in the same execution. The timeline follows the
- * message `messageId`.
- */
-export function runWithCausalTrace(
-  options: RunOptions,
-  { messageId }: Pick<TimelineFinding, 'messageId'>,
-  executionOptions: Pick<ExecutionOptions, 'checkpoints'>,
-): ReturnType<typeof runWithDetails> {
-  const recorder = new TraceRecorder(messageId, maxExplainedEvents, false);
-  const { result, execution } = runWithDetails(options, { ...executionOptions, ...recorder.options });
-  const causes = causesOf(options, result, ({ event }) => recorder.traceUntil(event, execution));
-  return { result: { ...result, ...causes }, execution };
 }
 
 /** The decisions of a run that differ from their defaults, in order. */
@@ -164,110 +138,11 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-/** The time limit for an event handler that is already known never to return. */
-const shortTimeLimitMs = 1_000;
-
-/** Setup keeps its time limit, because large clusters need it. */
-function withShortHandlerLimit(options: RunOptions): RunOptions {
-  const { limits } = options.scenario;
-  const { setupMs = limits.handlerMs } = options;
-  const handlerMs = Math.min(limits.handlerMs, shortTimeLimitMs);
-  return { ...options, setupMs, scenario: { ...options.scenario, limits: { ...limits, handlerMs } } };
-}
-
 /**
  * After this many events the causes of a violation are not searched: keeping the whole trace takes longer than the run
  * itself.
  */
-const maxExplainedEvents = 250_000;
-
-/**
- * The timeline of a failure, and the state of the replicas when its message was lost. Executes the run again, unless
- * `traceOf` is given. Empty for a run that did not fail, or after too many events.
- */
-export function causesOf(
-  options: RunOptions,
-  result: RunResult,
-  traceOf?: typeof traceUntil,
-): Pick<RunResult, 'timeline' | 'copiesBeforeLoss'> {
-  const [violation] = result.violations;
-  const end: TimelineFinding = {
-    kind: 'stuck',
-    nodes: [],
-    event: result.events,
-    atUs: result.virtualUs,
-    // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
-    ...result.stuck?.stranded,
-  };
-  const finding = violation ?? (result.undecidedCheck === null ? undefined : end);
-  if (finding === undefined || finding.event > maxExplainedEvents) return { timeline: [], copiesBeforeLoss: null };
-  const { entries, damage, removals, execution } =
-    traceOf?.(finding, options) ??
-    (violation?.check === 'limit-exceeded' ? traceUntilTimeout(violation, options) : traceUntil(finding, options));
-  const { nodes } = execution.simulator;
-  const stuckNodes = result.stuck?.nodes.map((name) => nodes.findIndex((node) => node?.name === name)) ?? [];
-  const timeline = timelineOf({
-    finding: violation ?? { ...end, nodes: stuckNodes },
-    entries,
-    damage,
-    removals,
-    // A timeline may leave out unrelated faults, but not if the schedule lists them, as after shrinking.
-    showsAllFaults: seedOf(options.schedule) === undefined || options.schedule.faults !== undefined,
-    isQueue: options.scenario.guarantees.to === 'one',
-    nameOf: (id) => nodes[id]?.name ?? 'the environment',
-    isClient: (id) => nodes[id]?.spec.role === 'client',
-  });
-  const hasDiskReaders = violation !== undefined && execution.diskReaders.some((reader) => reader !== undefined);
-  return { timeline, copiesBeforeLoss: hasDiskReaders ? copiesBeforeLossOf(options, violation, entries, nodes) : null };
-}
-
-/** The handler is known not to end, so a short limit is enough, unless that limit ends an earlier handler. */
-function traceUntilTimeout(violation: Violation, options: RunOptions) {
-  const traced = traceUntil(violation, withShortHandlerLimit(options));
-  if (traced.entries.at(-1)?.event !== violation.event) return traceUntil(violation, options);
-  // The violation in this trace names the short limit, and the user knows only the configured one.
-  const { description } = violation;
-  const entries = traced.entries.map((entry) =>
-    entry.what === 'violation' ? { ...entry, detail: { ...entry.detail, description } } : entry,
-  );
-  return { ...traced, entries };
-}
-
-/** Executes the run up to the event of the finding. */
-function traceUntil({ event, messageId }: TimelineFinding, options: RunOptions) {
-  const recorder = new TraceRecorder(messageId, event, true);
-  return recorder.traceUntil(event, execute({ ...options, keepGoing: false }, recorder.options));
-}
-
-/** Keeps the entries of an execution up to `lastEvent`, and the damage to the message `messageId` on disks. */
-class TraceRecorder {
-  readonly options: Pick<ExecutionOptions, 'tracer' | 'onStart'>;
-  readonly #entries: TraceEntry[] = [];
-  #damage: DiskDamage | undefined;
-  #removals: Removals | undefined;
-
-  constructor(messageId: TimelineFinding['messageId'], lastEvent: number, stopsThere: boolean) {
-    let running: Simulator | undefined;
-    const record = (entry: TraceEntry) => {
-      this.#damage?.record(entry);
-      this.#removals?.record(entry);
-      if (entry.event <= lastEvent) this.#entries.push(entry);
-      else if (stopsThere) running?.stop();
-    };
-    const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
-      running = simulator;
-      this.#damage = new DiskDamage(simulator, messageId);
-      this.#removals = new Removals(simulator, messageId);
-    };
-    this.options = { tracer: { record }, onStart };
-  }
-
-  traceUntil(event: number, execution: Execution) {
-    this.#damage!.flush();
-    const entries = this.#entries.filter((entry) => entry.event <= event);
-    return { entries, damage: this.#damage!.byEvent, removals: this.#removals!.byEvent, execution };
-  }
-}
+export const maxExplainedEvents = 250_000;
 
 function unexplainedNotes([first]: RunResult['violations']): readonly string[] {
   if (first === undefined || first.event <= maxExplainedEvents) return [];

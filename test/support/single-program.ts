@@ -1,6 +1,6 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
-import { type RunResult, run } from '../../src/run/index.ts';
+import { type RunOptions, type RunResult, run } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
@@ -25,6 +25,7 @@ export interface LoneRun {
   /** The supervisor's line about the end of the process. Undefined if the process still runs. */
   readonly ending: string | undefined;
   readonly result: RunResult;
+  readonly runOptions: RunOptions;
 }
 
 export function runAlone(folder: string, file: string, options: LoneOptions = {}): LoneRun {
@@ -45,9 +46,10 @@ export function runAlone(folder: string, file: string, options: LoneOptions = {}
     const output = outputOf(entry);
     if (output !== undefined) printed.push(output);
   };
-  const result = run({ ...runOptionsOf(prepared, scheduleOfSeed(String(seed))), tracer: { record } });
+  const runOptions = runOptionsOf(prepared, scheduleOfSeed(String(seed)));
+  const result = run({ ...runOptions, tracer: { record } });
   const ending = printed.at(-1)?.startsWith('ends with ') ? printed.pop() : undefined;
-  return { lines: linesOf(printed.join('')), ending, result };
+  return { lines: linesOf(printed.join('')), ending, result, runOptions };
 }
 
 export function linesOf(output: string): string[] {

@@ -42,7 +42,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
   exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
   exempt('src/run/describe.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
-  exempt('src/report/timeline/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
+  exempt('src/run/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
   exempt('src/run/config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/verdict.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),

@@ -1,7 +1,7 @@
 /** Puts the elements of a run into words. */
 import type { Operation } from '../../contract/index.ts';
-import { isTcpPacket } from '../../report/timeline/mentions.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
+import { isTcpPacket } from '../../run/mentions.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import {

@@ -3,9 +3,10 @@
  * `timeline` has only the causes of the failure.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { causesOf, type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
+import { type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
 import { eventKinds, operationOf, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
 import { failureTitle, formatCount, pluralize } from '../index.ts';
+import { causesOf } from '../timeline/causes.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
 

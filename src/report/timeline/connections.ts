@@ -4,9 +4,9 @@
  */
 import type { Message, NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
+import { entriesAbout, isSegment, isTcpPacket, messageFinder, type Segment, segmentOf } from '../../run/mentions.ts';
 import { packetOf, type TraceEntry } from '../../simulator/index.ts';
 import { type Delivery, isDelivery, messageOf } from './deliveries.ts';
-import { entriesAbout, isSegment, isTcpPacket, messageFinder, type Segment, segmentOf } from './mentions.ts';
 import type { TracedFailure } from './types.ts';
 
 /** The contiguous bytes that one side sends on a connection in one event. Retransmissions are no part of a write. */

@@ -3,8 +3,8 @@
  * faults.
  */
 import type { Message, MessageId } from '../../contract/index.ts';
+import { mentions } from '../../run/mentions.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
-import { mentions } from './mentions.ts';
 
 /** Descriptions of disk faults that return no error, by the names under which the simulator counts them. */
 const silentFaults = new Map([

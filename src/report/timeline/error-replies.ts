@@ -2,9 +2,10 @@
  * The errors with which servers answer the requests that carry a message. A reply is found by its place: it has the
  * next bytes on the request's TCP connection. With pipelining, it may belong to an earlier request.
  */
+
+import { entriesAbout, isSegment } from '../../run/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { connectionOf } from './connections.ts';
-import { entriesAbout, isSegment } from './mentions.ts';
 import { commandsOf, withoutRepetitions } from './message-lines.ts';
 import { type ErrorReplies, isMessageMissing, type TracedFailure } from './types.ts';
 

@@ -3,8 +3,8 @@
  * connection or received a message, for example because its database is not ready.
  */
 import type { NodeId } from '../../contract/index.ts';
+import { isSegment, messageFinder } from '../../run/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
-import { isSegment, messageFinder } from './mentions.ts';
 import type { Line, TracedFailure } from './types.ts';
 
 interface FailedStart {

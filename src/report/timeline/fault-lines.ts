@@ -1,29 +1,14 @@
 /** The lines of a failure's timeline that show faults, recoveries, and the commands of operators. */
 import type { NodeId } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
-import { type ClockChange, eventKinds, operationOf, type TraceEntry } from '../../simulator/index.ts';
+import { isTcpPacket } from '../../run/mentions.ts';
+import { eventKinds, isFault, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
 import type { Connections } from './connections.ts';
-import { isTcpPacket } from './mentions.ts';
 import { exitReasons } from './output-lines.ts';
 import { type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** Up to this many faults are all shown, even if they seem unrelated to the failure. */
 const fewFaults = 6;
-
-export function isFault({ what, name, detail }: TraceEntry): boolean {
-  // `down`: the packet is lost only because its receiver is down.
-  if (what === 'lost') return name !== 'down';
-  if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end';
-  if (what === 'disk') return detail === 'io' || detail === 'full';
-  if (what === 'clock') return !isClockRestored(detail);
-  if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
-  return eventKinds[what].fault !== undefined;
-}
-
-/** A drift of 0 is the normal rate. */
-function isClockRestored(change: ClockChange): boolean {
-  return change.what === 'unfreeze' || (change.what === 'drift' && change.byPpm === 0);
-}
 
 /** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */
 export function faultLines(
@@ -93,12 +78,6 @@ function isLostToOutage({ what, name }: TraceEntry): boolean {
 /** Whether the node learns that its peer has accepted its connection. */
 export function isTcpAccept({ what, detail }: TraceEntry): boolean {
   return what === 'receive' && detail.kind === 'syn-ack' && isTcpPacket(detail);
-}
-
-/** The two ends of the links, or the one node. */
-export function sidesOf({ what, node, detail }: TraceEntry): readonly (readonly NodeId[])[] {
-  const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey' || what === 'link-restored';
-  return isOfLinks ? [detail.from, detail.to] : [[node]];
 }
 
 function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): string {

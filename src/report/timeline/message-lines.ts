@@ -12,9 +12,11 @@ import {
 import { getOrCreate } from '../../contract/maps.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { firstReadNumber } from '../../run/final-read.ts';
+import { entriesAbout, mentions } from '../../run/mentions.ts';
 import {
   diskArgumentsOf,
   eventKinds,
+  isFault,
   isObservation,
   isPacketEntry,
   operationOf,
@@ -23,8 +25,6 @@ import {
   type TraceEntry,
 } from '../../simulator/index.ts';
 import { connectionOf } from './connections.ts';
-import { isFault } from './fault-lines.ts';
-import { entriesAbout, mentions } from './mentions.ts';
 import { type Line, nodesWithViolation, type TracedFailure } from './types.ts';
 
 /** The message is followed through this many servers, besides those that the finding names. */

@@ -2,8 +2,8 @@
 import type { NodeId } from '../../contract/index.ts';
 import { isRoutine, patternOf } from '../../programs/routine-output.ts';
 import { describeEvent } from '../../run/describe.ts';
+import { entriesAbout } from '../../run/mentions.ts';
 import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
-import { entriesAbout } from './mentions.ts';
 import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
 
 /** This many of the latest output lines of the involved processes are shown. */

@@ -4,9 +4,9 @@
  * to the affected client are shown.
  */
 import type { MessageId } from '../../contract/index.ts';
+import { entriesAbout, messageFinder, segmentOf } from '../../run/mentions.ts';
 import { diskArgumentsOf, type TraceEntry } from '../../simulator/index.ts';
 import { isDelivery, messageOf } from './deliveries.ts';
-import { entriesAbout, messageFinder, segmentOf } from './mentions.ts';
 import { commandOf } from './message-lines.ts';
 import { skippedPositionOf } from './skipped-position.ts';
 import { isMessageMissing, type Line, type TracedFailure } from './types.ts';

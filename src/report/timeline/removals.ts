@@ -3,8 +3,8 @@
  * the file, or a write over the message. A compressed or encrypted copy is not recognized as a copy.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
+import { entriesAbout, indexOfId } from '../../run/mentions.ts';
 import type { EntryOf, Simulator, TraceEntry } from '../../simulator/index.ts';
-import { entriesAbout, indexOfId } from './mentions.ts';
 import { outputAboutFile } from './output-lines.ts';
 import { isMessageMissing, type Line, type Removal, type TracedFailure } from './types.ts';
 

@@ -4,11 +4,11 @@
  */
 
 import type { NodeId } from '../../contract/index.ts';
+import { entriesAbout, isSegment } from '../../run/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { type Connections, type Exchange, opensStream, type Write } from './connections.ts';
 import { type Delivery, isDelivery, messageOf, positionOf } from './deliveries.ts';
 import { isTcpAccept } from './fault-lines.ts';
-import { entriesAbout, isSegment } from './mentions.ts';
 import { isMessageMissing, type Line, nodesWithViolation, type TracedFailure } from './types.ts';
 import { describeWrites } from './write-text.ts';
 

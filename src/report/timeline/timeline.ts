@@ -5,6 +5,7 @@
  */
 import { describeEvent } from '../../run/describe.ts';
 import { isEvent } from '../../run/event-list.ts';
+import { isTcpPacket, mentions } from '../../run/mentions.ts';
 import type { TimelineStep } from '../../run/result.ts';
 import { isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
 import { Connections, connectionOf, opensStream } from './connections.ts';
@@ -12,7 +13,6 @@ import { isDelivery } from './deliveries.ts';
 import { errorRepliesOf } from './error-replies.ts';
 import { foldFailedStarts } from './failed-starts.ts';
 import { faultLines, foldCrashLoops, foldFaults, isTcpAccept } from './fault-lines.ts';
-import { isTcpPacket, mentions } from './mentions.ts';
 import { messageLines, readLines, relatedMessageLines } from './message-lines.ts';
 import { latestOutput, workerOutputOnReceivingJob } from './output-lines.ts';
 import { overtakingLines } from './overtaking-lines.ts';

@@ -1,7 +1,7 @@
 /** Chooses which workers of a job queue a timeline shows, since any worker may take a job. */
 import { isLivenessProbe, type NodeId } from '../../contract/index.ts';
+import { entriesAbout } from '../../run/mentions.ts';
 import { isDelivery } from './deliveries.ts';
-import { entriesAbout } from './mentions.ts';
 import { type TracedFailure, waitsForWorker } from './types.ts';
 
 /** Workers are copies of one program, so more of them only make the timeline longer. */

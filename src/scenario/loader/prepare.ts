@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
 import { programSystem, SetupFailure } from '../../programs/index.ts';
+import { causesOf } from '../../report/timeline/causes.ts';
 import {
   knownNamesOf,
   protocolSystem,
@@ -284,12 +285,17 @@ export function asScenarioError(
   return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
-export type ExtraRunOptions = Pick<
-  RunOptions,
-  'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress' | 'onResult' | 'skipsTimeline'
->;
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress'> {
+  /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
+  readonly onResult?: ((result: RunResult) => void) | undefined;
+  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss`. */
+  readonly skipsTimeline?: boolean | undefined;
+}
 
-/** Runs a schedule. The result's notes name settings of the scenario that the protocol ignores. */
+/**
+ * Runs a schedule, and after a violation runs it again to find the causes. The result's notes name settings of the
+ * scenario that the protocol ignores.
+ */
 export function runPrepared(
   given: PreparedScenario,
   schedule: Schedule,
@@ -300,11 +306,13 @@ export function runPrepared(
   const { ignored, system } = prepared;
   const generatedScenario = prepared.isGenerated ? prepared.data : null;
   const unused = ignored.map((name) => `${system.name} ignores ${name}`);
-  const withNotes = (result: RunResult) => ({ ...result, generatedScenario, notes: [...result.notes, ...unused] });
-  const onResult = extraOptions.onResult && ((result: RunResult) => extraOptions.onResult?.(withNotes(result)));
-  return withNotes(
-    run({ ...runOptionsOf(prepared, schedule), ...extraOptions, onResult, stopwatch: () => performance.now() }),
-  );
+  const { onResult, skipsTimeline, ...hooks } = extraOptions;
+  const options = { ...runOptionsOf(prepared, schedule), ...hooks };
+  const startedMs = performance.now();
+  const ran = run(options);
+  const result = { ...ran, generatedScenario, notes: [...ran.notes, ...unused] };
+  onResult?.({ ...result, wallMs: performance.now() - startedMs });
+  return { ...result, ...(!skipsTimeline && causesOf(options, ran)), wallMs: performance.now() - startedMs };
 }
 
 /** Also returns the checkpoints of the digest. */

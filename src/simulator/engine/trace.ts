@@ -10,6 +10,7 @@ import type {
   Operation,
 } from '../../contract/index.ts';
 import type { ClockName } from '../nodes/clock.ts';
+import { eventKinds } from './events.ts';
 
 export type TraceEntry = Happening & {
   /** The number of the event, from 1. */
@@ -137,4 +138,25 @@ export function isObservation<Name extends ObservationName>(
 /** Whether a sync is complete and reported no error. It may still have lied, and made nothing durable. */
 export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
   return what === 'disk' && name === 'sync' && detail === undefined;
+}
+
+export function isFault({ what, name, detail }: TraceEntry): boolean {
+  // `down`: the packet is lost only because its receiver is down.
+  if (what === 'lost') return name !== 'down';
+  if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end';
+  if (what === 'disk') return detail === 'io' || detail === 'full';
+  if (what === 'clock') return !isClockRestored(detail);
+  if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);
+  return eventKinds[what].fault !== undefined;
+}
+
+/** A drift of 0 is the normal rate. */
+function isClockRestored(change: ClockChange): boolean {
+  return change.what === 'unfreeze' || (change.what === 'drift' && change.byPpm === 0);
+}
+
+/** The two ends of the links, or the one node. */
+export function sidesOf({ what, node, detail }: TraceEntry): readonly (readonly NodeId[])[] {
+  const isOfLinks = what === 'cut' || what === 'clog' || what === 'grey' || what === 'link-restored';
+  return isOfLinks ? [detail.from, detail.to] : [[node]];
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { causesOf } from '../../../src/report/timeline/causes.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -26,8 +27,12 @@ function timelineAfter(code: string): string {
     client: { run: './client.mjs', role: 'client', after: ['server'] },
   };
   const scenario = { programs, workload: { broadcasts: 1 }, operations: [], heal: { within: '2s' } };
-  const { result } = runAlone(temporaryFolder({ 'server.cjs': server, 'client.mjs': client }), '', { scenario });
-  return result.timeline.map(({ text }) => text).join('\n');
+  const { result, runOptions } = runAlone(temporaryFolder({ 'server.cjs': server, 'client.mjs': client }), '', {
+    scenario,
+  });
+  return causesOf(runOptions, result)
+    .timeline.map(({ text }) => text)
+    .join('\n');
 }
 
 describe('the timeline of a message that a program destroys', () => {

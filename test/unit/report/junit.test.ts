@@ -24,7 +24,7 @@ async function mistakesIn(contents: string): Promise<readonly string[]> {
 const hostile = 'a < b & "c" \'d\' ]]> <![CDATA[ <!-- \u0000\u0007\u001b[31m\u0085\ud800\ufffe\uffff 🎵\r\n\ttwo';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
-const told = recordedAt(failing, [`crash-leader ${hostile}`, 'drop #1']);
+const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
 const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 /**

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { makeMessage } from '../../../src/contract/index.ts';
-import { mentions } from '../../../src/report/timeline/mentions.ts';
 import { timelineOf } from '../../../src/report/timeline/timeline.ts';
 import type { TimelineFinding, TracedFailure } from '../../../src/report/timeline/types.ts';
 import { firstReadNumber } from '../../../src/run/final-read.ts';
+import { mentions } from '../../../src/run/mentions.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
 /** Unless stated, each entry is an event of q1 that the previous one caused. The finding is in the last event. */

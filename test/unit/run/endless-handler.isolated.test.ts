@@ -1,8 +1,14 @@
 import { expect, it, vi } from 'vitest';
 import type { Topology } from '../../../src/contract/index.ts';
-import { protocolSystem, run } from '../../../src/run/index.ts';
+import { causesOf } from '../../../src/report/timeline/causes.ts';
+import { protocolSystem, type RunOptions, run } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
+
+function explained(options: RunOptions) {
+  const result = run(options);
+  return { ...result, ...causesOf(options, result) };
+}
 
 /** The latest time limit. */
 const limit = vi.hoisted(() => ({ ms: 0 }));
@@ -29,7 +35,7 @@ it('explains an endless handler with a shorter limit for handlers, and the same 
     layout: (topology: Topology) =>
       limit.ms < 5_000 ? forever() : protocol.layout(topology).map((node) => ({ ...node, boot: forever })),
   };
-  const { violations, timeline } = run({ scenario, system: protocolSystem(slow), schedule: scheduleOfSeed('1') });
+  const { violations, timeline } = explained({ scenario, system: protocolSystem(slow), schedule: scheduleOfSeed('1') });
   expect(violations).toMatchObject([{ property: 'contract', check: 'limit-exceeded', event: 1 }]);
   expect(timeline.at(-1)).toMatchObject({ event: 1, text: violations[0]!.description });
 });
@@ -44,7 +50,7 @@ it('explains it with the full limit if the shorter one ends an earlier handler',
           boot: (host: never) => (index === 0 && limit.ms >= 5_000 ? node.boot(host) : forever()),
         }) as typeof node,
     );
-  const { violations, timeline } = run({
+  const { violations, timeline } = explained({
     scenario,
     system: protocolSystem({ ...protocol, layout }),
     schedule: scheduleOfSeed('1'),

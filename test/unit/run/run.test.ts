@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { causesOf, runWithDetails } from '../../../src/run/index.ts';
+import { causesOf } from '../../../src/report/timeline/causes.ts';
+import { runWithDetails } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';

@@ -4,7 +4,7 @@
  */
 import type { MessageId, NodeId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
-import { isSegment, messageFinder } from '../../../report/timeline/mentions.ts';
+import { isSegment, messageFinder } from '../../../run/mentions.ts';
 import type { TraceEntry } from '../../../simulator/index.ts';
 import type { Schedule, ScheduledOperation } from '../../../simulator/random/index.ts';
 

@@ -4,9 +4,8 @@
  */
 import type { MessageId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
-import { isDelivery } from '../../../report/timeline/deliveries.ts';
 import type { RunResult } from '../../../run/index.ts';
-import type { TraceEntry } from '../../../simulator/index.ts';
+import { isObservation, type TraceEntry } from '../../../simulator/index.ts';
 import { isBurst, isBurstMessage, operationName, type ScheduleElement } from '../elements.ts';
 import type { FailingCandidate, Trace } from '../trials.ts';
 import type { Departures } from './departures.ts';
@@ -114,7 +113,7 @@ function lastProgressUs({ stuck }: RunResult, { entries, execution }: Trace): nu
     node?.spec.role === 'client' && stuck?.nodes.includes(node.name) ? node.id : [],
   );
   const isAffected = ({ node }: TraceEntry) => stuckClients.length === 0 || stuckClients.includes(node);
-  return entries.findLast((entry) => isDelivery(entry) && isAffected(entry))?.atUs ?? 0;
+  return entries.findLast((entry) => isObservation(entry, 'delivered') && isAffected(entry))?.atUs ?? 0;
 }
 
 /** By the name of the element that sends the message. */

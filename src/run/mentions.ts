@@ -2,8 +2,8 @@
  * Finds a message by its id in packets, files, and observations. Masked WebSocket frames are unmasked first. A message
  * in compressed or encrypted bytes is not found.
  */
-import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
-import { diskArgumentsOf, packetOf, type TraceEntry } from '../../simulator/index.ts';
+import type { AnyPacket, Message, MessageId } from '../contract/index.ts';
+import { diskArgumentsOf, packetOf, type TraceEntry } from '../simulator/index.ts';
 
 /** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
 const restOfId = String.raw`[\w~+-]|\.\d`;
