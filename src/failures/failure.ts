@@ -7,6 +7,7 @@ import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role } from '../contract/index.ts';
 import { runWithCausalTrace } from '../report/timeline/causes.ts';
 import {
+  brokenRuleOf,
   type FailureReport,
   failureReportOf,
   type RunOptions,
@@ -36,6 +37,8 @@ export interface FailureViolation extends Omit<Finding, 'nodes'> {
   readonly event: number;
   readonly atUs: number;
   readonly nodes: readonly string[];
+  /** The role of the first node, or the program that it runs as a server. */
+  readonly role?: string;
 }
 
 export interface Failure {
@@ -128,7 +131,7 @@ function failureOfRun(
   toolVersion: string,
   { result, execution }: ReturnType<typeof runWithDetails>,
 ): Failure | undefined {
-  const violation = violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
+  const violation = violationOf(result, execution.simulator);
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder } = prepared;
   const binaries = prepared.binaries();
@@ -205,15 +208,14 @@ export function failureOfSeed(
 }
 
 /** Undefined if the run did not fail. */
-export function violationOf(result: RunResult, nameOf: (id: number) => string): FailureViolation | undefined {
+export function violationOf(result: RunResult, simulator: Simulator): FailureViolation | undefined {
   const signature = signatureOf(result);
   if (signature === undefined) return undefined;
   const [first] = result.violations;
   if (first === undefined) {
-    const [property = 'stuck'] = signature.split('/');
     const { reason, events, virtualUs } = result;
     return {
-      property,
+      property: brokenRuleOf(result).property,
       signature,
       kind: 'stuck',
       description: reason ?? result.verdict,
@@ -237,6 +239,8 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
     where,
     error,
   } = first;
+  const spec = simulator.nodes[nodes[0] ?? 0]?.spec;
+  const role = spec?.role === 'server' ? spec.program.name : spec?.role;
   return {
     property,
     signature,
@@ -244,7 +248,8 @@ export function violationOf(result: RunResult, nameOf: (id: number) => string): 
     description,
     event,
     atUs,
-    nodes: nodes.map(nameOf),
+    nodes: nodes.map((id) => simulator.nodes[id]?.name ?? 'environment'),
+    ...(role !== undefined && { role }),
     ...(room !== undefined && { room }),
     ...(position !== undefined && { position }),
     ...(messageId !== undefined && { messageId }),
@@ -275,6 +280,8 @@ export interface CounterexampleElement {
   readonly kind: 'fault' | 'operation' | 'random';
   /** For example `c2 is asked to broadcast c2-1 in general`. */
   readonly description: string;
+  /** Set for an operation that sends a message. */
+  readonly isMessage?: true;
   /** The result of the run without this element: a verdict or another signature. Undefined if it was not tried. */
   readonly resultWithout?: string;
 }

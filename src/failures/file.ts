@@ -67,6 +67,7 @@ const violationSchema = z.strictObject({
   event: countSchema,
   atUs: countSchema,
   nodes: z.array(z.string()),
+  role: z.string().optional().describe('the role of the first node, or the program that it runs as a server'),
   room: z.string().optional(),
   position: countSchema.optional().describe('the sequence number of the message in its room'),
   messageId: z.string().optional().describe('the message that the finding is about'),
@@ -81,6 +82,7 @@ const counterexampleSchema = z.strictObject({
     z.strictObject({
       kind: z.enum(['fault', 'operation', 'random']),
       description: z.string(),
+      isMessage: z.literal(true).optional(),
       resultWithout: z.string().optional(),
     }),
   ),

@@ -82,9 +82,8 @@ export function replay(
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const names = execution.simulator.nodes.map((node) => node?.name ?? 'environment');
   const reordered = withViolationFirst(result, failure.violation.signature);
-  const violation = violationOf(reordered, (id) => names[id] ?? 'environment');
+  const violation = violationOf(reordered, execution.simulator);
   const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;

@@ -84,7 +84,7 @@ export class ProgramDiagnosis implements Diagnosis {
     const { name, status } = this.#nodes[node - 1]!;
     const isWrongSender = isListedSender && !status.handledRequests.has('broadcast');
     return {
-      message: name === status.name ? description : description.replace(name, `${name} (program ${status.name})`),
+      message: name === status.name ? description : `program ${status.name}: ${description}`,
       path: isWrongSender ? ['workload', 'senders'] : ['programs', status.name],
     };
   }
@@ -97,7 +97,7 @@ export class ProgramDiagnosis implements Diagnosis {
     );
     const clients = this.#nodes
       .filter(({ isClient }) => isClient)
-      .map(({ name, status }) => ({ client: name, program: status.name }));
+      .map(({ id, name, status }) => ({ node: id, client: name, program: status.name }));
     return {
       warnings: [...unknownHostsOf(programs), ...new Set(warnings)],
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],

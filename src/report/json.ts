@@ -44,10 +44,12 @@ function runJson(result: RunResult): Report['runs'][number] {
   return {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
-    ...(clientPrograms.length > 0 && { clientPrograms: [...clientPrograms] }),
+    ...(clientPrograms.length > 0 && {
+      clientPrograms: clientPrograms.map(({ client, program }) => ({ client, program })),
+    }),
     violation,
     otherViolations,
-    timeline: result.timeline.map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: result.timeline.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
     sometimes: Object.fromEntries([...result.sometimes].sort()),

@@ -76,8 +76,9 @@ export function survivalNotes(survival: Survival, outFolder: string): readonly s
 }
 
 function weakerGuaranteesNote({ rows, claims }: NonNullable<Survival['weaker']>): string {
-  const condition = claims.some((claim) => claim.includes('order')) ? ' and no client resumes after its last id' : '';
-  return `${rows.join(', ')}: if this is by design${condition}, claim ${claims.join(' and ')}, and explore again`;
+  const condition = claims.order === undefined ? '' : ' and no client resumes after its last id';
+  const settings = Object.entries(claims).map(([key, value]) => `\`${key}: ${value}\``);
+  return `${rows.join(', ')}: if this is by design${condition}, claim ${settings.join(' and ')}, and explore again`;
 }
 
 /**

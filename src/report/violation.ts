@@ -25,18 +25,10 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
 }
 
 /** `c1 and c2 run the program client; c4 runs the program worker`, for the clients that the report names. */
-function clientLegend(
-  { clientPrograms, violations, reason, timeline, stuck }: FailureReport,
-  colors: Colors,
-): string[] {
-  const texts = [
-    reason,
-    ...violations.map(({ description }) => description),
-    ...timeline.map(({ text }) => text),
-    ...(stuck?.output ?? []).map(({ node }) => node),
-  ];
-  const names = new Set(texts.join(' ').match(/\bc\d+\b/g));
-  const named = clientPrograms.filter(({ client }) => names.has(client));
+function clientLegend({ clientPrograms, violations, timeline, stuck }: FailureReport, colors: Colors): string[] {
+  const ids = new Set([...violations, ...timeline].flatMap(({ nodes = [] }) => nodes));
+  const names = new Set([...(stuck?.nodes ?? []), ...(stuck?.output ?? []).map(({ node }) => node)]);
+  const named = clientPrograms.filter(({ node, client }) => ids.has(node) || names.has(client));
   const parts = [...new Set(named.map(({ program }) => program))].map((name) => {
     const clients = named.filter(({ program }) => program === name).map(({ client }) => client);
     return `${joinWords(clients)} ${clients.length === 1 ? 'runs' : 'run'} the program ${name}`;
@@ -110,7 +102,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
   const others = elements.filter(({ kind }) => kind !== 'random');
   const listed = isMinimal || elements.length - others.length === 1 ? elements : others;
   // The same holds for messages, and the timeline shows those that matter.
-  const messages = listed.filter(({ description }) => description.includes(' is asked to broadcast '));
+  const messages = listed.filter(({ isMessage }) => isMessage);
   const counted = isMinimal || messages.length <= maxUnprovenMessages ? [] : messages;
   const elementLines = listed
     .filter((element) => !counted.includes(element))

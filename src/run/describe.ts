@@ -33,11 +33,10 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'lost':
       return describeLoss(entry, node, other);
     case 'timer':
-      return `${node}: timer ${entry.name} fires`;
     case 'disk':
-      return describeDiskOperation(entry, node);
+      return `${node}: ${describeAtNode(entry, nameOf)}`;
     case 'operation':
-      return `${node} is asked to ${describeOperation(entry.detail)}`;
+      return `${node} is ${describeAtNode(entry, nameOf)}`;
     case 'boot':
       return `${node} boots`;
     case 'crash':
@@ -77,14 +76,30 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'violation':
       return entry.detail.description;
     case 'observe':
-      if (entry.name === 'printed') return `${node} prints: ${firstLine(entry.detail[0])}`;
-      return `${node} reports ${entry.name}${describeReport(entry, nameOf)}`;
+      return `${node} ${entry.name === 'printed' ? '' : 'reports '}${describeAtNode(entry, nameOf)}`;
   }
 }
 
-function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<'disk'>, node: string): string {
+/** For a reader who knows the node: the frequent kinds of entries are described without it. */
+export function describeAtNode(entry: TraceEntry, nameOf: NameOf): string {
+  switch (entry.what) {
+    case 'timer':
+      return `timer ${entry.name} fires`;
+    case 'disk':
+      return describeDiskOperation(entry);
+    case 'operation':
+      return `asked to ${describeOperation(entry.detail)}`;
+    case 'observe':
+      if (entry.name === 'printed') return `prints: ${firstLine(entry.detail[0])}`;
+      return `${entry.name}${describeReport(entry, nameOf)}`;
+    default:
+      return describeEvent(entry, nameOf);
+  }
+}
+
+function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<'disk'>): string {
   const operation = file === undefined ? name : `${name} of ${file}`;
-  return `${node}: the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
+  return `the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
 }
 
 function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string): string {

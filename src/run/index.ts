@@ -1,7 +1,7 @@
 /** Runs a scenario to its verdict, and evaluates batches of runs. */
 
 export { topologyOf } from './config.ts';
-export { describeEvent, type NameOf } from './describe.ts';
+export { describeAtNode, describeEvent, type NameOf } from './describe.ts';
 export {
   type Batch,
   type BatchDimension,
@@ -17,6 +17,7 @@ export { materialize, materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
 export { protocolSystem } from './protocol-system.ts';
 export {
+  brokenRuleOf,
   type CopiesBeforeLoss,
   type FailureReport,
   failureReportOf,

@@ -69,12 +69,22 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
   for (const { what, detail } of entries) {
     if (what === 'operation' && detail.kind === 'broadcast') messages.set(detail.message.id, detail.message);
   }
-  const ids = Array.from(messages.keys(), (id) => id.replace(/[^\w-]/g, '\\$&'));
-  const anyId = new RegExp(`(?:${ids.join('|')})(?!${restOfId})`, 'g');
-  return (bytes) =>
-    [bytes, ...maskedPayloads(bytes)]
-      .flatMap((each) => Buffer.from(each).toString('latin1').match(anyId) ?? [])
-      .flatMap((id) => messages.get(id) ?? []);
+  const idsIn = idFinder(messages.keys());
+  return (bytes) => idsIn(bytes).flatMap((id) => messages.get(id) ?? []);
+}
+
+/** Returns a function that lists which of these ids occur in the strings and bytes of a value, in order. */
+export function idFinder(ids: Iterable<MessageId>): (value: unknown) => readonly MessageId[] {
+  const escaped = Array.from(ids, (id) => id.replace(/[^\w-]/g, '\\$&'));
+  if (escaped.length === 0) return () => [];
+  const anyId = new RegExp(`(?:${escaped.join('|')})(?!${restOfId})`, 'g');
+  const idsIn = (value: unknown): readonly MessageId[] => {
+    if (typeof value === 'string') return value.match(anyId) ?? [];
+    if (typeof value !== 'object' || value === null) return [];
+    if (!(value instanceof Uint8Array)) return Object.values(value).flatMap(idsIn);
+    return [value, ...maskedPayloads(value)].flatMap((bytes) => idsIn(Buffer.from(bytes).toString('latin1')));
+  };
+  return idsIn;
 }
 
 function contains(bytes: Uint8Array, messageId: MessageId): boolean {

@@ -1,6 +1,6 @@
 /** The result of a run as plain data. */
 import type { MessageCounts, Persistence } from '../checker/index.ts';
-import type { Guarantees, MessageId, Violation } from '../contract/index.ts';
+import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { NodeOutput, RootCause } from '../simulator/index.ts';
 
 /** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
@@ -46,6 +46,8 @@ export interface TimelineStep {
   readonly mark: 'fault' | 'violation' | undefined;
   /** The event in low-level terms: packets, timers and disk operations. */
   readonly detail?: string;
+  /** The node of the event, and the other end of its packet. */
+  readonly nodes?: readonly NodeId[];
 }
 
 /** The state of a message on one replica. */
@@ -157,7 +159,7 @@ export interface RunResult {
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** The program that each client runs. Empty unless the run has failed and has several client programs. */
-  readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
+  readonly clientPrograms: readonly { readonly node: NodeId; readonly client: string; readonly program: string }[];
   /** The guarantee (`property`) and its check that a stuck run left undecided. Counts as not met. */
   readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */
@@ -264,14 +266,13 @@ function upperEdgeOf(bucket: number): number {
  * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, or `stuck/bound` if a limit ended the run.
  * Undefined for a run that did not fail.
  */
-export function signatureOf({
-  verdict,
-  violations,
-  undecidedCheck,
-}: Pick<RunResult, 'verdict' | 'violations' | 'undecidedCheck'>): string | undefined {
-  const [violation = undecidedCheck] = violations;
-  if (verdict === 'violated' || verdict === 'stuck') {
-    return violation === null ? 'stuck/bound' : `${violation.property}/${violation.check}`;
-  }
-  return undefined;
+export function signatureOf(result: Pick<RunResult, 'verdict' | 'violations' | 'undecidedCheck'>): string | undefined {
+  if (result.verdict !== 'violated' && result.verdict !== 'stuck') return undefined;
+  const { property, check } = brokenRuleOf(result);
+  return `${property}/${check}`;
+}
+
+/** The two parts of a failed run's signature. */
+export function brokenRuleOf({ violations, undecidedCheck }: Pick<RunResult, 'violations' | 'undecidedCheck'>) {
+  return violations[0] ?? undecidedCheck ?? { property: 'stuck', check: 'bound' };
 }

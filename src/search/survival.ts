@@ -147,7 +147,9 @@ export interface Survival {
   /** The vacuous runs, by the row in which they would count. */
   readonly vacuous: readonly { readonly faults: string; readonly seeds: readonly string[] }[];
   /** Weaker guarantees that tolerate every finding of some rows. */
-  readonly weaker: { readonly claims: readonly string[]; readonly rows: readonly string[] } | undefined;
+  readonly weaker:
+    | { readonly claims: Partial<Pick<Guarantees, 'delivery' | 'order'>>; readonly rows: readonly string[] }
+    | undefined;
 }
 
 /** The parts of a `FoundFailure` that the notes of the table need. */
@@ -275,9 +277,9 @@ function weakerGuarantees(claimed: Guarantees, rows: readonly SurvivalRow[]): Su
     ['duplicated', 'not-delivered'].includes(kind);
   const isOrderNeeded = has('out-of-order') && rows.some(({ findings }) => findings.some(mayFollowFromOrder));
   if (tolerable.length === 0 || isOrderNeeded) return undefined;
-  const claims = [
-    ...(has('duplicated') ? ['`delivery: at-least-once`'] : []),
-    ...(has('out-of-order') ? [`\`order: ${claimed.order === 'total' ? 'per-sender' : 'none'}\``] : []),
-  ];
+  const claims: NonNullable<Survival['weaker']>['claims'] = {
+    ...(has('duplicated') && { delivery: 'at-least-once' }),
+    ...(has('out-of-order') && { order: claimed.order === 'total' ? 'per-sender' : 'none' }),
+  };
   return { claims, rows: tolerable.map(({ faults }) => faults) };
 }

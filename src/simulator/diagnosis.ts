@@ -46,7 +46,7 @@ export interface Remarks {
   /** The distinct errors with which programs have crashed by themselves, and were restarted. */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
   /** The program of each client. Empty unless they differ. */
-  readonly clientPrograms: readonly { readonly client: string; readonly program: string }[];
+  readonly clientPrograms: readonly { readonly node: NodeId; readonly client: string; readonly program: string }[];
 }
 
 /** For code that neither prints nor exits. Its errors are contract violations, which name their own cause. */

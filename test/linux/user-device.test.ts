@@ -42,7 +42,7 @@ describeLinux('/dev/tutti', ['node'], () => {
     ['{"type": "delivered", "text": "x"}', 'room: '],
     ['{"type": "listens", "kind": "brodcast"}', 'kind: '],
   ])('rejects %s', (line, mistake) => {
-    const message = `c1 (program client) writes ${line} to /dev/tutti, which is no report: ${mistake}`;
+    const message = `program client: c1 writes ${line} to /dev/tutti, which is no report: ${mistake}`;
     expect(() => runScript(`echo '${line}'`)).toThrow(message);
   });
 

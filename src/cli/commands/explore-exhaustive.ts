@@ -13,7 +13,7 @@ import {
   exhaustiveText,
   pluralize,
 } from '../../report/index.ts';
-import { SetupError } from '../../run/index.ts';
+import { brokenRuleOf, SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { asScenarioError, type PreparedScenario } from '../../scenario/loader/prepare.ts';
 import { ignoredSections } from '../../search/exhaustive/deviations.ts';
@@ -122,11 +122,12 @@ export async function exploreExhaustively(
 /** Writes a file for each failure, and replays it for the report. */
 function saveFailures({ found }: SearchResult, protocol: string, output: OutputFolder): ExhaustiveReport['found'] {
   return found.map(({ failure, prepared }) => {
+    const replayed = replay(failure, prepared);
     // These runs have no seed, so the file is named after the violated check.
-    const [, check = ''] = failure.violation.signature.split('/');
+    const { check } = brokenRuleOf(replayed.result);
     const name = availableFileName(output.path, failureFileName(failure, protocol, { seed: check }), failure);
     output.write(name, failureText(failure));
-    return { replay: replay(failure, prepared), file: output.pathOf(name) };
+    return { replay: replayed, file: output.pathOf(name) };
   });
 }
 

@@ -158,6 +158,6 @@ function replayJson(
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
     copiesBeforeLoss,
-    timeline: (listing?.steps ?? timeline).map(({ mark, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: (listing?.steps ?? timeline).map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),
   };
 }

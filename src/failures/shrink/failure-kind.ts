@@ -9,8 +9,7 @@ import type { FailureViolation } from '../failure.ts';
 
 /** Equal for failures of one kind. */
 export function kindOfFailure(violation: FailureViolation): string {
-  const { signature, kind: symptom, nodes, related, where, error = '' } = violation;
-  const role = nodes[0]?.replace(/\d+/g, '');
+  const { signature, kind: symptom, role, related, where, error = '' } = violation;
   // A client that skips a message has another bug than a client that gets nothing more. `related` is the message
   // that it got instead.
   const isSkip = symptom === 'not-delivered' && related !== undefined;

@@ -368,11 +368,16 @@ function toFailure(
   const describe = describeElements(failing);
   const all = elementsOf(schedule);
   const elements = (isMinimal ? all : summarize(all)).map((element): CounterexampleElement => {
-    const { kind, name } = element;
+    const { kind, category, name } = element;
     const verdict = isMinimal
       ? trials.verdict({ prepared, schedule: withoutElements(schedule, new Set([name])) })
       : undefined;
-    return { kind, description: describe(element), ...(verdict !== undefined && { resultWithout: verdict }) };
+    return {
+      kind,
+      description: describe(element),
+      ...(category === 'broadcast' && { isMessage: true }),
+      ...(verdict !== undefined && { resultWithout: verdict }),
+    };
   });
   // `handlerMs` is the short time limit of `withShortTimeLimit`.
   const { handlerMs: _, ...withOwnTimeLimit } = prepared;

@@ -174,18 +174,23 @@ function topologyPlanOf(shrinker: Shrinker): TopologyPlan {
 }
 
 /** The clients and rooms of the operations, and the violation's room. A recreated room counts as the original. */
-function usedBy({ failing: { schedule, result } }: Shrinker) {
+function usedBy({ failing: { prepared, schedule, result } }: Shrinker) {
+  const numbers = clientNumbersByName(prepared);
   const clients = new Set<number>();
   const rooms = new Set<string>();
   for (const { node, operation } of schedule.operations ?? []) {
-    const [, number] = /^c(\d+)$/.exec(node) ?? [];
-    if (number !== undefined) clients.add(Number(number));
+    const number = numbers.get(node);
+    if (number !== undefined) clients.add(number);
     if ('room' in operation) rooms.add(nameOfRoom(operation.room));
     // An operator's command to a node may name rooms in its arguments.
     if (operation.kind === 'command') for (const value of Object.values(operation.arguments)) rooms.add(String(value));
   }
   for (const { room } of result.violations) if (room !== undefined) rooms.add(nameOfRoom(room));
   return { clients, rooms };
+}
+
+function clientNumbersByName({ scenario }: PreparedScenario): ReadonlyMap<string, number> {
+  return new Map(Array.from({ length: scenario.topology.clients }, (_, index) => [`c${index + 1}`, index + 1]));
 }
 
 function withoutRoom(shrinker: Shrinker, removed: string): readonly RoomSpec[] {
@@ -209,7 +214,8 @@ function tryTopology(
   const smaller: PreparedScenario | undefined = prepareWith(prepared, { ...prepared.data, topology });
   if (smaller === undefined) return false;
   const { clients } = smaller.scenario.topology;
-  const exists = (node: string) => !/^c\d+$/.test(node) || Number(node.slice(1)) <= clients;
+  const numbers = clientNumbersByName(prepared);
+  const exists = (node: string) => (numbers.get(node) ?? 0) <= clients;
   const operations = schedule.operations?.filter(({ node }) => exists(node));
   return shrinker.tryCandidate({ prepared: smaller, schedule: { ...schedule, ...(operations && { operations }) } });
 }

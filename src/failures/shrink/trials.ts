@@ -299,7 +299,7 @@ function executeCandidate(
 }
 
 function violationOfTrial({ result, execution, isCutShort }: TrialRun): FailureViolation | undefined {
-  return isCutShort ? undefined : violationOf(result, (id) => execution.simulator.nodes[id]?.name ?? 'environment');
+  return isCutShort ? undefined : violationOf(result, execution.simulator);
 }
 
 function patternMatchesOf({ simulator }: Execution): FailingCandidate['patternMatches'] {

@@ -64,7 +64,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
   if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
-  throw new SetupFailure(program, violation?.description.replace(`${processSpec.hostName} `, '') ?? end, output);
+  throw new SetupFailure(program, violation === undefined ? end : `fails: ${violation.description}`, output);
 }
 
 /** Runs until the program exits, or until a contract violation, such as an unsupported system call. */

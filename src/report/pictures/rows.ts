@@ -3,8 +3,16 @@
  * Timers and packets without any effect are marked `routine`, so that a viewer can hide them.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
-import { eventKinds, isPacketEntry, operationOf, type PacketEntry, type TraceEntry } from '../../simulator/index.ts';
+import { describeAtNode, describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
+import { idFinder } from '../../run/mentions.ts';
+import {
+  diskArgumentsOf,
+  eventKinds,
+  isPacketEntry,
+  operationOf,
+  type PacketEntry,
+  type TraceEntry,
+} from '../../simulator/index.ts';
 import { shorten } from './diagram.ts';
 import type { Row } from './diagram-data.ts';
 
@@ -23,14 +31,9 @@ type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
 
 const maxContentLength = 1_500;
 
-/**
- * Words that may be ids of messages: generated (`c1-7`), listed in the scenario (`c1-s7`), sent in a burst (`c1-b7`),
- * or a probe (`probe-…`). Only the ids that the run has sent count.
- */
-const idCandidates = /probe-[\w~+-]+(?:\.\d+)?|c\d+-[a-z]?\d+/g;
-
 export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
   const { columns, nameOf, timeline } = context;
+  const idsIn = idFinder(context.messageIds);
   const rows: DraftRow[] = [];
   const rowOfEvent = new Map<number, number>();
   const stepTexts = new Map(timeline.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
@@ -54,8 +57,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
     const step = stepTexts.get(`${event} ${description}`);
-    const words = new Set(`${step ?? ''} ${content}`.match(idCandidates));
-    const messageIds = [...words].filter((word) => context.messageIds.has(word));
+    const messageIds = [...new Set(idsIn([entry.detail, diskArgumentsOf(entry)]))];
     const isPacket = isPacketEntry(entry);
     const isTimer = what === 'timer';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
@@ -67,9 +69,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
         `${cause} ${describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf)}`,
       );
     const unsynced = what === 'power-loss' ? `; ${context.unsynced.get(event)}` : '';
-    const label = isPacket
-      ? packetLabel(entry, kind, messageIds)
-      : withoutNodeName(step ?? description + unsynced, nameOf(node));
+    const label = isPacket ? packetLabel(entry, kind, messageIds) : (step ?? describeAtNode(entry, nameOf) + unsynced);
     // Kinds with the `number` -1, such as a packet loss, are not events: they happen while an event is handled.
     if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
     rows.push({
@@ -120,12 +120,6 @@ function packetLabel(
     typeof packet.summary === 'string' && messageIds.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
   if (what === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
   return kind === 'packet' ? label : `${kind}: ${label}`;
-}
-
-/** The column already names the node. */
-function withoutNodeName(description: string, node: string): string {
-  const separator = [' reports ', ' is ', ': ', ' '].find((words) => description.startsWith(node + words));
-  return separator === undefined ? description : description.slice(node.length + separator.length);
 }
 
 /** As JSON. Bytes are shown as text, with a dot for each one that cannot be printed. */

@@ -83,7 +83,8 @@ export function timelineOf(given: TracedFailure): readonly TimelineStep[] {
     const mark = entry === last ? 'violation' : role === 'fault' ? role : undefined;
     const skips = entry === last && isMessageMissing(failure) && name === 'delivered' && finding.related !== undefined;
     const lack = skips ? `, a later message, without having got ${finding.messageId}` : '';
-    return { atUs, event, text: text + lack + suffixes[nth], mark, detail: describeEvent(entry, nameOf) };
+    const nodes = [entry.node, entry.other].filter((node) => node !== 0);
+    return { atUs, event, text: text + lack + suffixes[nth], mark, detail: describeEvent(entry, nameOf), nodes };
   });
   if (last !== undefined) return steps;
   return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(failure), mark: 'violation' }];

@@ -2,6 +2,7 @@
  * Loads a user's own protocol in place of a built-in one. The scenario names its file, relative to the scenario's
  * folder: `protocol: ./my-protocol.ts`.
  */
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { errorAt, InputError } from '../errors.ts';
 import { readSource, SourceDocument } from '../source.ts';
@@ -45,13 +46,11 @@ export function loadOwnProtocol(input: ScenarioInput): OwnProtocol {
   const own = findOwnProtocol(input);
   if (own === undefined) return { input, chosen: undefined };
   const { path, from, to, location } = own;
-  try {
-    const chosen = chooseProtocol(path);
-    const { text } = input;
-    return { input: { ...input, text: text.slice(0, from) + chosen.protocol.name + text.slice(to) }, chosen };
-  } catch (error) {
-    if (!(error instanceof InputError) || !/there is no such file/.test(error.message)) throw error;
+  if (!existsSync(path)) {
     const message = `there is no protocol file ${path}`;
     throw new InputError([errorAt(location, message, "give its path from the scenario's folder")]);
   }
+  const chosen = chooseProtocol(path);
+  const { text } = input;
+  return { input: { ...input, text: text.slice(0, from) + chosen.protocol.name + text.slice(to) }, chosen };
 }

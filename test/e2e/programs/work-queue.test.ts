@@ -26,8 +26,8 @@ ${last}
 
 describe('a mistake in the setup', () => {
   it.each([
-    [{ workerRole: 'server' }, /queue.yaml:3:11: worker\d \(program worker\) reports .*; add `role: client`/],
-    [{ sender: 'c3' }, /queue.yaml:8:51: c3 \(program worker\) has no listener that sends .*`workload.senders`/],
+    [{ workerRole: 'server' }, /queue.yaml:3:11: program worker: worker\d reports .*; add `role: client`/],
+    [{ sender: 'c3' }, /queue.yaml:8:51: program worker: c3 has no listener that sends .*`workload.senders`/],
   ])('ends an exploration with one error, and no finding: %j', async (mistake, error) => {
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(temporaryFolder(), 'failures');

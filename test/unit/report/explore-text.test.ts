@@ -81,6 +81,7 @@ describe('an exploration as text', () => {
     const sends = [1, 2, 3, 4].map((nth) => ({
       kind: 'operation' as const,
       description: `c1 is asked to broadcast c1-${nth} in general (1s)`,
+      isMessage: true as const,
     }));
     const counterexample = {
       elements: [{ kind: 'fault' as const, description: 'r1 crashes' }, ...sends],

@@ -83,7 +83,7 @@ describe('the table', () => {
   it('advises a weaker order only if no client got a message twice or missed one, as a cursor would cause', () => {
     const claimsOf = (kind: FindingKind | undefined) =>
       tableOf(explore(8, (classes) => (classes.includes('crashes') ? kind : 'out-of-order'))).weaker?.claims;
-    expect(claimsOf(undefined)).toEqual(['`order: per-sender`']);
+    expect(claimsOf(undefined)).toEqual({ order: 'per-sender' });
     expect(claimsOf('duplicated')).toBeUndefined();
     expect(claimsOf('not-delivered')).toBeUndefined();
   });
@@ -132,7 +132,10 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
       return { testCase: 0, seedIndex, result, selfCheck: undefined };
     });
     const ran = runs.find(({ result }) => result.seed === seed)!;
-    const { failure, ...rest } = recordedAt(ran, left);
+    const { failure, ...rest } = recordedAt(
+      ran,
+      left?.map((name) => `${name}-db #1`),
+    );
     const recorded = {
       ...rest,
       failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },

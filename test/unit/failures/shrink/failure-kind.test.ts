@@ -9,6 +9,7 @@ const threw: FailureViolation = {
   event: 1,
   atUs: 1,
   nodes: ['s1r2'],
+  role: 'replica',
   error: 'Error: entries 4, 5 and c1-7 are gone',
   where: 'log.ts:12:5',
 };
@@ -21,7 +22,7 @@ it('is the same for other nodes, numbers, messages and descriptions', () => {
 it.each<Partial<FailureViolation>>([
   { error: 'Error: no term 4' },
   { where: 'log.ts:9:5' },
-  { nodes: ['c1'] },
+  { role: 'client' },
   { kind: 'lost' },
 ])('differs with %o', (change) => {
   expect(kindOfFailure({ ...threw, ...change })).not.toBe(kindOfFailure(threw));
