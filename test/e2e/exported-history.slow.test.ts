@@ -19,7 +19,7 @@ const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>
 });
 
 /** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
-const needPositions = ['read-without-no-op', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
+const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
 
 const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
 
