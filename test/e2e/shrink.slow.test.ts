@@ -15,7 +15,12 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
   // As it is found there, which takes a minute; it is not run again.
   const { failure } = failing(forgets, '1');
   const { related: _, ...overwritten } = failure.violation;
-  const kind = { signature: 'all-or-nothing/undelivered', kind: 'not-delivered', nodes: ['c1'] } as const;
+  const kind = {
+    signature: 'all-or-nothing/undelivered',
+    kind: 'not-delivered',
+    nodes: ['c1'],
+    role: 'client',
+  } as const;
   const violation = { ...overwritten, ...kind, event: 5_000_000 };
   const small = shrink(prepared, { ...failure, schedule: scheduleOfSeed('1'), violation }) as Failure;
   expect(small.violation.signature).toBe(violation.signature);

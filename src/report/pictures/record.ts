@@ -40,7 +40,8 @@ export function recordDiagram(
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
   const { columns, messageIds, spans, entries, unsynced } = recorder;
   const { timeline: steps } = causesOf(options, result);
-  const rows = rowsOf(entries, { columns, nameOf, messageIds, unsynced, timeline: steps });
+  const violatedMessageId = result.violations[0]?.messageId;
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, violatedMessageId, unsynced, timeline: steps });
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [

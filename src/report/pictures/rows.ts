@@ -21,6 +21,8 @@ interface RowContext {
   readonly nameOf: NameOf;
   /** The ids of all messages of the run. */
   readonly messageIds: ReadonlySet<string>;
+  /** A violating delivery is about this message too, even if another one came instead. */
+  readonly violatedMessageId: string | undefined;
   /** For each power loss, by its event: the data that was not synced, in words. */
   readonly unsynced: ReadonlyMap<number, string>;
   /** The events that led to the violation. */
@@ -36,7 +38,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const idsIn = idFinder(context.messageIds);
   const rows: DraftRow[] = [];
   const rowOfEvent = new Map<number, number>();
-  const stepTexts = new Map(timeline.map(({ event, detail, text }) => [`${event} ${detail}`, text]));
+  const steps = new Map(timeline.map((step) => [`${step.event} ${step.detail}`, step]));
   /** Packets that the network has duplicated, and whether they have arrived. Any further arrival is a `copy`. */
   const copied = new Map<string, boolean>();
   const offline = new Set<NodeId>();
@@ -56,8 +58,10 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const packet = `${cause} ${node} ${content}`;
     const kind = what === 'receive' && copied.get(packet) ? 'copy' : kindOf(entry);
     if (copied.has(packet)) copied.set(packet, true);
-    const step = stepTexts.get(`${event} ${description}`);
-    const messageIds = [...new Set(idsIn([entry.detail, diskArgumentsOf(entry)]))];
+    const step = steps.get(`${event} ${description}`);
+    const ofViolation =
+      step?.mark === 'violation' && entry.name === 'delivered' ? context.violatedMessageId : undefined;
+    const messageIds = [...new Set(idsIn([entry.detail, diskArgumentsOf(entry), ofViolation]))];
     const isPacket = isPacketEntry(entry);
     const isTimer = what === 'timer';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
@@ -65,11 +69,13 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const isSendInTimeline =
       isRoutine &&
       isPacket &&
-      stepTexts.has(
+      steps.has(
         `${cause} ${describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf)}`,
       );
     const unsynced = what === 'power-loss' ? `; ${context.unsynced.get(event)}` : '';
-    const label = isPacket ? packetLabel(entry, kind, messageIds) : (step ?? describeAtNode(entry, nameOf) + unsynced);
+    const label = isPacket
+      ? packetLabel(entry, kind, messageIds)
+      : (step?.text ?? describeAtNode(entry, nameOf) + unsynced);
     // Kinds with the `number` -1, such as a packet loss, are not events: they happen while an event is handled.
     if (eventKinds[what].number >= 0) rowOfEvent.set(event, rows.length);
     rows.push({
