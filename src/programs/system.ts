@@ -15,6 +15,7 @@ import { addressOf, codec, Hosts, type Packet } from './machine/network/index.ts
 import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { locate, type ProgramPaths } from './project.ts';
+import { programReadBack } from './read-back.ts';
 import { setupNodeId } from './setup/run-setup.ts';
 import { cachedSetupResult } from './setup/setup-cache.ts';
 
@@ -63,6 +64,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
           nodeOf({ ...copy, saved: saved.get(copy.name) }, nodes[index]!.status, copies, hosts),
         ),
         finalReaders,
+        readBack: programReadBack(nodes, finalReaders),
         diagnosis: new ProgramDiagnosis(nodes, finalReaders),
       };
     },
@@ -160,6 +162,7 @@ function nodeOf(
     isReliable: program.isReliable,
     program: diagnostics,
     after: isFinalReader ? [] : after.map(idsOf),
+    handles: (kind) => diagnostics.handledRequests.has(kind),
     powerOn: (host) => new ProgramMachine(host, options),
   };
 }

@@ -166,6 +166,7 @@ function executeOnce(
   const clock = new RunClock();
   const plan = planRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
   const { system, scenario, layout, operations, chaosEndUs } = plan;
+  const { diagnosis, readBack } = layout;
   const checking = checkerFor(options, plan, clock);
   const { checker, status, budget, diskReaders } = checking;
   const statistics = new Statistics(clock.nowUs);
@@ -180,7 +181,7 @@ function executeOnce(
     plan,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => progressOf(simulator, statistics, layout.diagnosis),
+    onProgress: () => progressOf(simulator, statistics, diagnosis),
     keepGoing,
   });
   clock.follow(simulator);
@@ -198,7 +199,8 @@ function executeOnce(
     chaosEndUs,
     budget,
     protocol: system,
-    diagnosis: layout.diagnosis,
+    diagnosis,
+    readBack,
     requests,
     probing: plan.probing,
     heal: scenario.heal,
@@ -214,13 +216,13 @@ function executeOnce(
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
   if (checker.messages !== undefined && phases.isFinished && finalReadToRepeat === undefined) {
-    recordPersistence({ scenario, simulator, phases, messages: checker.messages }, (faultFree) => {
+    recordPersistence({ scenario, simulator, readBack, phases, messages: checker.messages }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
       return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
     });
   }
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, budget };
-  return { ...parts, end, system, diagnosis: layout.diagnosis, scenario, operations, chaosEndUs };
+  return { ...parts, end, system, diagnosis, scenario, operations, chaosEndUs };
 }
 
 function progressOf(simulator: Simulator, { deliveries }: Statistics, diagnosis: Diagnosis): Progress {

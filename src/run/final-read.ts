@@ -4,6 +4,7 @@
  * counts as the read.
  */
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
+import type { FinalReader, ReadBack } from '../simulator/index.ts';
 import { describeStall, type PostHealContext } from './probes.ts';
 import type { Symptom } from './stuck.ts';
 import { finalReads, nextPage } from './workload/index.ts';
@@ -24,8 +25,7 @@ export interface FinalReadPlan {
 }
 
 /** A final reader that is receiving history. */
-interface CatchUp {
-  readonly node: NodeId;
+interface CatchUp extends FinalReader {
   deliveredCount: number;
   advancedUs: number;
 }
@@ -40,12 +40,14 @@ export class FinalRead implements Property {
    * (`checksByPosition`): then the liveness property waits for them.
    */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
+  readonly #readBack: ReadBack;
   #nextRead = firstReadNumber;
   #catchUp: CatchUp | undefined;
   #isStuck = false;
 
-  constructor(context: PostHealContext) {
+  constructor(context: PostHealContext, readBack: ReadBack) {
     this.#context = context;
+    this.#readBack = readBack;
   }
 
   get isPending(): boolean {
@@ -55,15 +57,14 @@ export class FinalRead implements Property {
   /** Empty if no read is needed or possible. */
   chooseReaders(stuckNodes: readonly NodeId[]): FinalReadPlan['readers'] {
     const { simulator, checker, roomMembers, guarantees, requests } = this.#context;
-    const canRead = (node: NodeId) =>
-      !stuckNodes.includes(node) && (simulator.node(node).spec.program?.handledRequests.has('read') ?? true);
+    const canRead = (node: NodeId) => !stuckNodes.includes(node) && simulator.node(node).handles('read');
     const members = finalReads({
       ...roomMembers,
       mustGetNextMessage: (room, node) => canRead(node) && roomMembers.mustGetNextMessage(room, node),
       firstRead: firstReadNumber,
       limit: pageSize,
     });
-    const finalReader = this.#chooseFinalReader();
+    const finalReader = this.#readBack.finalReaders()[0]?.node;
     if (finalReader === undefined) return members;
     const persistence = checker.messages?.checker.persistence;
     // A queue (`to: one`) keeps no history: its messages are persisted if they are delivered after the restart.
@@ -78,13 +79,15 @@ export class FinalRead implements Property {
     const { simulator } = this.#context;
     this.plan = { atUs: simulator.nowUs, readers };
     this.#isStuck = isStuck;
-    const finalReader = readers.find(({ node }) => simulator.standbyNodes.includes(simulator.node(node)))?.node;
+    const finalReader = this.#readBack
+      .finalReaders()
+      .find(({ node }) => readers.some((reader) => reader.node === node));
     if (finalReader === undefined) {
       this.#read(readers);
       return;
     }
-    simulator.nodeControl.restart(finalReader);
-    this.#catchUp = { node: finalReader, deliveredCount: 0, advancedUs: simulator.nowUs };
+    simulator.nodeControl.restart(finalReader.node);
+    this.#catchUp = { ...finalReader, deliveredCount: 0, advancedUs: simulator.nowUs };
   }
 
   /** Returns whether a final reader was still receiving history. The time limit for the read starts after that. */
@@ -93,7 +96,8 @@ export class FinalRead implements Property {
     if (catchUp === undefined) return false;
     const { simulator, checker, heal } = this.#context;
     const { readers } = this.plan!;
-    const { deliveredIds, handledRequests } = simulator.node(catchUp.node).spec.program!;
+    const { deliveredIds } = catchUp;
+    const answersReads = simulator.node(catchUp.node).handles('read');
     const expected = readers.flatMap(({ room }) =>
       checker.messages!.checker.committed(room).map((id) => ({ room, id })),
     );
@@ -104,7 +108,7 @@ export class FinalRead implements Property {
     if (deliveredCount < expected.length && !isQuiet) return true;
     this.#catchUp = undefined;
     // The silence of a stuck system says nothing about its history.
-    this.#read(readers.filter(({ room }) => !this.#isStuck || deliveredIds.has(room) || handledRequests.has('read')));
+    this.#read(readers.filter(({ room }) => !this.#isStuck || deliveredIds.has(room) || answersReads));
     return true;
   }
 
@@ -171,13 +175,6 @@ export class FinalRead implements Property {
 
   #forget(matches: (read: { readonly node: NodeId; readonly room: RoomId }) => boolean): void {
     for (const [number, read] of this.#pending) if (matches(read)) this.#pending.delete(number);
-  }
-
-  /** Prefers a program whose other copies have delivered messages. */
-  #chooseFinalReader(): NodeId | undefined {
-    const { nodes, standbyNodes: finalReaders } = this.#context.simulator;
-    const receiving = nodes.find((node) => node?.spec.program?.deliveredIds.size)?.spec.program?.name;
-    return (finalReaders.find((node) => node?.spec.program?.name === receiving) ?? finalReaders[0])?.id;
   }
 
   #read(readers: FinalReadPlan['readers']): void {

@@ -52,6 +52,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
   newDiskReader: () => undefined,
+  readBack: { finalReaders: () => [], needsBaseline: false },
   diagnosis: noDiagnosis,
   initialFiles: [],
   readers: [],

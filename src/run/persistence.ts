@@ -1,12 +1,12 @@
 /**
  * Gives the message checker the evidence of persistence at the end of a run: the final reads of each room's history,
- * and messages on disks. Programs do not state how much history they keep. Their final read must return as much as it
- * does in a baseline run: the same workload operations at the same times, without faults.
+ * and messages on disks. If a system states no retention, its final read must return as much as it does in a baseline
+ * run: the same workload operations at the same times, without faults.
  */
 import type { RunHistory } from '../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { Simulator } from '../simulator/index.ts';
+import type { ReadBack, Simulator } from '../simulator/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import type { RunPhases } from './run-phases.ts';
 
@@ -18,19 +18,20 @@ const latestBaselines = new WeakMap<Scenario, { readonly digest: string; readonl
 interface EndedRun {
   readonly scenario: Scenario;
   readonly simulator: Simulator;
+  readonly readBack: ReadBack;
   readonly phases: RunPhases;
   readonly messages: RunHistory;
 }
 
 export function recordPersistence(run: EndedRun, runBaseline: RunBaseline): void {
-  const { simulator, messages } = run;
-  const hasPrograms = simulator.nodes.some((node) => node?.spec.program !== undefined);
-  const lacksMessages = hasPrograms && [...messages.finalReads.keys()].some((room) => partialRead(messages, room));
+  const { readBack, messages } = run;
+  const lacksMessages =
+    readBack.needsBaseline && [...messages.finalReads.keys()].some((room) => partialRead(messages, room));
   const baseline = lacksMessages ? baselineOf(run, runBaseline) : undefined;
   for (const [room, read] of messages.finalReads)
     messages.add({ ...read, baseline: baseline && partialRead(baseline, room) });
   // `pending`: a delivery or a confirmation is still missing.
-  if (hasPrograms && messages.checker.pending() !== undefined) recordStored(run);
+  if (messages.checker.pending() !== undefined) recordStored(run);
 }
 
 /** The digest is a hash of all events, so it identifies the run. */
@@ -74,17 +75,14 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - workloadStartUs };
 }
 
-/** Finds only messages that are stored as plain text. */
-function recordStored({ simulator, phases, messages }: EndedRun): void {
-  const decoder = new TextDecoder();
-  for (const node of simulator.nodes) {
-    if (node === undefined || node.spec.role === 'client') continue;
-    const files = Array.from(node.disk.durable().values(), (bytes) => decoder.decode(bytes));
-    for (const { operation } of phases.performedOperations) {
-      if (operation.kind !== 'broadcast') continue;
-      const text = decoder.decode(operation.message.bytes);
-      if (files.some((file) => file.includes(text)))
-        messages.add({ type: 'stored', node: node.id, message: operation.message.id });
-    }
+function recordStored({ simulator, readBack: { searchFiles }, phases, messages }: EndedRun): void {
+  if (searchFiles === undefined) return;
+  const sent = phases.performedOperations.flatMap(({ operation }) =>
+    operation.kind === 'broadcast' ? [operation.message] : [],
+  );
+  for (const { id: node, spec, disk } of simulator.participants) {
+    if (spec.role === 'client') continue;
+    for (const { id } of searchFiles(disk.durable().values(), sent))
+      messages.add({ type: 'stored', node, message: id });
   }
 }

@@ -62,7 +62,7 @@ export class RepeatedProbes implements Probes {
 
   start(): void {
     const { simulator, roomMembers, checker, heal } = this.#context;
-    const canSend = ({ node }: Member) => simulator.node(node).spec.program?.handledRequests.has('broadcast') ?? true;
+    const canSend = ({ node }: Member) => simulator.node(node).handles('broadcast');
     for (const [room, nodes] of currentMembers(roomMembers)) {
       // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
       // `checker.messages` follows each message by its id, and records the faults of the run.

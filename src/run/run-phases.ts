@@ -7,7 +7,7 @@ import type { ClusterStatus, MessageFinding } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { formatDuration } from '../scenario/index.ts';
-import type { Diagnosis, Simulator, SystemUnderTest } from '../simulator/index.ts';
+import type { Diagnosis, ReadBack, Simulator, SystemUnderTest } from '../simulator/index.ts';
 import { type TimedOperation, uniformBelow } from '../simulator/random/index.ts';
 import type { FaultBudgetTracker } from './fault-budget.ts';
 import { FinalRead, type FinalReadPlan } from './final-read.ts';
@@ -47,6 +47,7 @@ export interface RunPhasesOptions extends Omit<PostHealContext, 'roomMembers'> {
   readonly reportsReads: boolean;
   readonly protocol: Pick<SystemUnderTest, 'quiescence'>;
   readonly diagnosis: Diagnosis;
+  readonly readBack: ReadBack;
 }
 
 /**
@@ -93,7 +94,7 @@ export class RunPhases {
       messageId !== withoutProbeRound(messageId) && probes.isPending ? withoutProbeRound(messageId) : messageId;
     this.#requests = requests;
     this.#probes = probes;
-    this.#finalRead = new FinalRead(context);
+    this.#finalRead = new FinalRead(context, options.readBack);
     this.#diagnosis = options.diagnosis;
     this.#progress = new ProgressWatch(simulator, status, checker, identify);
     checker.addObserver(probes);

@@ -50,8 +50,10 @@ export {
 } from './simulator.ts';
 export type {
   Declarations,
+  FinalReader,
   InstanceOptions,
   ProgramNodeSpec,
+  ReadBack,
   RunCost,
   SimNodeSpec,
   SystemLayout,

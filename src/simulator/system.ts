@@ -6,9 +6,13 @@ import type {
   AnyPacket,
   ContractViolation,
   DiskReader,
+  Message,
+  MessageId,
   NodeId,
   NodeSpec,
+  OperationKind,
   Protocol,
+  RoomId,
   Topology,
 } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -70,9 +74,26 @@ export interface SystemLayout {
   readonly nodes: readonly SimNodeSpec[];
   /** The nodes that stand by until the final read. */
   readonly finalReaders?: readonly NodeId[];
+  readonly readBack?: ReadBack;
   readonly diagnosis?: Diagnosis;
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;
+}
+
+/** The ways to find out what a system has kept, besides the reads of its members and its disk readers. */
+export interface ReadBack {
+  /** The final readers, the most promising one first. */
+  finalReaders(): readonly FinalReader[];
+  /** The system states no retention, so only a baseline run shows how much history it keeps. */
+  readonly needsBaseline: boolean;
+  /** Returns the messages that it recognizes in the durable files of a server. */
+  readonly searchFiles?: (files: Iterable<Uint8Array>, messages: readonly Message[]) => readonly Message[];
+}
+
+export interface FinalReader {
+  readonly node: NodeId;
+  /** By room, the history that it has received so far. */
+  readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
 }
 
 /** A node runs a process directly, or a kernel that runs the process. */
@@ -87,5 +108,7 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly isReliable?: boolean;
   /** The copies of each program that must be ready before this one starts. */
   readonly after: readonly (readonly NodeId[])[];
+  /** Whether the process listens for this kind of operation. Default: for all. */
+  handles?(kind: OperationKind): boolean;
   powerOn(host: MachineHost<Packet>): Machine<Packet>;
 }

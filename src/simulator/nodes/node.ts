@@ -1,4 +1,4 @@
-import type { AnyPacket, Host, NodeId, Process } from '../../contract/index.ts';
+import type { AnyPacket, Host, NodeId, OperationKind, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { Slowdown } from '../engine/trace.ts';
 import type { SimNodeSpec } from '../system.ts';
@@ -50,6 +50,10 @@ export class SimNode {
   /** Whether the issuer of a disk operation still runs. A kernel's operations end only with the power. */
   awaitsDisk(incarnation: number): boolean {
     return this.machine !== undefined || (this.state !== 'down' && this.incarnation === incarnation);
+  }
+
+  handles(kind: OperationKind): boolean {
+    return this.spec.handles?.(kind) ?? true;
   }
 
   get name(): string {
