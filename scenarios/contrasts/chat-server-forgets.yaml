@@ -20,4 +20,4 @@ at-least:
 
 # The server gives the positions of lost messages to other messages. So the order breaks too, and
 # a client that reads the history finds other messages than before.
-expect: { violated: [persisted, all-or-nothing, ordered, no-stale-reads, bounded-latency] }
+expect: { violated: [persisted, all-or-nothing, ordered] }

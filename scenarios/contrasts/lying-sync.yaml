@@ -12,4 +12,4 @@ faults:
 
 at-least: { lying-sync: { count: 1, of: 80% } }
 # No protocol survives this. Lost positions are given to other messages, so order and reads break too.
-expect: { violated: [persisted, all-or-nothing, ordered, no-stale-reads] }
+expect: { violated: [persisted, all-or-nothing] }

@@ -10,4 +10,4 @@ network: { latency: zone, loss: 3%, reorder: 3% }
 workload: { broadcasts: 200, every: 5ms..15ms }
 at-least: { drop: 10 }
 
-expect: { violated: [ordered, all-or-nothing, persisted] }
+expect: { violated: [ordered, all-or-nothing] }

@@ -10,4 +10,4 @@ faults:
   - { every: 700ms..1200ms, roll-back: replica, age: 50ms..200ms, restart: 50ms..200ms, at-least: 1 }
 
 # Lost positions are given to other messages.
-expect: { violated: [persisted, all-or-nothing, ordered, no-stale-reads] }
+expect: { violated: [persisted, all-or-nothing, ordered] }

@@ -14,4 +14,4 @@ faults:
   - { after: { observed: delivered }, wait: 5ms, power-loss: replica, restart: 20ms, at-least: 1 }
 
 at-least: { rot-of-last-batch: { count: 1, of: 50% } }
-expect: { violated: [persisted, ordered, no-stale-reads] }
+expect: { violated: [persisted] }

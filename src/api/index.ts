@@ -3,7 +3,8 @@
  * `tutti/contract` and `tutti/bytes` instead.
  */
 
-export type { AnomalyCounts, MessageCounts, Persistence } from '../checker/messages/events.ts';
+export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/events.ts';
+export type { ExcuseReason } from '../contract/guarantees.ts';
 export type { ChangedScenario } from '../failures/changed-scenario.ts';
 export type {
   Counterexample,

@@ -1,33 +1,31 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
 
+import type { HistoryEvent } from '../checker/index.ts';
 import { exportHistory } from '../checker/logs/export.ts';
-import type { Execution } from '../run/execution.ts';
 import { type RunOptions, runWithDetails } from '../run/index.ts';
-import { InputError } from '../scenario/errors.ts';
 import { writeAtomically } from '../scenario/files/write.ts';
 import type { Terminal } from './terminal.ts';
 
-/** @throws InputError if the run is too large to record each delivery. */
-export function historyLines({ checker, scenario, phases, simulator, budget }: Execution): Iterable<string> {
-  const history = checker.messages;
-  if (history === undefined) {
-    throw InputError.of('--history', 'this run has too many clients to keep each delivery', 'lower topology.clients');
-  }
-  // Marks the messages that a client need not get, such as those from before it joined.
-  history.exemptUnrequiredDeliveries();
-  const { findings } = history.checker.verdict(phases.isFinished);
+export function historyLines(options: RunOptions): Iterable<string> {
+  const events: HistoryEvent[] = [];
+  const onHistoryEvent = (event: HistoryEvent) => {
+    // A run starts over if the host machine was suspended.
+    events.length = event.at;
+    events.push(event);
+  };
+  const { result, execution } = runWithDetails(options, { onHistoryEvent });
   // Damage beyond the fault budget may keep messages in flight forever.
-  const isBlockedByDamage = findings.some((finding) => finding.at === undefined && budget.excuses(finding));
+  const isBlockedByDamage = result.counts.excused.some(({ reason }) => reason === 'beyond-budget');
   return exportHistory({
-    events: history.events,
-    scenario,
-    isFinished: phases.isFinished && !isBlockedByDamage,
-    nameOf: (node) => simulator.node(node).name,
+    events,
+    scenario: execution.scenario,
+    isFinished: execution.phases.isFinished && !isBlockedByDamage,
+    nameOf: (node) => execution.simulator.node(node).name,
   });
 }
 
 export function writeHistory(options: RunOptions, file: string, terminal: Terminal): void {
   terminal.progress(`${file}  exporting`);
-  writeAtomically(file, historyLines(runWithDetails(options, {}).execution));
+  writeAtomically(file, historyLines(options));
   terminal.log(`wrote ${file}`);
 }

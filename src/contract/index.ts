@@ -26,6 +26,7 @@ export {
 } from './observer.ts';
 export type { AnyPacket, Boot, Codec, Host, Process } from './process.ts';
 export type {
+  ContentDifference,
   ContractViolation,
   Deadlines,
   EnvironmentEvents,
@@ -54,7 +55,6 @@ export {
   type Topology,
 } from './protocol.ts';
 export {
-  isLivenessProbe,
   isPosition,
   isPositionOrZero,
   type LogSlot,

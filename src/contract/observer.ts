@@ -29,9 +29,9 @@ export interface Observer {
   connected(gateway: NodeId): void;
   /** The session is over. */
   disconnected(): void;
-  /** The server has confirmed that this client gets the room's messages from now on. For pub/sub guarantees. */
+  /** The server has confirmed that this client gets the room's messages from now on. For `to: subscribed` and `connected`. */
   subscribed(room: RoomId): void;
-  /** The subscription has ended, for example with its connection. */
+  /** The subscription has ended. Under `to: connected` it ends with its connection, under `subscribed` it does not. */
   unsubscribed(room: RoomId): void;
   /** The requested read with this number begins. Without this report it began when it was requested. */
   readStarted(read: number, room: RoomId): void;
@@ -54,16 +54,10 @@ export interface Observer {
   memberJoined(room: RoomId, client: NodeId, request: MessageId, position: number): void;
   /** The leave takes effect after `position`. */
   memberLeft(room: RoomId, client: NodeId, request: MessageId, position: number): void;
-  /**
-   * The room is deleted after `position`, its last message (0 if it has none), and loses its members. An operator
-   * requested this, by a command with the room's name among its arguments. A room that is created again is another room
-   * (`general~2`), which needs no report and has no members until they join.
-   */
-  roomDeleted(room: RoomId, position: number): void;
-  /** The room has moved to the shard of this node. `moveCount` numbers the moves of the room, from 1. */
-  roomArrived(room: RoomId, moveCount: number): void;
   /** This node leads its shard in this epoch, an integer from 0 on. */
   becameLeader(shard: number, epoch: number): void;
+  /** An event that only the protocol's own properties understand. */
+  custom(name: string, room: RoomId, value: number): void;
   /** A coverage point: rare code that some runs should reach. `name` is one of the protocol's `sometimes`. */
   sometimes(name: string): void;
   /** The process prints a line. Only traces show it. */
@@ -132,8 +126,6 @@ export const observations: Readonly<Record<ObservationName, ObservationSpec>> = 
   restored: { role: 'replica', tag: 42, arguments: [room, positionOrZero] },
   memberJoined: { role: 'replica', tag: 43, arguments: [room, client, request, positionOrZero] },
   memberLeft: { role: 'replica', tag: 44, arguments: [room, client, request, positionOrZero] },
-  roomDeleted: { role: 'replica', tag: 49, arguments: [room, positionOrZero] },
-  roomArrived: { role: 'replica', tag: 51, arguments: [room, ['moveCount', 'integer']] },
   becameLeader: {
     role: 'replica',
     tag: 45,
@@ -142,6 +134,7 @@ export const observations: Readonly<Record<ObservationName, ObservationSpec>> = 
       ['epoch', 'integer'],
     ],
   },
+  custom: { tag: 49, arguments: [['name', 'text'], room, ['value', 'integer']] },
   sometimes: { tag: 46, arguments: [['name', 'declared name']] },
   printed: { tag: 50, arguments: [['text', 'text']] },
 };

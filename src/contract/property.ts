@@ -2,8 +2,8 @@
 
 import type { DiskReader } from './disk.ts';
 import type { FindingKind } from './guarantees.ts';
-import type { ObservationName, Observer, Outcome } from './observer.ts';
-import type { Message, MessageId, NodeId, Operation, Role, RoomId, RoomSpec } from './values.ts';
+import type { ObservationName, Observer } from './observer.ts';
+import type { MessageId, NodeId, Operation, Role, RoomId, RoomSpec } from './values.ts';
 
 /** A node, as properties see it. */
 export interface NodeInfo {
@@ -33,15 +33,8 @@ export interface LinkOutage {
 
 /** Everything observed so far, including the current event. */
 export interface History {
-  /** The message at a position of a room; undefined until some node has reported it. */
-  messageAt(room: RoomId, position: number): Message | undefined;
   /** The highest known position of a room; 0 for none. */
   lengthOf(room: RoomId): number;
-  /** The position of a message in its room. */
-  positionOf(messageId: MessageId): number | undefined;
-  outcomeOf(messageId: MessageId): Outcome | undefined;
-  /** Whether the client is a member at this position, as far as joins and leaves have been reported. */
-  isMember(room: RoomId, client: NodeId, position: number): boolean;
   /** How often the node has booted. */
   incarnationOf(node: NodeId): number;
   isUp(node: NodeId): boolean;
@@ -61,6 +54,10 @@ export interface PropertyContext {
   nowUs(): number;
   /** Records a violation at the current event. `check` is a key of the property's `checks`. */
   reportViolation(check: string, finding: Finding): void;
+  /** A long task that an operator asked for has advanced. The deadlines of the room, and that of the run, start again. */
+  progressed(room: RoomId): void;
+  /** An operator has ended the room. Its members leave, and its joins and reads need no answer. */
+  closeRoom(room: RoomId): void;
 }
 
 /** The reports of processes, such as `delivered`: the methods of `Observer`, with the reporting node first. */
@@ -187,10 +184,22 @@ export interface Finding {
   readonly related?: MessageId;
   /** All messages with the same violation, beginning with `messageId`. */
   readonly affectedMessageIds?: readonly MessageId[];
+  /** For `altered`. */
+  readonly difference?: ContentDifference;
   /** `file:line:column` in user code. */
   readonly where?: string;
   /** The exception or failed assertion of user code: `TypeError: x is not a function`. */
   readonly error?: string;
+}
+
+/** Where the content of a message first differs from what was sent. Offset and lengths count Unicode code points. */
+export interface ContentDifference {
+  readonly offset: number;
+  readonly sentLength: number;
+  readonly gotLength: number;
+  /** A few characters of each text around the offset. */
+  readonly sent: string;
+  readonly got: string;
 }
 
 export interface Violation extends Finding {
@@ -199,6 +208,8 @@ export interface Violation extends Finding {
   /** The number of the event, from 1. */
   readonly event: number;
   readonly atUs: number;
+  /** Set if its messages are probes, and none of the workload. */
+  readonly isAboutProbes?: boolean;
   /** Other properties that failed as a consequence. They get no findings of their own. */
   readonly consequences?: readonly string[];
 }

@@ -64,7 +64,7 @@ export interface Message {
 const encoder = new TextEncoder();
 
 /**
- * A message whose bytes are the id, one space, and the body.
+ * A message whose bytes are the id, one space, and the body. Without a body they are the id alone.
  *
  * @throws RangeError when the id is empty or has a character outside `!`..`~`.
  * @example
@@ -74,17 +74,7 @@ export function makeMessage(messageId: MessageId, body: string): Message {
   if (!/^[!-~]+$/.test(messageId)) {
     throw new RangeError(`an id is printable ASCII without spaces, not ${JSON.stringify(messageId)}`);
   }
-  return { id: messageId, bytes: encoder.encode(`${messageId} ${body}`) };
-}
-
-/**
- * Whether the message is a probe: a broadcast after all faults are healed, to check that a room works again.
- *
- * @example
- * isLivenessProbe('c1-7'); // false
- */
-export function isLivenessProbe(messageId: MessageId): boolean {
-  return messageId.startsWith('probe-');
+  return { id: messageId, bytes: encoder.encode(body === '' ? messageId : `${messageId} ${body}`) };
 }
 
 /**
@@ -95,7 +85,7 @@ export function isLivenessProbe(messageId: MessageId): boolean {
  * same `read` number. `request` is the id of a join or a leave. The protocol defines the meaning of a `command`.
  */
 export type Operation =
-  | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message }
+  | { readonly kind: 'broadcast'; readonly room: RoomId; readonly message: Message; readonly isProbe?: true }
   | { readonly kind: 'join'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'leave'; readonly room: RoomId; readonly request: MessageId }
   | { readonly kind: 'connect' }

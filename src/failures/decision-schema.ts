@@ -39,6 +39,6 @@ export const decisionSchema: z.ZodType<Decision> = z.discriminatedUnion('about',
   z.strictObject({ about: z.literal('burst'), fault: faultIdSchema, client: text, nth }),
   z.strictObject({ about: z.literal('workload'), operation: text, nth: count, what: text }),
   z.strictObject({ about: z.literal('clock'), node: text, what: z.enum(['skew', 'drift']) }),
-  z.strictObject({ about: z.enum(['probe', 'read-back']), room: text }),
+  z.strictObject({ about: z.literal('read-back'), room: text }),
   z.strictObject({ about: z.literal('heal'), shard: z.int(), nth }),
 ]);

@@ -4,7 +4,7 @@
  */
 
 import { isAbsolute, relative } from 'node:path';
-import type { Finding, Role } from '../contract/index.ts';
+import type { Finding, Role, Violation } from '../contract/index.ts';
 import { runWithCausalTrace } from '../report/timeline/causes.ts';
 import {
   brokenRuleOf,
@@ -28,7 +28,7 @@ import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/ind
 export const failureFormat = 3;
 
 /** `nodes` are names. */
-export interface FailureViolation extends Omit<Finding, 'nodes'> {
+export interface FailureViolation extends Omit<Finding, 'nodes' | 'difference'>, Pick<Violation, 'isAboutProbes'> {
   /** Such as `persisted`. */
   readonly property: string;
   /** Such as `persisted/accepted-lost`. Equal signatures mean the same failure. */
@@ -236,6 +236,7 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     kind,
     related,
     affectedMessageIds,
+    isAboutProbes,
     where,
     error,
   } = first;
@@ -255,6 +256,7 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     ...(messageId !== undefined && { messageId }),
     ...(related !== undefined && { related }),
     ...(affectedMessageIds !== undefined && { affectedMessageIds }),
+    ...(isAboutProbes !== undefined && { isAboutProbes }),
     ...(where !== undefined && { where }),
     ...(error !== undefined && { error }),
   };

@@ -73,6 +73,7 @@ const violationSchema = z.strictObject({
   messageId: z.string().optional().describe('the message that the finding is about'),
   related: z.string().optional().describe('the message that overtook or replaced it'),
   affectedMessageIds: z.array(z.string()).optional().describe('all messages with the same violation'),
+  isAboutProbes: z.boolean().optional().describe('its messages are probes, and none of the workload'),
   where: z.string().optional().describe('file:line:column in user code'),
   error: z.string().optional().describe('the exception or failed assertion of user code'),
 });

@@ -3,7 +3,7 @@
 import type { CheckResult, HistoryViolation } from '../checker/logs/check.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
-import { countsLine, findingHeadline, guaranteesText } from './finding.ts';
+import { countsLines, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
@@ -22,11 +22,15 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   return [
     `${paint(mark)}  ${paint(verdict)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
     ...(verdict === 'vacuous'
-      ? ['  nothing was delivered: no line `delivered` shows a message that came through the system']
+      ? [
+          deliveries > 0
+            ? '  senders got only their own messages, which may be local echoes'
+            : '  nothing was delivered',
+        ]
       : []),
     ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',
-    `  ${countsLine(counts)}`,
+    ...countsLines(counts).map((line) => `  ${line}`),
     '',
     ...section('checked', [guaranteesText(guarantees)], colors.strong),
     ...section('unchecked', skippedChecks, colors.warn),

@@ -1,4 +1,5 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
+import { excuseReasons } from '../contract/guarantees.ts';
 import { type FindingKind, findingKinds, type Guarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { type Colors, formatCount } from './format.ts';
@@ -37,30 +38,23 @@ export function findingHeadline(finding: ReportedFinding, colors: Colors): strin
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
-/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order; tolerated: 3 duplicated` */
-export function countsLine({ sent, confirmed, violated, tolerated }: Counts): string {
+/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, and then a line for each excuse. */
+export function countsLines({ sent, confirmed, violated, excused }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
-  const kinds = findingKinds.filter((kind) => violated[kind] || (alwaysCounted.includes(kind) && !tolerated[kind]));
-  const anomalies = [listCounts(kinds, violated), toleratedText(tolerated)].filter(Boolean).join('; ');
-  return `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed: ${anomalies}`;
+  const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
+  const kinds = findingKinds.filter((kind) => violated[kind] || (alwaysCounted.includes(kind) && !isExcused(kind)));
+  const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
+  return [`${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`, ...excusedLines(excused)];
 }
 
-/** `tolerated: 3 duplicated`. Empty if there were none. */
-export function toleratedText(tolerated: Counts['tolerated']): string {
-  const kinds = findingKinds.filter((kind) => tolerated[kind]);
-  return kinds.length === 0 ? '' : `tolerated: ${listCounts(kinds, tolerated)}`;
-}
-
-export function totalCounts(all: readonly Counts[]): Counts {
-  const sum = (of: (counts: Counts) => number | undefined) => all.reduce((total, each) => total + (of(each) ?? 0), 0);
-  const byKind = (key: 'violated' | 'tolerated') =>
-    Object.fromEntries(findingKinds.map((kind) => [kind, sum((each) => each[key][kind])]));
-  return {
-    sent: sum(({ sent }) => sent),
-    confirmed: sum(({ confirmed }) => confirmed),
-    violated: byKind('violated'),
-    tolerated: byKind('tolerated'),
-  };
+/** One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. */
+export function excusedLines(excused: Counts['excused']): string[] {
+  return Object.entries(excuseReasons).flatMap(([reason, { status, text }]) => {
+    const counts: Partial<Record<FindingKind, number>> = {};
+    for (const each of excused) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
+    const kinds = findingKinds.filter((kind) => counts[kind]);
+    return kinds.length === 0 ? [] : [`${status}: ${listCounts(kinds, counts)} (${text})`];
+  });
 }
 
 function listCounts(kinds: readonly FindingKind[], counts: Counts['violated']): string {
@@ -71,7 +65,12 @@ function kindInWords(kind: FindingKind): string {
   return kind.replaceAll('-', ' ');
 }
 
-const receivers = { members: 'to all members', connected: 'to connected clients', one: 'to one consumer' };
+const receivers = {
+  members: 'to all members',
+  subscribed: 'to subscribers',
+  connected: 'to connected clients',
+  one: 'to one consumer',
+};
 
 /** The guarantees in words: `at-least-once, per-sender order, to all members, persisted`. */
 export function guaranteesText(guarantees: Guarantees): string {

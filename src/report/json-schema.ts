@@ -3,6 +3,7 @@
  * renaming one or changing its meaning needs a new major version.
  */
 import { z } from 'zod';
+import { excuseReasons } from '../contract/guarantees.ts';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
 
 const countSchema = z.int().nonnegative();
@@ -139,6 +140,16 @@ const violationSchema = z.strictObject({
   position: countSchema.nullable(),
   messageId: z.string().nullable().describe('the message that the finding is about'),
   related: z.string().nullable().describe('a second message that shows the violation'),
+  difference: z
+    .strictObject({
+      offset: countSchema,
+      sentLength: countSchema,
+      gotLength: countSchema,
+      sent: z.string(),
+      got: z.string(),
+    })
+    .nullable()
+    .describe('where an altered message first differs, in characters, with an excerpt of each text'),
   affectedMessageIds: z.array(z.string()).describe('all messages with the same violation'),
 });
 
@@ -178,7 +189,12 @@ const runSchema = z.strictObject({
     sent: countSchema,
     confirmed: countSchema,
     violated: countsSchema.describe('messages, by kind of finding'),
-    tolerated: countsSchema.describe('anomalies that the guarantees allow, by kind'),
+    excused: z
+      .array(
+        z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(Object.keys(excuseReasons)), count: countSchema }),
+      )
+      .readonly()
+      .describe('anomalies that are no findings, with the reason'),
   }),
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.

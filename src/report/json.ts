@@ -82,6 +82,7 @@ function violationJson(violation: Violation): ViolationJson {
     position: position ?? null,
     messageId: messageId ?? null,
     related: violation.related ?? null,
+    difference: violation.difference ?? null,
     affectedMessageIds: [...(violation.affectedMessageIds ?? [])],
   };
 }
@@ -222,5 +223,5 @@ type CounterexampleJson = NonNullable<Report['failures']>[number]['counterexampl
 export function counterexampleJson(counterexample: Counterexample | undefined): CounterexampleJson {
   if (counterexample === undefined) return null;
   const { elements, sizeBeforeShrinking, isMinimal } = counterexample;
-  return { elements: elements.map((element) => ({ ...element })), sizeBeforeShrinking, isMinimal };
+  return { elements: elements.map(({ isMessage: _, ...element }) => element), sizeBeforeShrinking, isMinimal };
 }

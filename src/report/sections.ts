@@ -6,7 +6,7 @@ import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
-import { guaranteesText, persistenceText, toleratedText, totalCounts } from './finding.ts';
+import { excusedLines, guaranteesText, persistenceText } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 /** The longest line of a section, without its label. */
@@ -108,14 +108,14 @@ export function wrapItems(items: readonly string[], emptyText?: string): string[
   return lines.length === 0 && emptyText !== undefined ? [emptyText] : lines;
 }
 
-/** The guarantees, the anomalies that they tolerated, and for a pass whether persistence was exercised. */
+/** The guarantees, the anomalies that were excused, and for a pass whether persistence was exercised. */
 export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
     ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
-    isPass || runs.length > 1 ? toleratedText(totalCounts(runs.map(({ counts }) => counts)).tolerated) : '',
+    ...(isPass || runs.length > 1 ? excusedLines(runs.flatMap(({ counts }) => counts.excused)) : []),
     isPass ? persistenceText(runs.map(({ persistence }) => persistence)) : '',
   ].filter(Boolean);
 }

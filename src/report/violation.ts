@@ -2,7 +2,7 @@
 
 import type { Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
-import { countsLine, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
+import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
 import { section } from './sections.ts';
 
@@ -20,7 +20,7 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
     ...otherViolationLines(others, colors),
     '',
     ...clientLegend(run, colors),
-    `  ${countsLine(run.counts)}`,
+    ...countsLines(run.counts).map((line) => `  ${line}`),
   ];
 }
 

@@ -1,19 +1,8 @@
-/**
- * Sets up the checker of a run with the protocol's properties and disk readers, and protects the run from errors in
- * them. A disk reader is code of the protocol that parses the synced files of a node.
- */
+/** Sets up the checker of a run, and protects the run from errors in the protocol's properties and disk readers. */
 
-import {
-  ClusterStatus,
-  commonProperties,
-  HistoryRecorder,
-  PropertyChecker,
-  propertiesWithoutPositions,
-  RunHistory,
-} from '../checker/index.ts';
+import { Checker, type CheckerOptions, ClusterStatus } from '../checker/index.ts';
 import type {
   ContractViolation,
-  Deadlines,
   DiskReader,
   NodeId,
   NodeInfo,
@@ -21,16 +10,14 @@ import type {
   Property,
   PropertyContext,
   PropertyFactory,
-  Topology,
 } from '../contract/index.ts';
-import { type Guarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { callSite, describeThrown } from '../simulator/index.ts';
 import { SafeDiskReader } from './disk-readers.ts';
 import { FaultBudgetTracker } from './fault-budget.ts';
-import { callUserCodeOrThrow, type Layout, SetupError, UserCodeError } from './layout.ts';
+import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
+import type { RunPlan } from './plan.ts';
 
-/** An *observation* is a kind of event that nodes report to the checker. Every protocol must report these. */
 const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
 
 /** The observations that a protocol declares, and the required ones. */
@@ -38,38 +25,25 @@ export function observationsOf({ observes = [] }: SystemUnderTest): ReadonlySet<
   return new Set([...requiredObservations, ...observes]);
 }
 
-export interface CheckerOptions {
-  readonly protocol: SystemUnderTest;
-  /** The protocol's nodes for this topology. */
-  readonly layout: Layout;
-  readonly topology: Topology;
-  /** The time limits for answers and deliveries. */
-  readonly deadlines: Deadlines;
-  readonly guarantees: Guarantees;
-  /**
-   * Whether the scenario sets `deadlines.delivery`. If not, latency is checked only for atomic broadcast with
-   * consecutive sequence numbers (positions), against the default limit.
-   */
-  readonly checksLatency: boolean;
-  /** After its end, a fault excuses late deliveries for at most this long. */
-  readonly recoveryLimitUs?: number;
-  /** `event` gives the number of the simulator's current event. */
-  readonly clock: { nowUs(): number; event(): number };
+/** What a run knows about a protocol's replicas. Programs have none. */
+export interface Replicas {
+  readonly status: ClusterStatus;
+  readonly budget: FaultBudgetTracker;
 }
-
-export type Checker = Pick<PropertyChecker, keyof PropertyChecker>;
 
 /** The checker of a run, and the objects that it reads. */
 export interface CheckerWithReaders {
   readonly checker: Checker;
-  readonly status: ClusterStatus;
-  /** Tracks whether the run has more disk damage than the protocol claims to survive. */
-  readonly budget: FaultBudgetTracker;
+  readonly replicas: Replicas | undefined;
   /** By node id. They must get each durable change of their disk. */
   readonly diskReaders: readonly (DiskReader | undefined)[];
 }
 
-/** Buffers contract violations (user code throws, hangs or is not deterministic) until the checker exists. */
+export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'isCompressed'> {
+  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event'>;
+}
+
+/** Buffers contract violations until the checker exists. */
 class ContractViolationBuffer {
   readonly #early: (readonly [NodeId, ContractViolation])[] = [];
   #checker: Checker | undefined;
@@ -85,23 +59,10 @@ class ContractViolationBuffer {
   }
 }
 
-/**
- * Above this many clients, a checker that can work with positions keeps only each client's last one, because a full
- * history grows with each delivery.
- */
-const maxClientsWithFullHistory = 500;
-
-/** Makes the checker of a run, with the built-in properties and the protocol's own. */
-export function createChecker({
-  protocol,
-  layout,
-  topology,
-  deadlines,
-  guarantees,
-  checksLatency,
-  recoveryLimitUs,
-  clock,
-}: CheckerOptions): CheckerWithReaders {
+export function createChecker(
+  { system, layout, topology, scenario }: RunPlan,
+  { clock, ...hooks }: CheckerHooks,
+): CheckerWithReaders {
   const contractViolations = new ContractViolationBuffer();
   const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false }, index): NodeInfo => {
     const id = index + 1;
@@ -110,37 +71,33 @@ export function createChecker({
       contractViolations.report(id, { ...violation, description: `${name} ${violation.description}` });
     return { id, name, role, shard, isFixedLeader, disk: reader && new SafeDiskReader(reader, onContractViolation) };
   });
-  const history = new HistoryRecorder({
-    nodes: [undefined, ...nodes],
-    rooms: topology.rooms,
-    retention: topology.retention,
-    deadlines,
-    observes: observationsOf(protocol),
-    nowUs: clock.nowUs,
+  const checker = new Checker({
+    ...hooks,
+    facts: {
+      nodes: [undefined, ...nodes],
+      rooms: topology.rooms,
+      retention: topology.retention,
+      deadlines: scenario.deadlines,
+      guarantees: scenario.guarantees,
+      observes: observationsOf(system),
+      hasConsecutivePositions: system.positions !== 'sparse',
+      nowUs: clock.nowUs,
+      event: clock.event,
+    },
+    hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
+    recoveryLimitUs: scenario.heal.withinUs,
+    properties: (system.properties ?? []).map((factory) =>
+      safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
+    ),
   });
-  const status = new ClusterStatus(history);
-  const budget = new FaultBudgetTracker(protocol.faultBudget, layout.nodes, status);
-  const ownProperties = (protocol.properties ?? []).map((factory) =>
-    safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
-  );
-  // `sparse`: the sequence numbers of messages may have holes.
-  const hasPositions = protocol.positions !== 'sparse';
-  const checksByPosition = hasPositions && isAtomicBroadcast(guarantees);
-  const keepsMessages = !checksByPosition || topology.clients <= maxClientsWithFullHistory;
-  const checker = new PropertyChecker({
-    history,
-    hasPositions,
-    checksByPosition,
-    messages: keepsMessages
-      ? new RunHistory({ history, guarantees, checksLatency, recoveryLimitUs, event: clock.event })
-      : undefined,
-    properties: [...(checksByPosition ? commonProperties : propertiesWithoutPositions(guarantees)), ...ownProperties],
-    isBeyondBudget: (finding) => budget.excuses(finding),
-    event: clock.event,
-  });
-  checker.addObserver(budget);
   contractViolations.subscribe(checker);
-  return { checker, status, budget, diskReaders: [undefined, ...nodes.map(({ disk }) => disk)] };
+  const diskReaders = [undefined, ...nodes.map(({ disk }) => disk)];
+  if (checker.cluster === undefined) return { checker, replicas: undefined, diskReaders };
+  const status = new ClusterStatus(checker.cluster);
+  const budget = new FaultBudgetTracker(system.faultBudget, layout.nodes, status);
+  checker.isBeyondBudget = (finding) => budget.excuses(finding);
+  checker.addObserver(budget);
+  return { checker, replicas: { status, budget }, diskReaders };
 }
 
 /** Milliseconds of processor time for making a property. */

@@ -1,9 +1,8 @@
 /** Describes events, and the reasons why a room makes no progress, in words. */
-import type { ClusterStatus, StallReason, UnfinishedBroadcast } from '../checker/index.ts';
+import type { ClusterStatus, StallReason } from '../checker/index.ts';
 import {
   type AnyPacket,
   type Message,
-  type MessageId,
   type NodeId,
   type Operation,
   observations,
@@ -229,34 +228,12 @@ function truncateText(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/**
- * Why a room makes no progress: `r2 and r3 are down since 1.2s; c7 lacks general#41`. `awaited` are messages that the
- * room has not accepted yet. A blocker is a failure of servers, or a missing leader.
- */
-export function describeStuckReason(
-  room: RoomId,
-  awaited: readonly MessageId[],
-  status: ClusterStatus,
-  nameOf: NameOf,
-): string {
+/** Why a room may make no progress: `r2 and r3 are down since 1.2s`. */
+export function describeVoters(room: RoomId, status: ClusterStatus, nameOf: NameOf): string {
   const blockers = status.stallReasonsOf(room).map((blocker) => describeBlocker(blocker, nameOf));
-  const missingStep = status.unfinishedBroadcastIn(room, awaited);
-  const missing = missingStep === undefined ? [] : [describeMissing(room, missingStep, nameOf)];
-  if (blockers.length > 0) return [...blockers, ...missing].join('; ');
+  if (blockers.length > 0) return blockers.join('; ');
   const voters = status.votersOf(room);
-  const condition = voters.length === 1 ? 'runs' : 'run, and packets pass between them';
-  return [`${joinNames(voters, nameOf)} ${condition}`, ...missing].join('; ');
-}
-
-function describeMissing(room: RoomId, missingStep: UnfinishedBroadcast, nameOf: NameOf): string {
-  if ('messageId' in missingStep) {
-    const { messageId, outcome } = missingStep;
-    if (outcome === 'refused') return `${messageId} is refused`;
-    return `${messageId} is delivered and has no ${outcome === undefined ? '' : 'known '}outcome`;
-  }
-  const { client, position, message } = missingStep;
-  const missing = message === undefined ? `${room}#${position}` : `${message} (${room}#${position})`;
-  return client === undefined ? `nobody gets ${missing}` : `${nameOf(client)} lacks ${missing}`;
+  return `${joinNames(voters, nameOf)} ${voters.length === 1 ? 'runs' : 'run, and packets pass between them'}`;
 }
 
 function describeBlocker(blocker: StallReason, nameOf: NameOf): string {

@@ -3,7 +3,7 @@
  * it. `run.ts` decides the verdict.
  */
 
-import type { ClusterStatus } from '../checker/index.ts';
+import type { Checker, HistoryEvent } from '../checker/index.ts';
 import type { FindingKind } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -19,16 +19,9 @@ import {
   type Tracer,
 } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
-import {
-  type Checker,
-  type CheckerOptions,
-  type CheckerWithReaders,
-  createChecker,
-  observationsOf,
-} from './checker.ts';
+import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './checker.ts';
 import { diskOf, networkOf } from './config.ts';
 import { checkDiskReaders } from './disk-readers.ts';
-import type { FaultBudgetTracker } from './fault-budget.ts';
 import type { FinalReadPlan } from './final-read.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
 import { recordPersistence } from './persistence.ts';
@@ -68,8 +61,8 @@ export interface RunOptions {
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
   readonly setupMs?: number | undefined;
-  /** Makes the checker. Default: all built-in properties, and the protocol's own. */
-  readonly createChecker?: (options: CheckerOptions) => CheckerWithReaders;
+  /** False makes the checker store each delivery by itself. The result is the same. */
+  readonly compressesDeliveries?: boolean;
 }
 
 /** The parts of an execution that has ended. */
@@ -84,7 +77,7 @@ export interface Execution {
   readonly requests: Requests;
   readonly statistics: Statistics;
   readonly reconnectTimes: ReconnectTimes;
-  readonly budget: FaultBudgetTracker;
+  readonly replicas: Replicas | undefined;
   readonly system: SystemUnderTest;
   readonly diagnosis: Diagnosis;
   readonly scenario: Scenario;
@@ -104,6 +97,8 @@ export interface ExecutionOptions {
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
   /** Called before the first event. */
   readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
+  /** Gets each event of the message checker. */
+  readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
   readonly hashesStates?: boolean;
   /** Evaluates the protocol's code again for every process, unless there are too many. */
@@ -167,9 +162,14 @@ function executeOnce(
   const plan = planRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
   const { system, scenario, layout, operations, chaosEndUs } = plan;
   const { diagnosis, readBack } = layout;
-  const checking = checkerFor(options, plan, clock);
-  const { checker, status, budget, diskReaders } = checking;
-  const statistics = new Statistics(clock.nowUs);
+  const statistics = new Statistics();
+  const checking = createChecker(plan, {
+    clock,
+    onLatency: (latencyUs) => statistics.latenciesUs.add(latencyUs),
+    onEvent: executionOptions.onHistoryEvent,
+    isCompressed: options.compressesDeliveries ?? true,
+  });
+  const { checker, replicas, diskReaders } = checking;
   const reconnectTimes = new ReconnectTimes(clock.nowUs);
   for (const observer of [statistics, reconnectTimes]) checker.addObserver(observer);
 
@@ -181,28 +181,27 @@ function executeOnce(
     plan,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => progressOf(simulator, statistics, diagnosis),
+    onProgress: () => progressOf(simulator, checker, diagnosis),
     keepGoing,
   });
   clock.follow(simulator);
-  simulator.counters.onCount = (name) => checker.messages?.faultCounted(name);
+  simulator.counters.onCount = (name) => checker.history.faultCounted(name);
   executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);
-  const nemesis = createNemesis(schedule, { plan, status, budget, simulator, requests, needsEventNames });
+  const nemesis = createNemesis(schedule, { plan, replicas, simulator, requests, needsEventNames });
   const phases = new RunPhases({
     simulator,
     checker,
-    status,
+    replicas,
     nemesis,
     operations,
     chaosEndUs,
-    budget,
-    protocol: system,
+    quiescence: system.quiescence,
     diagnosis,
     readBack,
     requests,
-    probing: plan.probing,
+    clients: layout.clients,
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
@@ -215,21 +214,21 @@ function executeOnce(
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
-  if (checker.messages !== undefined && phases.isFinished && finalReadToRepeat === undefined) {
-    recordPersistence({ scenario, simulator, readBack, phases, messages: checker.messages }, (faultFree) => {
+  if (phases.isFinished && finalReadToRepeat === undefined) {
+    recordPersistence({ scenario, simulator, readBack, phases, messages: checker.history }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
-      return executeOnce(baseline, {}, phases.finalReadPlan).checker.messages;
+      return executeOnce(baseline, {}, phases.finalReadPlan).checker.history;
     });
   }
-  const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, budget };
+  const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   return { ...parts, end, system, diagnosis, scenario, operations, chaosEndUs };
 }
 
-function progressOf(simulator: Simulator, { deliveries }: Statistics, diagnosis: Diagnosis): Progress {
+function progressOf(simulator: Simulator, { messages }: Checker, diagnosis: Diagnosis): Progress {
   return {
     virtualUs: simulator.nowUs,
     events: simulator.events,
-    deliveries,
+    deliveries: messages.deliveryCount,
     lastOutput: () => printableOutput(diagnosis.lastOutput()),
   };
 }
@@ -237,20 +236,6 @@ function progressOf(simulator: Simulator, { deliveries }: Statistics, diagnosis:
 /** A run that should fail, as with a mutant, goes on to find all violations, unless it is large. */
 function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
   return (mutant !== undefined || scenario.expect.kind === 'violated') && scenario.large !== true;
-}
-
-function checkerFor(options: RunOptions, plan: RunPlan, clock: RunClock): CheckerWithReaders {
-  const { system, layout, topology, scenario } = plan;
-  return (options.createChecker ?? createChecker)({
-    protocol: system,
-    layout,
-    topology,
-    deadlines: scenario.deadlines,
-    guarantees: scenario.guarantees,
-    checksLatency: scenario.deadlines.hasDeliveryDeadline === true,
-    recoveryLimitUs: scenario.heal.withinUs,
-    clock,
-  });
 }
 
 /** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */
@@ -267,7 +252,7 @@ function createSimulator(
 ): Simulator {
   const { plan, checking, tracer, keepGoing } = parts;
   const { system, scenario, layout } = plan;
-  const { checker, diskReaders, budget } = checking;
+  const { checker, diskReaders, replicas } = checking;
   const { onProgress, setupMs = options.scenario.limits.handlerMs } = options;
   const create = () =>
     new Simulator({
@@ -291,7 +276,7 @@ function createSimulator(
         removed: (node, file) => diskReaders[node]?.removed(file),
         synced: (node) => checker.synced(node),
       },
-      onDiskDamage: (node, fault, file) => budget.recordDamage(node, fault, file),
+      onDiskDamage: (node, fault, file) => replicas?.budget.recordDamage(node, fault, file),
       betweenEventBatches: onProgress && (() => onProgress(parts.onProgress())),
       tracer,
       checkpoints,
@@ -311,25 +296,24 @@ function createNemesis(
   { faults }: Schedule,
   parts: {
     readonly plan: RunPlan;
-    readonly status: ClusterStatus;
-    readonly budget: FaultBudgetTracker;
+    readonly replicas: Replicas | undefined;
     readonly simulator: Simulator;
     readonly requests: Requests;
     /** A recorded fault refers to the event that it waits for by a name such as `c1 observes accepted #3`. */
     readonly needsEventNames: boolean;
   },
 ): Nemesis {
-  const { plan, status, budget, simulator, requests, needsEventNames } = parts;
+  const { plan, replicas, simulator, requests, needsEventNames } = parts;
   const { scenario, system } = plan;
   const observes = observationsOf(system);
   return new Nemesis({
     simulator,
     rules: scenario.faults,
     nodesByRegion: plan.nodesByRegion,
-    leaderOf: observes.has('becameLeader') ? (shard) => status.leaderOf(shard) : undefined,
-    gatewayOf: observes.has('connected') ? (client) => status.gatewayOf(client) : undefined,
-    votersOf: (shard) => status.voterSetsOf(shard),
-    badCopies: budget,
+    leaderOf: replicas && observes.has('becameLeader') ? (shard) => replicas.status.leaderOf(shard) : undefined,
+    gatewayOf: replicas && observes.has('connected') ? (client) => replicas.status.gatewayOf(client) : undefined,
+    votersOf: replicas && ((shard) => replicas.status.voterSetsOf(shard)),
+    badCopies: replicas?.budget,
     sendMessage(client, decisionId) {
       const number = plan.layout.clients.indexOf(client) + 1;
       const room = plan.topology.rooms.find(({ members }) => members.includes(number));

@@ -14,7 +14,6 @@
 
 import type { ClusterStatus } from '../checker/index.ts';
 import type { FaultBudget, Finding, NodeId, Property } from '../contract/index.ts';
-import { storesMessages } from '../contract/values.ts';
 import type { DiskDamage, SimNodeSpec } from '../simulator/index.ts';
 
 type BudgetNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
@@ -155,6 +154,6 @@ export class FaultBudgetTracker implements Property {
   /** Undefined for a node that is no replica. */
   #shardOf(node: NodeId): number | undefined {
     const { role, shard = 1 } = this.#nodes[node - 1] ?? {};
-    return storesMessages(role) ? shard : undefined;
+    return role === 'replica' ? shard : undefined;
   }
 }

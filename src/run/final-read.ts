@@ -1,13 +1,14 @@
 /**
- * Tests persistence: reads every room once after all faults have ended (*heal*), from its oldest message. A member
- * reads if it can. Otherwise a *final reader* (a client that has never run) boots, and the history that it receives
- * counts as the read.
+ * Tests persistence: reads every room once after the heal, from its oldest message. A member reads if it can. Otherwise
+ * a final reader boots, and the history that it receives counts as the read.
  */
+import type { Room } from '../checker/index.ts';
 import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
 import type { FinalReader, ReadBack } from '../simulator/index.ts';
-import { describeStall, type PostHealContext } from './probes.ts';
+import { uniformBelow } from '../simulator/random/index.ts';
+import { describeStall, type RecoveryContext } from './recovery.ts';
 import type { Symptom } from './stuck.ts';
-import { finalReads, nextPage } from './workload/index.ts';
+import { wrapOneBased } from './workload/choices.ts';
 
 type ReadOperation = Extract<Operation, { kind: 'read' }>;
 
@@ -30,49 +31,39 @@ interface CatchUp extends FinalReader {
   advancedUs: number;
 }
 
-/** It is a `Property` (a checker of one guarantee) only to receive the events of the run. */
 export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
-  readonly #context: PostHealContext;
-  /**
-   * Unanswered reads, by number. Includes those of the workload, unless the checker follows sequence numbers
-   * (`checksByPosition`): then the liveness property waits for them.
-   */
+  readonly #context: RecoveryContext;
+  /** Unanswered reads by number, including those of the workload. */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   readonly #readBack: ReadBack;
   #nextRead = firstReadNumber;
   #catchUp: CatchUp | undefined;
   #isStuck = false;
 
-  constructor(context: PostHealContext, readBack: ReadBack) {
+  constructor(context: RecoveryContext, readBack: ReadBack) {
     this.#context = context;
     this.#readBack = readBack;
   }
 
   get isPending(): boolean {
-    return this.#pending.size > 0 || this.#catchUp !== undefined;
+    return this.#catchUp !== undefined || this.#awaited().length > 0;
   }
 
   /** Empty if no read is needed or possible. */
   chooseReaders(stuckNodes: readonly NodeId[]): FinalReadPlan['readers'] {
-    const { simulator, checker, roomMembers, guarantees, requests } = this.#context;
-    const canRead = (node: NodeId) => !stuckNodes.includes(node) && simulator.node(node).handles('read');
-    const members = finalReads({
-      ...roomMembers,
-      mustGetNextMessage: (room, node) => canRead(node) && roomMembers.mustGetNextMessage(room, node),
-      firstRead: firstReadNumber,
-      limit: pageSize,
-    });
+    const { checker, guarantees, requests } = this.#context;
+    const rooms = [...checker.messages.rooms.values()];
+    const members = rooms.flatMap((room) => this.#drawMember(room, stuckNodes) ?? []);
     const finalReader = this.#readBack.finalReaders()[0]?.node;
     if (finalReader === undefined) return members;
-    const persistence = checker.messages?.checker.persistence;
-    // A queue (`to: one`) keeps no history: its messages are persisted if they are delivered after the restart.
-    // `not-exercised`: no server restarted after a message was committed (confirmed or delivered).
-    if (guarantees.to === 'one' || persistence === 'not-claimed' || persistence === 'not-exercised') {
+    const { persistence } = checker.messages;
+    // Queues and subscriptions keep no history: their messages are persisted if they are delivered after the restart.
+    if (guarantees.to !== 'members' || persistence === 'not-claimed' || persistence === 'not-exercised') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
-    return members.length > 0 ? members : roomMembers.rooms.map(({ name }) => ({ node: finalReader, room: name }));
+    return members.length > 0 ? members : rooms.map(({ name }) => ({ node: finalReader, room: name }));
   }
 
   start(readers: FinalReadPlan['readers'], isStuck: boolean): void {
@@ -98,9 +89,7 @@ export class FinalRead implements Property {
     const { readers } = this.plan!;
     const { deliveredIds } = catchUp;
     const answersReads = simulator.node(catchUp.node).handles('read');
-    const expected = readers.flatMap(({ room }) =>
-      checker.messages!.checker.committed(room).map((id) => ({ room, id })),
-    );
+    const expected = readers.flatMap(({ room }) => checker.messages.committed(room).map((id) => ({ room, id })));
     const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
     if (deliveredCount > catchUp.deliveredCount)
       Object.assign(catchUp, { deliveredCount, advancedUs: simulator.nowUs });
@@ -112,24 +101,20 @@ export class FinalRead implements Property {
     return true;
   }
 
-  /**
-   * Stops waiting. Describes an unanswered read, unless the run had more damage than the protocol claims to survive
-   * (its `budget`).
-   */
+  /** Stops waiting. Describes an unanswered read, unless damage beyond the fault budget explains it. */
   giveUp(): Symptom | undefined {
-    const { simulator, requests, budget } = this.#context;
-    const pending = new Set(this.#pending.keys());
+    const { simulator, requests, checker } = this.#context;
+    const pending = new Set(this.#awaited());
     this.#pending.clear();
     // A client may run its reads in sequence. If damage beyond the budget can block one, it can block all later ones.
     const blockedReaders = new Set<NodeId>();
     for (const { node, operation } of requests.all) {
       if (operation.kind !== 'read') continue;
       const { room, read } = operation;
-      if (budget.excuses({ nodes: [node], room })) blockedReaders.add(node);
+      if (checker.isBeyondBudget({ nodes: [node], room })) blockedReaders.add(node);
       if (!pending.has(read) || blockedReaders.has(node)) continue;
       const stall = describeStall(this.#context, room);
       const { name } = simulator.node(node);
-      // `read-back-short`: the final read is incomplete. `read-unanswered`: a read of the workload is.
       return read < firstReadNumber
         ? { cause: 'read-unanswered', nodes: [node], reason: `${name} got no answer to a read of ${room} ${stall}` }
         : {
@@ -142,19 +127,17 @@ export class FinalRead implements Property {
   }
 
   requested(node: NodeId, operation: Operation): void {
-    if (this.#context.checker.checksByPosition) return;
     if (operation.kind === 'read') this.#pending.set(operation.read, { ...operation, node });
     if (operation.kind === 'leave') this.#forget((read) => read.node === node && read.room === operation.room);
   }
 
-  /** `from` and `head` are sequence numbers: of the first item, and of the room's newest message. */
   readReturned(_node: NodeId, read: number, from: number, items: readonly Message[], head: number): void {
     const pending = this.#pending.get(read);
     this.#pending.delete(read);
     if (pending === undefined || read < firstReadNumber) return;
     const { node, ...page } = pending;
-    const next = nextPage(page, { from, count: items.length, head }, this.#nextRead);
-    if (next === undefined) return;
+    if (items.length === 0 || from + items.length > head) return;
+    const next = { ...page, read: this.#nextRead, from: from + items.length };
     this.#pending.set(this.#nextRead++, { ...next, node });
     const { simulator, requests } = this.#context;
     simulator.schedule(simulator.nowUs, () => requests.perform(node, next));
@@ -164,13 +147,33 @@ export class FinalRead implements Property {
     if (this.plan === undefined) this.#forget((read) => read.node === node);
   }
 
-  /** The node is removed for good. */
   retired(node: NodeId): void {
     this.crashed(node);
   }
 
-  roomDeleted(_node: NodeId, room: RoomId): void {
-    this.#forget((read) => read.room === room);
+  /** A room that is closed, or that no operator's command has created, need not answer. */
+  #awaited(): readonly number[] {
+    const { cluster } = this.#context.checker;
+    return [...this.#pending].flatMap(([read, { room }]) => {
+      const { exists = true, isClosed = false } = cluster?.log(room) ?? {};
+      return exists && !isClosed ? [read] : [];
+    });
+  }
+
+  /** If the drawn client cannot read the room, the member with the next higher number does. */
+  #drawMember({ name: room, receiverOf }: Readonly<Room>, stuckNodes: readonly NodeId[]) {
+    const { simulator, clients } = this.#context;
+    const canRead = (node: NodeId) =>
+      receiverOf.get(node)?.state === 'member' && !stuckNodes.includes(node) && simulator.node(node).handles('read');
+    const readers = [...receiverOf.keys()].filter(canRead).sort((a, b) => a - b);
+    if (readers.length === 0) return undefined;
+    const drawn = simulator.decisions.decide(
+      { about: 'read-back', room },
+      1,
+      (word) => 1 + uniformBelow(word, clients.length),
+    );
+    const wanted = clients[wrapOneBased(drawn, clients.length) - 1]!;
+    return { node: readers.find((node) => node >= wanted) ?? readers[0]!, room };
   }
 
   #forget(matches: (read: { readonly node: NodeId; readonly room: RoomId }) => boolean): void {

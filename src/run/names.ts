@@ -1,5 +1,5 @@
 /** The names that protocols define, for parsing scenarios and for reports. */
-import { commonProperties } from '../checker/index.ts';
+import { builtInProperties } from '../checker/index.ts';
 import { faultCounterNames } from '../faults/index.ts';
 import type { KnownNames, ProtocolNames } from '../scenario/index.ts';
 import type { Declarations, SystemUnderTest } from '../simulator/index.ts';
@@ -12,7 +12,7 @@ type Names = Declarations & Pick<SystemUnderTest, 'sometimes'>;
 /** The names that a scenario may use with these protocols. */
 export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
   const known = [...protocols];
-  const properties = [...commonProperties, ...known.flatMap((protocol) => protocol.properties ?? [])];
+  const properties = [...builtInProperties, ...known.flatMap((protocol) => protocol.properties ?? [])];
   return {
     protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
     properties: [...new Set(properties.map(({ name }) => name))],

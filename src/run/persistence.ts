@@ -29,9 +29,8 @@ export function recordPersistence(run: EndedRun, runBaseline: RunBaseline): void
     readBack.needsBaseline && [...messages.finalReads.keys()].some((room) => partialRead(messages, room));
   const baseline = lacksMessages ? baselineOf(run, runBaseline) : undefined;
   for (const [room, read] of messages.finalReads)
-    messages.add({ ...read, baseline: baseline && partialRead(baseline, room) });
-  // `pending`: a delivery or a confirmation is still missing.
-  if (messages.checker.pending() !== undefined) recordStored(run);
+    messages.add({ ...read, baseline: baseline === undefined ? read.baseline : partialRead(baseline, room) });
+  if (messages.pendingFinding() !== undefined) recordStored(run);
 }
 
 /** The digest is a hash of all events, so it identifies the run. */

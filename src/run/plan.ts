@@ -16,7 +16,6 @@ import {
   resolveOperations,
   SetupError,
 } from './layout.ts';
-import type { RunPhasesOptions } from './run-phases.ts';
 import { planWorkload } from './workload/index.ts';
 
 /** Everything that is decided before the first event. */
@@ -30,7 +29,6 @@ export interface RunPlan {
   readonly decisions: Decisions;
   readonly translate: IdTranslation | undefined;
   /** The rooms and clients for the probes. */
-  readonly probing: RunPhasesOptions['probing'];
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
 }
@@ -73,11 +71,12 @@ export function planRun(
     throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
   }
   checkScheduledFaults(schedule, scenario.faults);
-  const probing = { rooms: topology.rooms, clients: layout.clients, decisions };
   const planned =
     schedule.operations === undefined
       ? planWorkload({
-          ...probing,
+          rooms: topology.rooms,
+          clients: layout.clients,
+          decisions,
           plan: scenario.workload,
           operations: scenario.operations,
           nodeId: layout.nodeId,
@@ -96,7 +95,6 @@ export function planRun(
     nameOf,
     decisions,
     translate,
-    probing,
     operations,
     chaosEndUs: endUs,
   };

@@ -2,19 +2,15 @@
  * Tracks the time of the last progress after the heal: a new delivery, an answer, or a replica that catches up. A slow
  * system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
  */
-import type { ClusterStatus } from '../checker/index.ts';
 import type { LogSlot, Message, MessageId, NodeId, Property, RoomId } from '../contract/index.ts';
-import type { Simulator } from '../simulator/index.ts';
-import type { Checker } from './checker.ts';
+import type { Probes } from './probes.ts';
+import type { RecoveryContext } from './recovery.ts';
 
 export class ProgressWatch implements Property {
-  readonly #simulator: Simulator;
-  readonly #status: ClusterStatus;
-  readonly #identify: (messageId: MessageId) => string;
-  readonly #checker: Checker;
+  /** Set while probes wait for members. Their retries then are no progress, unless fewer members are waiting. */
+  probes: Pick<Probes, 'isRetry' | 'waitingCount'> | undefined;
+  readonly #context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>;
   readonly #seen = new Set<string>();
-  /** Nodes that ended by themselves after heal. Each of their processes may report everything again. */
-  readonly #crashed = new Set<NodeId>();
   /** The largest disk size seen so far, keyed by the replica and the last slot of its log. */
   readonly #sizesBytes = new Map<string, number>();
   /**
@@ -22,46 +18,29 @@ export class ProgressWatch implements Property {
    * progress, because a log may grow forever in a livelock.
    */
   #targetSlots: ReadonlyMap<number, LogSlot> = new Map();
-  /** Whether a node has reported something new to the checker since the last poll. */
+  /** Whether a node has reported something new since the last poll. */
   #hasNewReport = true;
+  #deliveries = { workload: 0, probes: 0 };
+  #fewestWaiting = Number.POSITIVE_INFINITY;
   #latestUs = 0;
 
-  /** `identify` may give all repetitions of a probe one id, so that they count once. */
-  constructor(
-    simulator: Simulator,
-    status: ClusterStatus,
-    checker: Checker,
-    identify: (messageId: MessageId) => string,
-  ) {
-    this.#checker = checker;
-    this.#identify = identify;
-    this.#simulator = simulator;
-    this.#status = status;
+  constructor(context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>) {
+    this.#context = context;
   }
 
   /** The time of the latest progress, rounded up to a call of this method. */
   poll(): number {
-    // Copying a room to another shard counts as progress only if deliveries are checked by position. Otherwise the run
-    // keeps sending probes after heal, and copying them would look like progress forever.
-    const isNew =
-      this.#hasNewReport || (this.#checker.checksByPosition && this.#status.lastCopyToNewShardUs > this.#latestUs);
+    const { simulator, checker, replicas } = this.#context;
+    const hasDelivered = this.#pollDeliveries();
+    const isNew = this.#hasNewReport || hasDelivered || (checker.cluster?.progressedUs ?? 0) > this.#latestUs;
     this.#hasNewReport = false;
-    if (isNew) this.#targetSlots = this.#status.newestSlots();
-    if (isNew || this.#isAnyCatchingUp()) this.#latestUs = this.#simulator.nowUs;
+    if (isNew && replicas !== undefined) this.#targetSlots = replicas.status.newestSlots();
+    if (isNew || this.#isAnyCatchingUp()) this.#latestUs = simulator.nowUs;
     return this.#latestUs;
   }
 
-  /**
-   * If deliveries are checked by position, a repeated delivery is a violation, so every delivery before the first
-   * violation is new.
-   */
-  delivered(node: NodeId, _room: RoomId, _position: number, message: Message): void {
-    if (this.#checker.checksByPosition && !this.#checker.hasViolation) this.#hasNewReport ||= !this.#crashed.has(node);
-    else this.#countOnce(`got ${node} ${this.#identify(message.id)}`);
-  }
-
-  applied(node: NodeId, room: RoomId, position: number, message: Message): void {
-    this.delivered(node, room, position, message);
+  applied(node: NodeId, _room: RoomId, _position: number, { id }: Message): void {
+    if (!this.probes?.isRetry(id)) this.#countOnce(`applied ${node} ${id}`);
   }
 
   restored(node: NodeId, room: RoomId, position: number): void {
@@ -69,7 +48,7 @@ export class ProgressWatch implements Property {
   }
 
   outcome(_node: NodeId, _room: RoomId, messageId: MessageId): void {
-    this.#countOnce(`answered ${this.#identify(messageId)}`);
+    if (!this.probes?.isRetry(messageId)) this.#countOnce(`answered ${messageId}`);
   }
 
   memberJoined(_node: NodeId, _room: RoomId, _client: NodeId, request: MessageId): void {
@@ -78,10 +57,6 @@ export class ProgressWatch implements Property {
 
   memberLeft(_node: NodeId, _room: RoomId, _client: NodeId, request: MessageId): void {
     this.#countOnce(`answered ${request}`);
-  }
-
-  roomArrived(_node: NodeId, room: RoomId, moveCount: number): void {
-    this.#countOnce(`arrived ${room} ${moveCount}`);
   }
 
   readReturned(_node: NodeId, read: number): void {
@@ -96,21 +71,28 @@ export class ProgressWatch implements Property {
     this.#countOnce(`subscribed ${node} ${room}`);
   }
 
-  crashed(node: NodeId): void {
-    this.#crashed.add(node);
-  }
-
   #countOnce(key: string): void {
     this.#hasNewReport ||= !this.#seen.has(key);
     this.#seen.add(key);
   }
 
+  #pollDeliveries(): boolean {
+    const before = this.#deliveries;
+    const now = { ...this.#context.checker.messages.progress };
+    const waiting = this.probes?.waitingCount;
+    const hasProbed = waiting === undefined ? now.probes > before.probes : waiting < this.#fewestWaiting;
+    this.#deliveries = now;
+    this.#fewestWaiting = Math.min(this.#fewestWaiting, waiting ?? Number.POSITIVE_INFINITY);
+    return hasProbed || now.workload > before.workload;
+  }
+
   /** Parts of a snapshot, and entries without messages, lead to no report. Only the disk shows them. */
   #isAnyCatchingUp(): boolean {
+    const { simulator, replicas } = this.#context;
     let isAny = false;
-    for (const { id, head } of this.#status.logsBehind(this.#targetSlots)) {
+    for (const { id, head } of replicas?.status.logsBehind(this.#targetSlots) ?? []) {
       const key = `${id} ${head?.epoch} ${head?.index}`;
-      const { sizeBytes } = this.#simulator.node(id).disk;
+      const { sizeBytes } = simulator.node(id).disk;
       if (sizeBytes <= (this.#sizesBytes.get(key) ?? 0)) continue;
       this.#sizesBytes.set(key, sizeBytes);
       isAny = true;

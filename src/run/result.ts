@@ -10,6 +10,7 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
  * Something that the scenario requires and this seed did not show.
  *
  * - `deliveries`: no message was delivered.
+ * - `echoes`: every delivery may be a local echo.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
@@ -24,6 +25,7 @@ export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
 export interface UnmetExpectation {
   readonly kind:
     | 'deliveries'
+    | 'echoes'
     | 'persistence'
     | 'refused'
     | 'sometimes'

@@ -1,6 +1,5 @@
 /** Runs a scenario with a system, and makes its result. */
 
-import { boundedLatency } from '../checker/properties/bounded-latency.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
@@ -42,12 +41,15 @@ export function recordedDecisions(options: RunOptions): readonly RecordedDecisio
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { schedule, mutant } = options;
-  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, budget, system, scenario } = execution;
-  const { broadcasts, deliveries, outcomes, latenciesUs, sometimesCounts } = statistics;
+  const { end, simulator, checker, phases, nemesis, statistics, reconnectTimes, replicas, system, scenario } =
+    execution;
+  const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
+  const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
   const { violations, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
   const unmet = unmetExpectations(scenario, {
-    deliveries: hasDelivered ? deliveries : 0,
+    deliveries,
+    hasDelivered,
     broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
     refused: outcomes.refused,
@@ -61,7 +63,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
   const { warnings, crashes, clientPrograms } = execution.diagnosis.remarks();
-  const deadline = statedDeadlineOf(execution);
   return {
     scenario: scenario.name,
     protocol: options.system.name,
@@ -69,7 +70,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     seed: describeSeed(schedule),
     ...decided,
     guarantees: scenario.guarantees,
-    deliveryDeadlineUs: deadline.checkedUs,
+    deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     counts,
     persistence,
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
@@ -94,17 +95,13 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     unreachedCoveragePoints: (system.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: end === 'violation' || end === 'event-timeout',
-    beyondBudget: budget.exceededBy,
+    beyondBudget: replicas?.budget.exceededBy ?? [],
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
     skippedChecks: checker.skippedChecks,
     // The caller fills this in if the scenario was generated at random.
     generatedScenario: null,
-    notes: [
-      ...notesOnUnusedSettings(scenario, options.system, simulator.nodes),
-      ...deadline.notes,
-      ...unexplainedNotes(violations),
-    ],
+    notes: [...notesOnUnusedSettings(scenario, options.system, simulator.nodes), ...unexplainedNotes(violations)],
     timeline: [],
     copiesBeforeLoss: null,
   };
@@ -124,14 +121,6 @@ function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosi
   const isListed = typeof senders !== 'string' && senders.some((client) => `c${client}` === node.name);
   const mistake = diagnosis.explainMisuse(node.id, violation.description, isListed);
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path);
-}
-
-/** The limit that the scenario states for deliveries, or a note on why it was not checked. */
-function statedDeadlineOf({ scenario: { deadlines }, checker, system }: Execution) {
-  if (!deadlines.hasDeliveryDeadline) return { checkedUs: null, notes: [] };
-  if (!checker.incompleteProperties.has(boundedLatency)) return { checkedUs: deadlines.deliveryUs, notes: [] };
-  const note = `${system.name} does not report connected and disconnected, so deadlines.delivery is not checked`;
-  return { checkedUs: null, notes: [note] };
 }
 
 function quantilesOf(durations: Histogram): Percentiles {

@@ -39,9 +39,13 @@ export interface FirstDifference {
 
 export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations'>;
 
-/** Executes the run of this result again. */
-export function checkDeterminism(options: RunOptions, { seed, digest, violations }: CheckedResult): SelfCheck {
-  if (violations.some(exceedsLimit) || digestOf(options, true) === digest) return { seed, divergence: undefined };
+/** Executes the run of this result again. Undefined for a run that is not repeated. */
+export function checkDeterminism(
+  options: RunOptions,
+  { seed, digest, violations }: CheckedResult,
+): SelfCheck | undefined {
+  if (violations.some(exceedsLimit)) return undefined;
+  if (digestOf(options, true) === digest) return { seed, divergence: undefined };
   const isShared = digestOf(options, false) === digest;
   return {
     seed,

@@ -1,76 +1,30 @@
 /** Observers that measure a run for its report. They implement `Property` to get its events, but check nothing. */
 import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
-import { getOrCreate } from '../contract/maps.ts';
 import { Histogram } from './result.ts';
-import { isLivenessProbe } from './workload/index.ts';
-
-interface Broadcast {
-  readonly requestedUs: number;
-  /** Numbers the clients of the message's room from 0, so that `receivedBits` stays short if there are many rooms. */
-  readonly clientIndexes: Map<NodeId, number>;
-  /** One bit for each client that has the message. A run may have millions of deliveries. */
-  readonly receivedBits: number[];
-}
-
-/** Returns whether this is the first delivery of the message to the client. */
-function markReceived({ clientIndexes, receivedBits }: Broadcast, client: NodeId): boolean {
-  let index = clientIndexes.get(client);
-  if (index === undefined) {
-    index = clientIndexes.size;
-    clientIndexes.set(client, index);
-  }
-  const before = receivedBits[index >>> 5] ?? 0;
-  const after = before | (1 << (index & 31));
-  receivedBits[index >>> 5] = after;
-  return after !== before;
-}
 
 /** Counts messages, outcomes and latencies. Probes are left out. */
 export class Statistics implements Property {
   broadcasts = 0;
-  deliveries = 0;
   readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
   /** Only of first deliveries: a client that restarts may get the whole history again. */
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
-  readonly #broadcastOf = new Map<MessageId, Broadcast>();
-  readonly #clientIndexesOf = new Map<RoomId, Map<NodeId, number>>();
-  readonly #outcomeOf = new Map<MessageId, Outcome>();
-  readonly #nowUs: () => number;
-  /** Consecutive deliveries are mostly of the same message. */
-  #latest: Message | undefined;
-  #latestBroadcast: Broadcast | undefined;
-
-  constructor(nowUs: () => number) {
-    this.#nowUs = nowUs;
-  }
+  readonly #outcomeOf = new Map<MessageId, Outcome | undefined>();
 
   requested(_node: NodeId, operation: Operation): void {
-    if (operation.kind !== 'broadcast' || isLivenessProbe(operation.message.id)) return;
+    if (operation.kind !== 'broadcast' || operation.isProbe) return;
     this.broadcasts++;
-    const clientIndexes = getOrCreate(this.#clientIndexesOf, operation.room, () => new Map<NodeId, number>());
-    this.#broadcastOf.set(operation.message.id, { requestedUs: this.#nowUs(), clientIndexes, receivedBits: [] });
+    this.#outcomeOf.set(operation.message.id, undefined);
   }
 
   outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
-    if (isLivenessProbe(messageId)) return;
+    if (!this.#outcomeOf.has(messageId)) return;
     const earlier = this.#outcomeOf.get(messageId);
     if (earlier === 'unknown') this.outcomes.unknown--;
     else if (earlier !== undefined) return;
     this.#outcomeOf.set(messageId, outcome);
     this.outcomes[outcome]++;
-  }
-
-  delivered(client: NodeId, _room: RoomId, _position: number, message: Message): void {
-    if (message !== this.#latest) {
-      this.#latest = message;
-      this.#latestBroadcast = this.#broadcastOf.get(message.id);
-    }
-    const broadcast = this.#latestBroadcast;
-    if (broadcast === undefined) return;
-    this.deliveries++;
-    if (markReceived(broadcast, client)) this.latenciesUs.add(this.#nowUs() - broadcast.requestedUs);
   }
 
   sometimes(_node: NodeId, name: string): void {

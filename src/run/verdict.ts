@@ -42,8 +42,6 @@ function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   return findingsOf(run).length > 0 ? unexpectedFindings(expect, run).length === 0 : verdict === expect.kind;
 }
 
-const restartingFaults = ['crash', 'power-loss', 'wipe', 'deploy', 'signal'];
-
 /** Every seed must meet the expectation. */
 const allSeedsPpm = 1_000_000;
 /** One seed is enough. */
@@ -52,6 +50,8 @@ const anySeedPpm = 0;
 /** The counts of a run that are compared with the scenario's expectations. */
 export interface RunCounts {
   readonly deliveries: number;
+  /** Whether any of them was no local echo. */
+  readonly hasDelivered: boolean;
   /** The messages that clients were asked to send, and how many of them the system refused. */
   readonly broadcasts: number;
   readonly refused: number;
@@ -78,12 +78,8 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   const require = (kind: UnmetExpectation['kind'], name: string, found: number, wanted = 1, ofPpm = allSeedsPpm) => {
     if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
   };
-  require('deliveries', 'deliveries', runCounts.deliveries);
-  const isQueue = scenario.guarantees.to === 'one';
-  // A queue's persistence is tested only if jobs wait in it during a restart. A scenario can arrange that for an
-  // injected restart, but not for a server that exits by itself, as after a disk error.
-  const isTestable = !isQueue || restartingFaults.some((name) => runCounts.faults.has(name));
-  if (runCounts.isPersistenceUntestable && isTestable) require('persistence', isQueue ? 'queue' : 'history', 0);
+  if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
+  if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
@@ -153,9 +149,9 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
   switch (kind) {
     case 'deliveries':
       return 'nothing was delivered';
+    case 'echoes':
+      return 'senders got only their own messages, which may be local echoes';
     case 'persistence':
-      if (name === 'queue')
-        return 'a server restarted, and no job is known to have waited in the queue meanwhile (stop the workers before the restart, and send from another program; `chaos` does that, unless `reliable: true` exempts the workers from faults)';
       return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or write `guarantees: { persisted: false }`)';
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;

@@ -12,7 +12,9 @@ export const guaranteesSchema = mapping({
     .meta({ default: 'total' }),
   to: keyword(guaranteeValues.to)
     .prefault('members')
-    .describe('Receivers of a message: members (all of them), connected (pub/sub) or one (a work queue).'),
+    .describe(
+      'Receivers of a message: members (all of them), subscribed (durable subscriptions), connected (pub/sub) or one (a work queue).',
+    ),
   persisted: flag()
     .optional()
     .describe('Messages survive restarts of servers. With at-most-once or `to: connected` the default is false.')

@@ -74,20 +74,6 @@ describe('a room that is deleted and created again', () => {
   it('is named by a stuck run if the new room accepts nothing', () => {
     const { verdict, reason } = outcomeOf({ refuses: true }, scenario.replace('[general, side]', '[general]'));
     expect(verdict).toBe('stuck');
-    expect(reason).toBe(
-      'liveness is undecided: general~2 accepts nothing within 10s after heal; s1 runs; probe-general~2-c1++ is refused',
-    );
-  });
-
-  it('is caught if it accepts messages after its deletion', () => {
-    const { verdict, violations } = outcomeOf({ deletesNothing: true });
-    expect(verdict).toBe('violated');
-    expect(violations).toMatchObject([{ property: 'ordered', check: 'applied-behind-end' }]);
-    expect(violations[0]?.consequences?.toSorted()).toEqual([
-      'all-or-nothing',
-      'exactly-once',
-      'no-stale-reads',
-      'persisted',
-    ]);
+    expect(reason).toBe('c1 got only refusals in general~2 within 10s after heal; s1 runs');
   });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../src/checker/logs/check.ts';
 import { Recording } from '../../src/checker/logs/recording.ts';
-import { messageChecks } from '../../src/checker/messages/anomalies.ts';
+import { messageChecks } from '../../src/checker/messages/checks.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
@@ -26,7 +26,7 @@ const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks
 function runAndJudge(options: RunOptions) {
   const { result, execution } = runWithDetails(options, {});
   const recording = new Recording();
-  recording.read('run.jsonl', historyLines(execution));
+  recording.read('run.jsonl', historyLines(options));
   expect(recording.errors).toEqual([]);
   return {
     result,
@@ -53,13 +53,20 @@ it.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {
 function expectSameFindings(options: RunOptions): void {
   const { result, execution, isFinished, judgement } = runAndJudge(options);
   const logged = judgement.violations.map(essence);
-  const direct = execution.checker.messages!.checker.verdict(isFinished);
-  expect([logged, judgement.counts]).toEqual([direct.findings.map(essence), direct.counts]);
+  const direct = execution.checker.messages.verdict(isFinished);
+  // A log does not show when clients were connected, so it excuses no delay for that reason.
+  const withoutDelays = (counts: typeof direct.counts) => ({
+    ...counts,
+    excused: counts.excused.filter(({ kind }) => kind !== 'late'),
+  });
+  expect([logged, withoutDelays(judgement.counts)]).toEqual([
+    direct.findings.map(essence),
+    withoutDelays(direct.counts),
+  ]);
   // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
   expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
   // A log does not show replicas, their disks, or the deadlines of a run.
   if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
   if (needPositions.includes(options.mutant ?? '')) return;
-  // A numbered room reports its first finding, and counts the others.
-  expect(execution.checker.checksByPosition ? logged.slice(0, 1) : logged).toEqual(result.violations.map(essence));
+  expect(logged).toEqual(result.violations.map(essence));
 }

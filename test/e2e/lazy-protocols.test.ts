@@ -52,26 +52,22 @@ describe('a chat that', () => {
       verdict: 'stuck',
       undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
     });
-    expect(reason).toMatch(/^liveness is undecided: general accepts nothing within 10s after heal; s1 runs; /);
+    expect(reason).toBe('c1, c2 got only refusals in general within 10s after heal; s1 runs');
   });
 
   it('answers nothing is caught by liveness', () => {
-    const { verdict, reason } = outcomeOf({ answersNothing: true });
-    expect(verdict).toBe('stuck');
-    expect(reason).toMatch(/c\d-1 has no outcome$/);
-    expect(checksOf({ answersNothing: true })).toEqual(['liveness/probe-unaccepted']);
+    expect(outcomeOf({ answersNothing: true }).violations).toMatchObject([{ property: 'liveness', kind: 'stuck' }]);
   });
 
-  it('disconnects slow clients for good is caught by bounded-latency', () => {
-    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([
-      { kind: 'not-delivered', consequences: expect.arrayContaining(['bounded-latency']) },
-    ]);
+  it('disconnects slow clients for good is caught by all-or-nothing', () => {
+    expect(outcomeOf({ patience: 5 }).violations).toMatchObject([{ kind: 'not-delivered', missedBy: 'c5' }]);
   });
 
   it('never reports new members is caught by liveness and by all-or-nothing', () => {
-    expect(outcomeOf({ reportsNoMembers: true }).violations).toMatchObject([
-      { check: 'delivered-to-non-member', consequences: expect.arrayContaining(['liveness']) },
-    ]);
+    expect(outcomeOf({ reportsNoMembers: true }).violations[0]).toMatchObject({
+      check: 'delivered-to-non-member',
+      consequences: expect.arrayContaining(['liveness']),
+    });
   });
 
   it('serves old reads is caught by no-stale-reads', () => {

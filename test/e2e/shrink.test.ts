@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../src/contract/index.ts';
-import { isLivenessProbe } from '../../src/contract/index.ts';
 import { Deadline } from '../../src/failures/deadline.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
@@ -123,6 +122,7 @@ describe('a shrunk failure is still the one that was found', () => {
     return { found, small: shrink(prepared, found) as Failure };
   };
   const isFifth = (messageId: string) => /^c\d-5$/.test(messageId);
+  const isProbe = (messageId: string) => messageId.startsWith('probe-');
   const elementsOf = ({ counterexample }: Failure) => counterexample?.elements.map(({ description }) => description);
 
   /** Idle gateways, which the server can count. */
@@ -157,7 +157,7 @@ describe('a shrunk failure is still the one that was found', () => {
     const { small } = shrunk(
       relay('throws-two-errors', (_, { message }) => {
         if (isFifth(message.id)) throw new Error('the fifth message is too much');
-        if (isLivenessProbe(message.id)) throw new Error('probes are not supported');
+        if (isProbe(message.id)) throw new Error('probes are not supported');
       }),
     );
     expect(small.violation.description).toContain('the fifth message is too much');
@@ -168,13 +168,13 @@ describe('a shrunk failure is still the one that was found', () => {
     const { small } = shrunk(
       relay('applies-again', (host, { kind, message }) => {
         if (kind !== 'say') return;
-        if (isFifth(message.id) || (isLivenessProbe(message.id) && sent.has(host)))
+        if (isFifth(message.id) || (isProbe(message.id) && sent.has(host)))
           host.observe.applied('general', 1_000, message);
-        if (!isLivenessProbe(message.id)) sent.add(host);
+        if (!isProbe(message.id)) sent.add(host);
       }),
     );
     expect(small.violation).toMatchObject({
-      signature: 'exactly-once/twice-in-log',
+      signature: 'ordered/applied-gap',
       messageId: expect.stringMatching(/^c\d-5$/),
     });
   });

@@ -12,7 +12,6 @@ const shapes: readonly (readonly [Decision['about'], RegExp])[] = [
   ['random', /^random (?<node>\S+)\/(?<incarnation>\d+) (?<name>.+) #(?<nth>\S+)$/],
   ['timer', /^timer (?<node>\S+)\/(?<incarnation>\d+) (?<name>.+) #(?<nth>\S+) order$/],
   ['clock', /^clock (?<node>\S+) (?<what>\w+)$/],
-  ['probe', /^probe (?<room>\S+) member$/],
   ['read-back', /^read-back (?<room>\S+) member$/],
   ['heal', /^heal quorum of (?<shard>\d+) without(?: (?<nth>\d+))?$/],
   ['workload', /^(?<operation>\w+) #(?<nth>\S+) (?<what>\w+)$/],

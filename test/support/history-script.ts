@@ -1,5 +1,5 @@
 /**
- * Histories written by hand, one sentence on each line, as the checker receives them.
+ * Histories written by hand, one sentence on each line or before each semicolon, as the checker receives them.
  *
  * ```
  * c1 broadcasts a b                 asked for, and begun; `asks a`, `begins a` are the halves
@@ -8,8 +8,8 @@
  * c2 c3 deliver a b! at 1           `!`: the message id of b, with other bytes
  * c2 resumes 5 · truncates 1..4     · crashes · boots · wants join j · wants leave l
  * s1 adds c4 by j behind 2         memberJoined; `removes` is memberLeft
- * s1 wants delete                   an operator's command, of this room or `wants delete side`
- * s1 deletes behind 2               roomDeleted
+ * g1 wants delete                   an operator's command, of this room or `wants delete side`
+ * s1 deletes behind 2               as the protocol `rooms` reports it
  * c1 reads 7 from 1                 asked for, and started; `wants read 7 from 1`, `starts 7` are the halves
  * c1 returns 7 from 1 items a b head 2 oldest 1
  * s1 s2 write a epoch 1             synced to these disks at once
@@ -23,17 +23,19 @@
  * s3 wipes · retires                its disk is gone, and it with it · it is given up as it is
  * severs c1+c2 from s1 · mends      cut one way; the cut that was made last, or `mends all`
  * waits 6000                        milliseconds; else each line takes one
+ * answered                          each open broadcast is accepted if it was applied or delivered, else refused
  * healed · settled · overdue · ended
  * spoils a                          somebody writes into the bytes of a that were reported last
  * ```
  *
- * Any line may end in `in ROOM`; otherwise it is about `general`, with c1, c2 and c3 in it. Room
+ * A message whose id starts with `probe` is one. Any line may end in `in ROOM`; otherwise it is about `general`, with c1, c2 and c3 in it. Room
  * `side` has c1 and c2, `crowd` everyone. There are clients c1 to c6, replicas s1 to s3 and gateways
  * g1 and g2. All rooms live on shard 1, which has those replicas that the history names, and has all
  * three where they have disks; the others are of shard 2.
  */
 
-import { ClusterStatus, HistoryRecorder, PropertyChecker, RunHistory } from '../../src/checker/index.ts';
+import { Checker } from '../../src/checker/index.ts';
+import type { StatedGuarantees } from '../../src/contract/guarantees.ts';
 import {
   type ContractViolation,
   completeGuarantees,
@@ -48,12 +50,15 @@ import {
   type PropertyFactory,
   type RoomId,
 } from '../../src/contract/index.ts';
+import { commandsApplied } from '../../src/protocols/rooms/commands-applied.ts';
 import { FakeDiskReader } from './fake-disk-reader.ts';
 
 export interface HistoryOptions {
-  readonly properties: readonly PropertyFactory[];
+  /** Default: `commands-applied`, which checks deletions. */
+  readonly properties?: readonly PropertyFactory[];
+  readonly guarantees?: StatedGuarantees;
   readonly retention?: number;
-  /** Default: everything. */
+  /** Default: everything, but connections only if a client connects in the history. */
   readonly observes?: readonly ObservationName[];
   /** Whether replicas have disk readers; default: where the history writes to disks. */
   readonly disks?: boolean;
@@ -65,23 +70,12 @@ export interface HistoryOptions {
   readonly leader?: string;
   /** Every report brings bytes of its own, as over a wire, instead of sharing them. */
   readonly copied?: boolean;
-  /** With the message checker, as in rooms of ordinary size. */
-  readonly byId?: boolean;
 }
 
-const everything: readonly ObservationName[] = [
-  ...(['broadcast', 'outcome', 'delivered', 'resumed', 'truncated', 'connected', 'disconnected'] as const),
-  ...([
-    'readStarted',
-    'readReturned',
-    'applied',
-    'restored',
-    'memberJoined',
-    'memberLeft',
-    'roomDeleted',
-    'becameLeader',
-    'sometimes',
-  ] as const),
+const connections: readonly ObservationName[] = ['connected', 'disconnected'];
+const others: readonly ObservationName[] = [
+  ...(['broadcast', 'outcome', 'delivered', 'resumed', 'truncated', 'readStarted', 'readReturned'] as const),
+  ...(['applied', 'restored', 'memberJoined', 'memberLeft', 'becameLeader', 'sometimes', 'custom'] as const),
 ];
 
 const clients = ['c1', 'c2', 'c3', 'c4', 'c5', 'c6'];
@@ -90,24 +84,16 @@ const gateways = ['g1', 'g2'];
 const names = [...clients, ...replicas, ...gateways];
 
 /** The checker of a history, after its last line. */
-export function checkScript(history: string, options: HistoryOptions): PropertyChecker {
-  return runScript(history, options).checker;
-}
-
-/** The cluster status after the last line of a history. */
-export function statusAfter(history: string, options: HistoryOptions): ClusterStatus {
-  return runScript(history, options).status;
-}
-
-function runScript(history: string, options: HistoryOptions): ScriptRunner {
-  const disks = options.disks ?? /\b(write|writes|votes) /.test(history);
+export function checkScript(history: string, options: HistoryOptions = {}): Checker {
+  const { disks = /\b(write|writes|votes) /.test(history) } = options;
+  const { observes = /connects? to|wants disconnect$/.test(history) ? [...others, ...connections] : others } = options;
   const voters = replicas.filter((name) => disks || history.includes(name));
-  const teller = new ScriptRunner({ ...options, disks }, voters);
-  for (const line of history.split('\n')) {
+  const runner = new ScriptRunner({ ...options, disks, observes }, voters);
+  for (const line of history.split(/[\n;]/)) {
     const words = line.trim().split(/\s+/);
-    if (words[0] !== '') teller.run(words);
+    if (words[0] !== '') runner.run(words);
   }
-  return teller;
+  return runner.checker;
 }
 
 /** One sentence, without its subject and verb. */
@@ -126,8 +112,7 @@ interface Sentence {
 }
 
 class ScriptRunner {
-  readonly checker: PropertyChecker;
-  readonly status: ClusterStatus;
+  readonly checker: Checker;
   readonly #disks = new Map<string, FakeDiskReader>();
   readonly #messages = new Map<string, Message>();
   readonly #reported = new Map<string, Message>();
@@ -147,29 +132,26 @@ class ScriptRunner {
       const shard = role === 'replica' ? (voters.includes(name) ? 1 : 2) : undefined;
       return { id: idOf(name), name, role, shard, isFixedLeader: name === options.leader, disk: this.#disks.get(name) };
     });
-    const history = new HistoryRecorder({
-      nodes: [undefined, ...nodes],
-      rooms: [
-        { name: 'general', members: [1, 2, 3] },
-        { name: 'side', members: [1, 2] },
-        { name: 'crowd', members: [1, 2, 3, 4, 5, 6] },
-      ],
-      retention: options.retention ?? Number.POSITIVE_INFINITY,
-      observes: new Set(options.observes ?? everything),
-      deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
-      nowUs: () => (this.#line + this.#waitedMs) * 1000,
+    this.checker = new Checker({
+      facts: {
+        nodes: [undefined, ...nodes],
+        rooms: [
+          { name: 'general', members: [1, 2, 3] },
+          { name: 'side', members: [1, 2] },
+          { name: 'crowd', members: [1, 2, 3, 4, 5, 6] },
+        ],
+        retention: options.retention ?? Number.POSITIVE_INFINITY,
+        observes: new Set(options.observes),
+        deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
+        guarantees: completeGuarantees(options.guarantees ?? {}),
+        hasConsecutivePositions: true,
+        nowUs: () => (this.#line + this.#waitedMs) * 1000,
+        event: () => this.#line,
+      },
+      hasLatencyLimit: false,
+      properties: options.properties ?? [commandsApplied],
     });
-    this.status = new ClusterStatus(history);
-    const event = () => this.#line;
-    this.checker = new PropertyChecker({
-      messages: options.byId
-        ? new RunHistory({ history, event, guarantees: completeGuarantees({}), checksLatency: false })
-        : undefined,
-      history,
-      properties: options.properties,
-      isBeyondBudget: () => options.beyondBudget ?? false,
-      event,
-    });
+    this.checker.isBeyondBudget = () => options.beyondBudget ?? false;
     for (const name of names) this.#boot(name);
   }
 
@@ -202,10 +184,11 @@ class ScriptRunner {
   }
 
   readonly #verbs = new Map<string, (description: Sentence) => void>([
+    ['answered', () => this.#answerAll()],
     ['healed', () => this.checker.healed()],
     ['settled', () => this.checker.settled()],
     ['overdue', () => this.checker.onDeadline()],
-    ['ended', () => this.checker.ended()],
+    ['ended', () => this.#end()],
     ['spoil', ({ first }) => this.#reported.get(first)?.bytes.fill(0x21)],
     ['crash', ({ node }) => this.checker.crashed(node)],
     ['boot', ({ name }) => this.#boot(name)],
@@ -270,7 +253,7 @@ class ScriptRunner {
       ({ node, room, first, after, numberAfter }) =>
         this.checker.memberLeft(node, room, idOf(first), after('by'), numberAfter('behind')),
     ],
-    ['delete', ({ node, room, numberAfter }) => this.checker.roomDeleted(node, room, numberAfter('behind'))],
+    ['delete', ({ node, room, numberAfter }) => this.checker.custom(node, 'deleted', room, numberAfter('behind'))],
     [
       'read',
       ({ node, room, number, numberAfter }) => {
@@ -319,6 +302,18 @@ class ScriptRunner {
     ],
   ]);
 
+  #answerAll(): void {
+    for (const { id, room, sender, outcome, orderIndex } of this.checker.messages.messages.values()) {
+      if (outcome === undefined) this.checker.outcome(sender!, room.name, id, orderIndex < 0 ? 'refused' : 'accepted');
+    }
+  }
+
+  #end(): void {
+    const { history } = this.checker;
+    for (const read of history.finalReads.values()) history.add(read);
+    this.checker.ended();
+  }
+
   #sever(from: readonly NodeId[], to: readonly NodeId[]): void {
     const cut = { from: new Set(from), to: new Set(to) };
     this.#cuts.push(cut);
@@ -330,7 +325,8 @@ class ScriptRunner {
   }
 
   #ask(node: NodeId, room: RoomId, messageId: MessageId): void {
-    this.checker.requested(node, { kind: 'broadcast', room, message: this.#message(messageId) });
+    const marks = messageId.startsWith('probe') && ({ isProbe: true } as const);
+    this.checker.requested(node, { kind: 'broadcast', room, message: this.#message(messageId), ...marks });
   }
 
   #askRead(node: NodeId, room: RoomId, read: number, from: number): void {

@@ -11,7 +11,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     mutant: null,
     guarantees: completeGuarantees({}),
     deliveryDeadlineUs: null,
-    counts: { sent: 400, confirmed: 398, violated: {}, tolerated: {} },
+    counts: { sent: 400, confirmed: 398, violated: {}, excused: [] },
     persistence: 'not-exercised',
     seed: '1',
     verdict,

@@ -4,9 +4,8 @@
  * Single lost packets do not matter: the time limits for deliveries and responses allow for retries.
  */
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
-import { storesMessages } from '../../contract/values.ts';
-import type { Voters } from '../history/durability.ts';
-import type { RoomRecord } from '../history/room.ts';
+import type { Voters } from './durability.ts';
+import type { RoomLog } from './room-log.ts';
 
 interface OutageRecord {
   readonly outage: LinkOutage;
@@ -169,13 +168,13 @@ export class Quorums {
   readonly #voters: Voters;
 
   constructor(nodes: readonly (NodeInfo | undefined)[], connectivity: Connectivity, voters: Voters) {
-    this.#replicas = nodes.flatMap((node) => (node && storesMessages(node.role) ? [node] : []));
+    this.#replicas = nodes.flatMap((node) => (node?.role === 'replica' ? [node] : []));
     this.#connectivity = connectivity;
     this.#voters = voters;
   }
 
   /** A virtual time; `Infinity` if there is no such quorum now. */
-  reachableSinceUs(room: RoomRecord, from: NodeId): number {
+  reachableSinceUs(room: RoomLog, from: NodeId): number {
     // One set of voters, or two during joint consensus. If they are unknown, each replica is a set of its own.
     const sets = this.#voters.setsOf(room);
     const voters = [...new Set(sets.flat())];

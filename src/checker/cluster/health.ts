@@ -1,6 +1,5 @@
 /**
- * Tracks leaders, sessions and connectivity, which decide when the deadlines for responses and deliveries apply. Gets
- * each event after the properties. So when a session, a link or a process ends, properties still see the state before.
+ * Tracks leaders, sessions and connectivity, which decide when the deadlines for responses and deliveries apply.
  */
 import type { LinkOutage, NodeId, NodeInfo, Operation, Property, PropertyContext } from '../../contract/index.ts';
 import { Connectivity } from './connectivity.ts';
@@ -184,45 +183,5 @@ class Sessions {
     if (this.#waiting.has(client)) return;
     this.#waitingSinceUs[client] = nowUs;
     this.#waiting.add(client);
-  }
-}
-
-/** The current incarnation of each node. */
-export class Incarnations {
-  readonly #latest: Int32Array;
-  readonly #up: Uint8Array;
-  readonly #retired = new Set<NodeId>();
-
-  /** For nodes 1 to `count`. */
-  constructor(count: number) {
-    this.#latest = new Int32Array(count + 1);
-    this.#up = new Uint8Array(count + 1);
-  }
-
-  boot(node: NodeId, incarnation: number): void {
-    this.#latest[node] = incarnation;
-    this.#up[node] = 1;
-  }
-
-  stop(node: NodeId): void {
-    this.#up[node] = 0;
-  }
-
-  /** The node never boots again. */
-  retire(node: NodeId): void {
-    this.#retired.add(node);
-  }
-
-  isRetired(node: NodeId): boolean {
-    return this.#retired.has(node);
-  }
-
-  /** 0 before the first boot. */
-  incarnationOf(node: NodeId): number {
-    return this.#latest[node] ?? 0;
-  }
-
-  isUp(node: NodeId): boolean {
-    return this.#up[node] === 1;
   }
 }

@@ -1,7 +1,7 @@
 /** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
 
-import { completeGuarantees, type Guarantees, type StatedGuarantees } from '../../contract/index.ts';
-import { MessageChecker, type MessageCounts, type MessageFinding, nameOfMessage } from '../index.ts';
+import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../../contract/index.ts';
+import { MessageChecker, type MessageCounts, type MessageFinding } from '../index.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
 import { findNotChecked } from './not-checked.ts';
@@ -51,7 +51,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     isComplete = logged?.complete ?? false,
     isUnfinished = logged?.unfinished,
   } = options;
-  const guarantees = completeGuarantees(options.guarantees ?? logged ?? {});
+  const guarantees = completeGuarantees(mergeGuarantees(logged, options.guarantees));
   const checksLatency = latencyMs !== undefined;
   const isOneFile = files.length === 1;
   // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
@@ -63,7 +63,6 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     listsAllFaults: isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (at, other) => at === beforeLog || recording.isBefore(at, other),
     nameOfNode: (node) => recording.nodes.texts[node]!,
-    nameOfMessage,
   });
   for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
   const whyUnfinished = [
@@ -87,6 +86,16 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
       ),
     ],
   };
+}
+
+/** Each option replaces one key. A logged key that contradicts the options takes its default. */
+function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
+  let merged = options;
+  for (const key of ['delivery', 'to', 'order', 'persisted'] as const) {
+    const candidate = { ...merged, [key]: options[key] ?? logged[key] };
+    if (findContradiction(candidate) === undefined) merged = candidate;
+  }
+  return merged;
 }
 
 function withEvidence(recording: Recording, finding: MessageFinding, isComplete: boolean): HistoryViolation {

@@ -46,7 +46,7 @@ function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<H
     const isSentInLog = recording.sentAt(number) !== undefined;
     if (isSentInLog || (isComplete && recording.broadcastOf(number) === undefined)) continue;
     const room = recording.rooms.texts[recording.roomOfMessage(number)]!;
-    yield { type: 'sent', node: undefined, room, message, digest: 0, at: beforeLog };
+    yield { type: 'sent', node: undefined, room, message, content: recording.originalBodyOf(number), at: beforeLog };
   }
 }
 
@@ -73,23 +73,27 @@ function* linesOf(recording: Recording, isWanted: (kind: EventKind) => boolean):
   for (let at = 0; at < recording.length; at++) if (isWanted(recording.kindOf(at))) yield eventAt(recording, at);
 }
 
-/** The digest of a message is 0 for its original content, and 1 for any other. */
 function eventAt(recording: Recording, at: number): HistoryEvent {
   const type = recording.kindOf(at);
   const node = recording.nodeOf(at);
   const room = recording.rooms.texts[recording.roomOf(at)]!;
   const message = recording.messages.texts[recording.messageOf(at)]!;
+  const content = recording.bodyOf(at);
   const atUs = recording.files.length === 1 ? recording.timeUsOf(at) : undefined;
   switch (type) {
     case 'broadcast':
-      return { type: 'sent', node, room, message, digest: 0, at, atUs };
+      return { type: 'sent', node, room, message, content, isProbe: recording.isProbe(at), at, atUs };
+    case 'applied':
+      return { type, node, room, message, content, at, atUs };
+    case 'disconnected':
+      return { type, node, at, atUs };
     case 'delivered':
       return {
         type,
         node,
         room,
         message,
-        digest: Number(recording.isAltered(at)),
+        content,
         position: recording.positionOf(at),
         at,
         atUs,
@@ -118,12 +122,12 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
  * only part of its history, the line gives a `baseline`: the messages that the final read returns without faults.
  */
 function readAt(recording: Recording, at: number) {
-  const { extent, baseline, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
+  const { extent, baseline, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
   const items = recording
     .messagesReadAt(at)
-    .map(({ message, isAltered }) => ({ message: recording.messages.texts[message]!, digest: Number(isAltered) }));
+    .map(({ message, body }) => ({ message: recording.messages.texts[message]!, content: body }));
   let startedAt = at;
   if (recording.files.length > 1) startedAt = extent === 'final' ? recording.length : beforeLog;
   else while (startedAt > 0 && recording.locationOf(startedAt - 1).line >= startLine) startedAt--;
-  return { extent, items, startedAt, baseline: baseline?.map(String) };
+  return { extent, items, startedAt, baseline: baseline?.map(String), beyondHead: beyondHead?.map(String) };
 }

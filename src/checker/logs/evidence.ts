@@ -51,6 +51,10 @@ function describeEvent(recording: Recording, event: number): string {
       return `${node} sends ${message}`;
     case 'delivered':
       return `${node} gets ${message}${recording.isAltered(event) ? ', altered' : ''}`;
+    case 'applied':
+      return `${node} applies ${message}`;
+    case 'disconnected':
+      return `${node} disconnects`;
     case 'accepted':
       return `${message} is confirmed`;
     case 'unknown':

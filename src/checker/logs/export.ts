@@ -31,7 +31,17 @@ function format(line: HistoryLine): string {
 function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
   switch (event.type) {
     case 'sent':
-      return { event: 'broadcast', node: nameOf(event.node!), room: event.room, ...idAndBodyOf(event) };
+      return {
+        event: 'broadcast',
+        node: nameOf(event.node!),
+        room: event.room,
+        ...idAndBodyOf(event),
+        probe: event.isProbe,
+      };
+    case 'applied':
+      return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
+    case 'disconnected':
+      return { event: event.type, node: nameOf(event.node) };
     case 'delivered':
       return {
         event: event.type,
@@ -59,6 +69,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         extent: event.extent,
         startLine: firstEventLine + event.startedAt,
         baseline: event.baseline?.slice(),
+        beyondHead: event.beyondHead?.slice(),
       };
     default:
       return { event: event.type, node: nameOf(event.node), room: event.room };
@@ -66,6 +77,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
 }
 
 /** A client may deliver bytes that have no id. */
-function idAndBodyOf({ message, digest }: MessageCopy) {
-  return { message: message || '(empty)', body: digest?.toString(36) };
+function idAndBodyOf({ message, content }: MessageCopy) {
+  return { message: message || '(empty)', body: content };
 }

@@ -32,7 +32,19 @@ function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summ
 }
 
 const lineSchema = z.discriminatedUnion('event', [
-  line('broadcast', 'the node sends a new message', { node, message, room, body }),
+  line('broadcast', 'the node sends a new message', {
+    node,
+    message,
+    room,
+    body,
+    probe: z.boolean().optional().describe('it only tests that the system works: it is not counted'),
+  }),
+  line('applied', "a server puts the message into the room's log; exactly the members at this line must get it", {
+    node: name,
+    message,
+    room,
+    body,
+  }),
   line('delivered', 'the node gets a message', { node, message, room, body, position }),
   line('accepted', 'the sender gets the confirmation', { message }),
   line('refused', 'the sender learns that nobody will get the message', { message }),
@@ -41,8 +53,14 @@ const lineSchema = z.discriminatedUnion('event', [
   line('left', 'the node gets nothing more of the room', { node, room }),
   line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),
   line('leaving', 'the node asks to leave; it may still get messages', { node, room }),
+  line('stuck', 'the node no longer works, so its missing messages are undecided', { node, room }),
+  line('resumed', 'the restarted node has loaded its earlier deliveries', { node, room }),
+  line('disconnected', 'the connection of the node ends', { node }),
   line('subscribed', 'the server has confirmed the subscription of the node', { node, room }),
-  line('unsubscribed', 'the subscription has ended, or its connection is lost', { node, room }),
+  line('unsubscribed', 'the subscription has ended; under `to: connected` also if its connection is lost', {
+    node,
+    room,
+  }),
   line('restarted', 'the node starts again; unless it is durable, it may get old messages again', {
     node,
     durable: z.boolean().optional(),
@@ -63,6 +81,7 @@ const lineSchema = z.discriminatedUnion('event', [
     // For a system that keeps only a part of the history, such as its newest messages.
     // Only the messages in this list can count as lost.
     baseline: z.array(message).optional().describe('the result of a final read without faults, if that is only a part'),
+    beyondHead: z.array(message).optional().describe('messages behind the one that the answer calls the newest'),
   }),
   line('options', 'defaults for the options of tutti check', {
     delivery: z.enum(guaranteeValues.delivery).optional(),

@@ -2,11 +2,11 @@
  * A recorded history in memory. Logs may have millions of lines, so each field of the events is stored as a column of
  * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
  */
-import { digest } from '../../contract/bytes/index.ts';
 import { findContradiction } from '../../contract/index.ts';
 import { errorAt } from '../../scenario/errors.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { quoteValue } from '../../scenario/values/wording.ts';
+import { doubles, integers, none } from '../column.ts';
 import {
   defaultRoom,
   type EventKind,
@@ -17,17 +17,6 @@ import {
   parseLine,
   timeUsOf,
 } from './line.ts';
-
-const encoder = new TextEncoder();
-
-let encoded = new Uint8Array(1024);
-
-/** Reuses one buffer for all texts: a new buffer for each would cost a third of the time for checking a history. */
-function digestOf(text: string): number {
-  const maxBytes = 3 * text.length;
-  if (encoded.length < maxBytes) encoded = new Uint8Array(2 * maxBytes);
-  return digest(encoded.subarray(0, encoder.encodeInto(text, encoded).written));
-}
 
 /** Reading ends after this many mistakes. */
 const maxErrors = 5;
@@ -48,9 +37,6 @@ const otherFormats: readonly { has(line: string): boolean; message: string; reme
   },
 ];
 
-/** Stands for a field that a line does not have. */
-const none = -1;
-
 /** Interns strings: numbers them from 0. */
 class Names {
   /** The strings, by number. */
@@ -65,37 +51,6 @@ class Names {
     return this.texts.push(text) - 1;
   }
 }
-
-const chunkLength = 1024;
-
-/** Numbers by index. Chunks let it grow without copies. */
-class Column {
-  readonly #type: Int32ArrayConstructor | Float64ArrayConstructor;
-  readonly #chunks: (Int32Array | Float64Array | undefined)[] = [];
-
-  constructor(type: Int32ArrayConstructor | Float64ArrayConstructor) {
-    this.#type = type;
-  }
-
-  get(index: number): number {
-    return this.#chunks[Math.floor(index / chunkLength)]?.[index % chunkLength] ?? none;
-  }
-
-  find(index: number): number | undefined {
-    const value = this.get(index);
-    return value === none ? undefined : value;
-  }
-
-  set(index: number, value = none): void {
-    if (value === this.get(index)) return;
-    const chunk = Math.floor(index / chunkLength);
-    this.#chunks[chunk] ??= new this.#type(chunkLength).fill(none);
-    this.#chunks[chunk][index % chunkLength] = value;
-  }
-}
-
-const integers = () => new Column(Int32Array);
-const doubles = () => new Column(Float64Array);
 
 /** These lines have fields that no column holds. */
 const detailedKinds = ['read', 'fault', 'recovered', 'restarted'] as const;
@@ -126,7 +81,9 @@ export class Recording {
   readonly #rooms = integers();
   readonly #messages = integers();
   readonly #lines = integers();
-  readonly #bodies = doubles();
+  readonly #bodyTexts = new Names();
+  readonly #bodies = integers();
+  readonly #probes = new Set<number>();
   readonly #timesUs = doubles();
   readonly #positions = doubles();
   readonly #details = new Map<number, HistoryLine>();
@@ -137,7 +94,7 @@ export class Recording {
   /** By message, the room in which it was broadcast, or else first delivered. */
   readonly #messageRooms = integers();
   /** By message, the body that was broadcast, or else the first one that was delivered. */
-  readonly #originalBodies = doubles();
+  readonly #originalBodies = integers();
 
   /** A node that occurs in several files continues in the next one. */
   read(file: string, lines: Iterable<string>): void {
@@ -198,13 +155,23 @@ export class Recording {
   }
 
   /** The messages that a read returned. */
-  messagesReadAt(event: number): readonly { readonly message: number; readonly isAltered: boolean }[] {
+  messagesReadAt(event: number): readonly { readonly message: number; readonly body: string | undefined }[] {
     return this.detailsOf<'read'>(event).messages.map((item) => {
-      const { message: id, body } = typeof item === 'object' ? item : { message: item, body: undefined };
-      const message = this.messages.numberOf(id);
-      const original = this.#originalBodies.get(message);
-      return { message, isAltered: body !== undefined && original !== none && digestOf(body) !== original };
+      const { message, body } = typeof item === 'object' ? item : { message: item, body: undefined };
+      return { message: this.messages.numberOf(message), body };
     });
+  }
+
+  bodyOf(event: number): string | undefined {
+    return this.#bodyTexts.texts[this.#bodies.get(event)];
+  }
+
+  originalBodyOf(message: number): string | undefined {
+    return this.#bodyTexts.texts[this.#originalBodies.get(message)];
+  }
+
+  isProbe(event: number): boolean {
+    return this.#probes.has(event);
   }
 
   roomOf(event: number): number {
@@ -264,8 +231,9 @@ export class Recording {
       const earlier = this.broadcastOf(message);
       if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
       this.#broadcasts.set(message, event);
+      if (parsed.probe) this.#probes.add(event);
     }
-    const body = 'body' in parsed && parsed.body !== undefined ? digestOf(parsed.body) : none;
+    const body = 'body' in parsed && parsed.body !== undefined ? this.#bodyTexts.numberOf(parsed.body) : none;
     if (body !== none) {
       this.hasBodies = true;
       if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)

@@ -1,41 +1,24 @@
 /** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
-import { type FindingKind, isLivenessProbe, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
+import type { ExcuseReason } from '../../contract/guarantees.ts';
+import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
-import type { AnomalyCounts, MessageFinding } from './events.ts';
+import { messageChecks } from './checks.ts';
+import type { ExcusedCount, MessageFinding } from './events.ts';
+import type { MessageRecord } from './records.ts';
 
-/** For each check on messages: its property, and the kind of finding. */
-export const messageChecks = {
-  'total-order': ['ordered', 'out-of-order'],
-  'sender-order': ['ordered', 'out-of-order'],
-  'real-time': ['ordered', 'out-of-order'],
-  'delivered-twice': ['exactly-once', 'duplicated'],
-  'never-broadcast': ['exactly-once', 'unexpected'],
-  'bytes-changed': ['exactly-once', 'altered'],
-  // A message that was confirmed, or that no fault can have hit, reached nobody.
-  validity: ['all-or-nothing', 'lost'],
-  undelivered: ['all-or-nothing', 'not-delivered'],
-  'delivered-to-non-member': ['all-or-nothing', 'unexpected'],
-  'refused-yet-delivered': ['all-or-nothing', 'unexpected'],
-  'accepted-and-refused': ['all-or-nothing', 'unexpected'],
-  // A message reached nobody after a crash, or is gone from the room's history.
-  'accepted-lost': ['persisted', 'lost'],
-  // A read lacks a message that was confirmed or delivered before the read began.
-  stale: ['no-stale-reads', 'not-delivered'],
-  late: ['bounded-latency', 'late'],
-  // The sender never learns whether its message was accepted.
-  unresolved: ['liveness', 'stuck'],
-} as const satisfies Record<string, readonly [string, FindingKind]>;
+/** A message that nobody sent has no record. */
+export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
 
 export interface Anomaly {
   readonly check: keyof typeof messageChecks;
-  readonly messageId: MessageId;
+  readonly message: MessageName;
   /** The second message, if there is one: for example the one that overtook the first. */
-  readonly related?: MessageId | undefined;
+  readonly related?: MessageName | undefined;
   readonly room: RoomId;
-  /** The number of the event; undefined for the end of the history. */
+  /** Undefined for the end of the history. */
   readonly at: number | undefined;
   /** Called only for the first anomaly of a finding. */
-  describe(): { readonly description: string; readonly nodes: readonly (NodeId | undefined)[] };
+  describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
 }
 
 /** An anomaly is left out as a consequence if one of its messages also has an anomaly of these kinds. */
@@ -43,19 +26,19 @@ const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'out-of-order': ['duplicated'],
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
-  late: ['out-of-order'],
+  late: ['out-of-order', 'lost', 'not-delivered'],
   stuck: ['lost', 'not-delivered', 'unexpected'],
 };
 
 export class Anomalies {
   readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
-  readonly #tolerated = new Map<FindingKind, Set<MessageId>>();
+  readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
     if (earlier === undefined) return;
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
-    for (const [kind, messages] of earlier.#tolerated) this.#tolerated.set(kind, new Set(messages));
+    for (const [kind, byReason] of earlier.#excused) this.#excused.set(kind, structuredClone(byReason));
   }
 
   get hasViolation(): boolean {
@@ -64,50 +47,68 @@ export class Anomalies {
 
   /** Keeps the earliest anomaly of each kind and message. */
   add(anomaly: Anomaly): void {
-    const known = getOrCreate(this.#violated, messageChecks[anomaly.check][1], () => new Map<MessageId, Anomaly>());
-    const earlier = known.get(anomaly.messageId);
-    if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.messageId, anomaly);
+    const known = getOrCreate(this.#violated, messageChecks[anomaly.check].kind, () => new Map<MessageId, Anomaly>());
+    const earlier = known.get(anomaly.message.id);
+    if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.message.id, anomaly);
   }
 
-  /** Counts an anomaly that the guarantees allow. Probes (test messages at the end of a run) do not count. */
-  tolerate(kind: FindingKind, message: MessageId): void {
-    if (!isLivenessProbe(message)) getOrCreate(this.#tolerated, kind, () => new Set()).add(message);
+  /** Counts an anomaly that is no finding. Probes do not count. */
+  excuse(kind: FindingKind, { id, isProbe }: MessageName, reason: ExcuseReason): void {
+    if (isProbe) return;
+    const byReason = getOrCreate(this.#excused, kind, () => new Map<ExcuseReason, Set<MessageId>>());
+    getOrCreate(byReason, reason, () => new Set()).add(id);
   }
 
-  get tolerated(): AnomalyCounts {
-    return Object.fromEntries(Array.from(this.#tolerated, ([kind, { size }]) => [kind, size]));
+  withdrawExcuses(kind: FindingKind, id: MessageId): void {
+    const byReason = this.#excused.get(kind);
+    for (const [reason, ids] of byReason ?? []) if (ids.delete(id) && ids.size === 0) byReason!.delete(reason);
+  }
+
+  get excused(): readonly ExcusedCount[] {
+    return [...this.#excused].flatMap(([kind, byReason]) =>
+      Array.from(byReason, ([reason, { size: count }]) => ({ kind, reason, count })),
+    );
   }
 
   /** In order of events. Probes are named only if no other message is affected. */
   findings(): readonly MessageFinding[] {
-    const findings = [...this.#violated].flatMap(([kind, byMessage]): MessageFinding[] => {
+    const byKind = [...this.#violated].flatMap(([kind, byMessage]) => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
-      const ofWorkload = own.filter(({ messageId }) => !isLivenessProbe(messageId));
-      const anomalies = (ofWorkload.length > 0 ? ofWorkload : own).sort(byEvent);
-      if (anomalies[0] === undefined) return [];
-      const { describe, related, ...first } = anomalies[0];
-      const { description, nodes } = describe();
-      return [
-        {
-          ...first,
-          ...(related !== undefined && { related }),
-          property: messageChecks[first.check][0],
-          kind,
-          description,
-          nodes: [...new Set(nodes)].filter((node) => node !== undefined),
-          affectedMessageIds: anomalies.map(({ messageId }) => messageId),
-        },
-      ];
+      return own.length === 0 ? [] : [preferWorkload(own, ({ message }) => message).sort(byEvent)];
     });
-    const ofWorkload = findings.filter(({ messageId }) => !isLivenessProbe(messageId));
-    return (ofWorkload.length > 0 ? ofWorkload : findings).sort(byEvent);
+    return preferWorkload(byKind, ([first]) => first!.message)
+      .map(findingOf)
+      .sort(byEvent);
   }
 
-  #isConsequence(kind: FindingKind, { messageId, related = messageId }: Anomaly): boolean {
-    const messages = kind === 'out-of-order' ? [messageId, related] : [messageId];
-    const anomaliesOf = (cause: FindingKind) => messages.flatMap((id) => this.#violated.get(cause)?.get(id) ?? []);
+  #isConsequence(kind: FindingKind, { message, related = message }: Anomaly): boolean {
+    const messages = kind === 'out-of-order' ? [message, related] : [message];
+    const anomaliesOf = (cause: FindingKind) => messages.flatMap(({ id }) => this.#violated.get(cause)?.get(id) ?? []);
     return (causes[kind] ?? []).some((cause) => anomaliesOf(cause).some((each) => !this.#isConsequence(cause, each)));
   }
+}
+
+function preferWorkload<Item>(items: Item[], messageOf: (item: Item) => MessageName): Item[] {
+  const ofWorkload = items.filter((item) => !messageOf(item).isProbe);
+  return ofWorkload.length > 0 ? ofWorkload : items;
+}
+
+function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
+  const { check, message, related, room, at, describe } = anomalies[0]!;
+  const { property, kind } = messageChecks[check];
+  const { nodes, ...evidence } = describe();
+  return {
+    property,
+    check,
+    kind,
+    room,
+    at,
+    ...evidence,
+    nodes: [...new Set(nodes)].filter((node) => node !== undefined),
+    messageId: message.id,
+    ...(related !== undefined && { related: related.id }),
+    affectedMessageIds: anomalies.map((each) => each.message.id),
+  };
 }
 
 function byEvent(a: Pick<Anomaly, 'at'>, b: Pick<Anomaly, 'at'>): number {

@@ -1,7 +1,5 @@
-/**
- * The input and the output of the message checker. Simulated runs and recorded logs both translate to these events. A
- * message is *owed* to a client that must get it. An *incarnation* is one process of a client, from boot to crash.
- */
+/** The input and the output of the message checker. Simulated runs and recorded logs both translate to these events. */
+import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Finding, FindingKind, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 export interface Moment {
@@ -11,17 +9,23 @@ export interface Moment {
   readonly atUs?: number | undefined;
 }
 
-/** `digest` identifies the content; undefined if the history does not show it. */
 export interface MessageCopy {
   readonly message: MessageId;
-  readonly digest?: number | undefined;
+  /** Undefined if the history does not show it. */
+  readonly content?: string | undefined;
 }
 
 export type HistoryFact =
   /** Without `node` the message exists, but its sender and the time of sending are unknown. These events come first. */
-  | ({ readonly type: 'sent'; readonly node: NodeId | undefined; readonly room: RoomId } & MessageCopy)
-  /** The sender learns that its message is accepted (confirmed) or refused, or stops waiting (`unknown`). */
+  | ({
+      readonly type: 'sent';
+      readonly node: NodeId | undefined;
+      readonly room: RoomId;
+      readonly isProbe?: boolean | undefined;
+    } & MessageCopy)
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
+  /** A replica puts the message into the room's log. It is owed to exactly those who have `joined` and not `left`. */
+  | ({ readonly type: 'applied'; readonly node: NodeId; readonly room: RoomId } & MessageCopy)
   /** `position` is the system's own number for the message. Numbers ascend, and may have holes. */
   | ({
       readonly type: 'delivered';
@@ -31,23 +35,21 @@ export type HistoryFact =
     } & MessageCopy)
   /**
    * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;
-   * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is owed. `left`: nothing
-   * more may be delivered either. `subscribed`, `unsubscribed`: a pub/sub subscription within a membership begins or
-   * ends, for example with its connection.
+   * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is owed. `left`: no later
+   * message may be delivered either. `stuck`: the client no longer works, so its missing messages are undecided.
+   * `subscribed`, `unsubscribed`: a subscription within a membership begins or ends. `resumed`: the client has loaded
+   * its deliveries from disk, so its restart allows no duplicates.
    */
   | {
-      readonly type: 'joined' | 'joining' | 'leaving' | 'left' | 'subscribed' | 'unsubscribed';
+      readonly type: 'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed';
       readonly node: NodeId;
       readonly room: RoomId;
     }
-  /**
-   * A client begins a new incarnation. Unless it stores its progress (`isDurable`), it may deliver old messages again.
-   */
+  /** Unless the client stores its progress (`isDurable`), its new incarnation may deliver old messages again. */
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
-  /**
-   * A fault begins or ends. `crash`: a server is down and loses its memory. `server`: any other fault of servers or
-   * between them. `client`: a fault of `node` or its links. `network`: a packet is lost or delayed. Faults may overlap.
-   */
+  /** The client's connection ends. A message that is overdue now is late, even if the next connection brings it. */
+  | { readonly type: 'disconnected'; readonly node: NodeId }
+  /** A fault begins or ends. Faults may overlap. */
   | { readonly type: 'fault' | 'recovered'; readonly scope: FaultScope; readonly node?: NodeId | undefined }
   /** The message is not owed to the client, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
@@ -55,9 +57,7 @@ export type HistoryFact =
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
    * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
-   * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: the read after
-   * all faults have ended, which must return all. If the system keeps only part of its history, `baseline` is the
-   * result of the final read in a run without faults, and only those messages can count as missing.
+   * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all.
    */
   | {
       readonly type: 'read';
@@ -66,14 +66,23 @@ export type HistoryFact =
       readonly extent: 'page' | 'newest' | 'final';
       readonly startedAt: number;
       readonly items: readonly MessageCopy[];
+      /** If the system keeps only part of its history: the messages that a final read returns without faults. */
       readonly baseline?: readonly MessageId[] | undefined;
+      /** The messages that the log has behind the position that the answer calls the newest. */
+      readonly beyondHead?: readonly MessageId[] | undefined;
     };
 
+/**
+ * `crash`: a server is down and loses its memory. `server`: any other fault of servers or between them. `client`: a
+ * fault of one client or its links. `network`: a packet is lost or delayed.
+ */
 export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
 export type HistoryEvent = HistoryFact & Moment;
 
-/** All violations of one kind. `property`, `check`, `description`, `messageId` and `nodes` are those of the first. */
+export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
+
+/** All violations of one kind. Everything but `affectedMessageIds` describes the first. */
 export interface MessageFinding extends Finding {
   readonly property: string;
   readonly check: string;
@@ -87,17 +96,23 @@ export interface MessageFinding extends Finding {
 /** Numbers of messages. A kind without any is left out. */
 export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
 
-/** `sent` and `confirmed` leave out probes (test messages at the end of a run), unless a finding is about them. */
+/** How many messages had an anomaly that is no finding, and why it is none. */
+export interface ExcusedCount {
+  readonly kind: FindingKind;
+  readonly reason: ExcuseReason;
+  readonly count: number;
+}
+
+/** Probes are left out, unless a finding is about them. */
 export interface MessageCounts {
   readonly sent: number;
   readonly confirmed: number;
   readonly violated: AnomalyCounts;
-  /** Anomalies that atomic broadcast forbids and the stated guarantees allow. */
-  readonly tolerated: AnomalyCounts;
+  readonly excused: readonly ExcusedCount[];
 }
 
 /**
- * `not-exercised`: no server crashed after a message was confirmed or delivered.
+ * `not-exercised`: no server crashed while it had to keep a message.
  * `untestable`: one did, and neither a read nor a later delivery could show whether messages survive.
  */
 export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
@@ -107,8 +122,6 @@ export interface MessageVerdict {
   readonly findings: readonly MessageFinding[];
   readonly counts: MessageCounts;
   readonly persistence: Persistence;
-  /**
-   * Whether any message other than a probe reached a client through the system. A sender's local echo does not count.
-   */
+  /** Whether any message other than a probe reached a client through the system. A local echo does not count. */
   readonly hasDelivered: boolean;
 }

@@ -1,10 +1,9 @@
 /**
  * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
  * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
- * Names that end in `At` are event numbers. The *scope* of a fault is what it hits: a server that goes down (`crash`),
- * a `server` in any other way, one `client`, or the `network`.
  */
 import type { NodeId } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
 import type { FaultScope, Moment } from './events.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -14,9 +13,12 @@ export interface Fault extends Interval {
 }
 
 export class FaultLog {
-  /** In order of their starts. */
-  readonly all: Fault[] = [];
+  count = 0;
+  /** All lists are in order of the starts. */
   readonly crashes: Fault[] = [];
+  /** The faults of servers and of the network. */
+  readonly #shared: Fault[] = [];
+  readonly #byClient = new Map<NodeId | undefined, Fault[]>();
   readonly #options: MessageCheckerOptions;
 
   constructor(options: MessageCheckerOptions) {
@@ -25,20 +27,21 @@ export class FaultLog {
 
   start(scope: FaultScope, node: NodeId | undefined, { at, atUs }: Moment): void {
     const fault = { scope, node, startAt: at, startUs: atUs, endAt: never, endUs: undefined };
-    this.all.push(fault);
+    this.count++;
+    (scope === 'client' ? getOrCreate(this.#byClient, node, () => []) : this.#shared).push(fault);
     if (scope === 'crash') this.crashes.push(fault);
   }
 
   end(scope: FaultScope, node: NodeId | undefined, { at, atUs }: Moment): void {
-    const fault = this.all.findLast((each) => each.endAt === never && each.scope === scope && each.node === node);
+    const faults = scope === 'client' ? this.ofClient(node) : this.#shared;
+    const fault = faults.findLast((each) => each.endAt === never && each.scope === scope && each.node === node);
     if (fault === undefined) return;
     fault.endAt = at;
     fault.endUs = atUs;
   }
 
-  /** The first crash of a server that lasted beyond this event. */
-  crashAfter(at: number): Fault | undefined {
-    return this.crashes.find(({ endAt }) => endAt > at);
+  ofClient(node: NodeId | undefined): readonly Fault[] {
+    return this.#byClient.get(node) ?? [];
   }
 
   /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */
@@ -58,7 +61,8 @@ export class FaultLog {
 
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromAt: number, untilAt = never): boolean {
-    return !this.#options.listsAllFaults || (this.crashAfter(fromAt)?.startAt ?? never) < untilAt;
+    const crash = this.crashes.find(({ endAt }) => endAt > fromAt);
+    return !this.#options.listsAllFaults || (crash?.startAt ?? never) < untilAt;
   }
 
   /** Whether a fault that passes the filter may have hit the message on its way to the receiver. */
@@ -66,10 +70,9 @@ export class FaultLog {
     const { sender, sentUs = 0 } = message;
     let senderWorkedAt: number | undefined;
     let receiverWorkedAt: number | undefined;
-    // Latest faults first: they need no search for a message that got through after them.
-    const cause = this.all.findLast((fault) => {
+    const isCause = (fault: Fault) => {
       const { scope, node, endAt, endUs = never } = fault;
-      if ((scope === 'client' && node !== sender && node !== receiver.node) || !filter(fault)) return false;
+      if (!filter(fault)) return false;
       if (endAt > message.sentAt) return true;
       if (scope === 'client' && node !== sender) {
         receiverWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ room, index }) => room.messages[index - 1]);
@@ -79,8 +82,11 @@ export class FaultLog {
       // Messages may take different paths through the servers, so one delivery does not prove that all have recovered.
       // A server or network fault therefore also counts for `latencyLimitUs` after its end.
       return endAt > senderWorkedAt || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
-    });
-    return cause !== undefined;
+    };
+    // Latest faults first: they need no search for a message that got through after them.
+    return [this.#shared, this.ofClient(sender), this.ofClient(receiver.node)].some((faults) =>
+      faults.findLast(isCause),
+    );
   }
 }
 
@@ -91,7 +97,6 @@ function lastDeliveredSentAt(
   previousOf: (message: MessageRecord) => MessageRecord | undefined,
 ): number {
   for (let each = previousOf(message); each !== undefined; each = previousOf(each)) {
-    // A client may show its own message without the system (a local echo), which proves nothing.
     if (mayEcho && each.sender === node) continue;
     if ((deliveries.get(each) ?? never) < message.sentAt) return each.sentAt;
   }

@@ -1,10 +1,4 @@
-/**
- * Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each of
- * them. Names that end in `At` are event numbers. A message is *committed* once it is confirmed or delivered. Its
- * `rank` is its place in an order that agrees with all deliveries; `unranked` is below all ranks, `never` is infinity.
- * Its `predecessors` and `successors` are the messages that some client got directly before and after it. A `Receiver`
- * is one membership of a client in a room; its `deliveries` map messages to event numbers.
- */
+/** Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each. */
 import { descendantsOf } from './order.ts';
 import {
   type MessageCheckerOptions,
@@ -15,42 +9,70 @@ import {
   unranked,
 } from './records.ts';
 
-/** Maps a missing message to the first delivered one that skipped it, or to undefined if none has yet. */
-export type Gaps = ReadonlyMap<MessageRecord, MessageRecord | undefined>;
+/** A missing message, and the first delivered one that skipped it, if any has yet. */
+export type Gap = readonly [missing: MessageRecord, laterMessage: MessageRecord | undefined];
 
-/** With `candidates`, all other messages are ignored. */
-export function gapsOf(
-  room: Room,
-  receiver: Receiver,
-  options: MessageCheckerOptions,
-  candidates?: ReadonlySet<MessageRecord>,
-): Gaps {
-  const { deliveries, joinedAt, leftAt } = receiver;
-  // Only a recorded history without a common clock has `happensBefore`.
-  const { guarantees, happensBefore } = options;
-  if (deliveries.size === room.messages.length || joinedAt === never) return new Map();
-  const following = candidates ?? followingMessages(room, receiver);
-  // `sentAt` is -1 if the history does not show the sending.
-  const isSentAfterJoin = ({ sentAt }: MessageRecord) =>
-    candidates === undefined && sentAt >= 0 && (happensBefore?.(joinedAt, sentAt) ?? joinedAt < sentAt);
-  const isMissing = (message: MessageRecord) =>
-    !deliveries.has(message) && (isSentAfterJoin(message) || following.has(message));
-  const gaps = skippedMessages(receiver, isMissing);
-  for (const messages of [candidates ? [] : room.sentBetween(joinedAt, leftAt), following]) {
-    for (const message of messages) if (isMissing(message) && !gaps.has(message)) gaps.set(message, undefined);
+type Gaps = Map<MessageRecord, MessageRecord | undefined>;
+
+/** The gaps of a room's receivers at one moment. */
+export class GapFinder {
+  readonly #room: Room;
+  readonly #options: MessageCheckerOptions;
+  /** Members since before the first message have equal gaps if they have equal deliveries. */
+  readonly #byRange = new Map<string, readonly Gap[]>();
+
+  constructor(room: Room, options: MessageCheckerOptions) {
+    this.#room = room;
+    this.#options = options;
   }
-  if (happensBefore === undefined && guarantees.order === 'total') addRealTimeSkips(gaps, receiver);
-  return gaps;
+
+  /** Oldest first. With `candidates`, all other messages are ignored. */
+  of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
+    const { deliveries, joinedAt, state, unconfirmedJoinUs } = receiver;
+    const { messages } = this.#room;
+    if (deliveries.size === messages.length || joinedAt === never) return [];
+    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedAt < messages[0]!.sentAt;
+    const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
+    if (range === undefined) return this.#find(receiver, candidates);
+    const gaps = this.#byRange.get(range) ?? this.#find(receiver);
+    this.#byRange.set(range, gaps);
+    return gaps;
+  }
+
+  #find(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
+    const room = this.#room;
+    const { deliveries, joinedAt, leavingAt, leftAt } = receiver;
+    const { guarantees, happensBefore } = this.#options;
+    const delivered = deliveries.messages();
+    const following = candidates ?? followingMessages(room, receiver, delivered);
+    const isSentAfterJoin = ({ sentAt }: MessageRecord) =>
+      sentAt >= 0 && (happensBefore?.(joinedAt, sentAt) ?? joinedAt < sentAt);
+    const isInMembership = (message: MessageRecord) =>
+      receiver.isPlacedByLog(message)
+        ? joinedAt < message.appliedAt && message.appliedAt < leftAt
+        : isSentAfterJoin(message) || following.has(message);
+    const isMissing = (message: MessageRecord) =>
+      !deliveries.has(message) && (candidates?.has(message) ?? true) && isInMembership(message);
+    const gaps = skippedMessages(delivered, isMissing);
+    const ranges = candidates ? [] : [room.sentBetween(joinedAt, leavingAt), room.appliedBetween(joinedAt, leftAt)];
+    for (const messages of [...ranges, following]) {
+      for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
+    }
+    if (happensBefore === undefined && guarantees.order === 'total' && gaps.size > 0) {
+      addSkips(gaps, receiver, 'committedAt', 'sentAt');
+      if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedAt', 'appliedAt');
+    }
+    return [...gaps].sort(([a], [b]) => a.index - b.index);
+  }
 }
 
 /** A delivered message skips the earlier messages of its sender, and those that other receivers got before it. */
-function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageRecord) => boolean) {
-  const gaps = new Map<MessageRecord, MessageRecord | undefined>();
-  for (const delivered of deliveries.keys()) {
+function skippedMessages(deliveries: readonly MessageRecord[], isMissing: (message: MessageRecord) => boolean): Gaps {
+  const gaps: Gaps = new Map();
+  for (const delivered of deliveries) {
     const reached = [delivered];
     for (const { predecessors, previousOfSender, room } of reached) {
       let ofSender = previousOfSender;
-      // A message that its sender gave up on (`wasUnknown`) may come at any later time.
       while (ofSender?.wasUnknown && isMissing(ofSender)) ofSender = ofSender.previousOfSender;
       for (const earlier of room.isOrderViolated ? [ofSender] : [...predecessors, ofSender]) {
         if (earlier === undefined || gaps.has(earlier) || !isMissing(earlier)) continue;
@@ -63,25 +85,34 @@ function skippedMessages({ deliveries }: Receiver, isMissing: (message: MessageR
 }
 
 /** A member must get all that follows its first delivery in the total order, even messages sent before it joined. */
-function followingMessages(room: Room, { deliveries, state, unconfirmedJoinUs }: Receiver): ReadonlySet<MessageRecord> {
+function followingMessages(
+  room: Room,
+  { deliveries, state, unconfirmedJoinUs }: Receiver,
+  delivered: readonly MessageRecord[],
+): ReadonlySet<MessageRecord> {
   // After an unconfirmed join, messages of an earlier membership may still arrive.
   if (unconfirmedJoinUs !== undefined || room.isOrderViolated) return new Set();
   let maxRank = state === 'member' ? never : unranked;
   const roots: MessageRecord[] = [];
-  for (const message of deliveries.keys()) {
+  for (const message of delivered) {
     maxRank = Math.max(maxRank, message.rank);
     if (message.successors.some((next) => !deliveries.has(next))) roots.push(message);
   }
   return descendantsOf(roots, maxRank);
 }
 
-/** A delivered message skips all that were committed before it was sent. */
-function addRealTimeSkips(gaps: Map<MessageRecord, MessageRecord | undefined>, { deliveries }: Receiver): void {
-  const committed = [...gaps.keys()].filter(({ committedAt }) => committedAt !== never);
-  committed.sort((a, b) => b.committedAt - a.committedAt);
-  for (const [delivered, at] of deliveries) {
-    while ((committed.at(-1)?.committedAt ?? never) < delivered.sentAt) {
-      const skipped = committed.pop()!;
+/** Under total order, a delivered message skips each one whose event `earlier` precedes its own event `later`. */
+function addSkips(
+  gaps: Gaps,
+  { deliveries }: Receiver,
+  earlier: 'committedAt' | 'lastAppliedAt',
+  later: 'sentAt' | 'appliedAt',
+): void {
+  const waiting = [...gaps.keys()].filter((message) => message[earlier] !== never);
+  waiting.sort((a, b) => b[earlier] - a[earlier]);
+  for (const [delivered, at] of deliveries.entries()) {
+    while (delivered[later] !== never && (waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
+      const skipped = waiting.pop()!;
       const known = gaps.get(skipped);
       if (known === undefined || at < deliveries.get(known)!) gaps.set(skipped, delivered);
     }

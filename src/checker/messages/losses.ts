@@ -1,24 +1,39 @@
 /**
- * Decides which missing messages violate the guarantees, and names each: *lost* if nothing shows that it still exists,
- * else *not delivered*. A message is *owed* (clients must get it) once it is *committed*: confirmed, or delivered
- * anywhere. It is always owed if no fault can have hit it. A *gap* is one message that one client lacks. *Probes* are
- * test messages at the end of a run. Names that end in `At` are event numbers.
+ * Decides which missing messages violate the guarantees, and names each: `lost` if nothing shows that it still exists,
+ * else `not-delivered`. Every other missing message is counted, with the reason that excuses it.
  */
-import { allowsMissedMessages, isLivenessProbe, type NodeId } from '../../contract/index.ts';
+import type { ExcuseReason } from '../../contract/guarantees.ts';
+import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
-import { gapsOf } from './gaps.ts';
-import { type MessageCheckerOptions, type MessageRecord, never, type Receiver, type Room } from './records.ts';
+import { GapFinder } from './gaps.ts';
+import {
+  type MessageCheckerOptions,
+  type MessageRecord,
+  nameOfMessage,
+  never,
+  type Receiver,
+  type Room,
+} from './records.ts';
 import { findHiddenGap } from './segments.ts';
 
 /**
- * A room can have as many gaps as clients times messages. After this many, only gaps that can change the verdict are
- * visited, and the counts of messages are lower bounds.
+ * A room can have as many gaps as clients times messages. After this many, the excused ones that a subscription rules
+ * out are no longer counted, and each message is judged only until it has a violation.
  */
 const maxCountedGaps = 1_000_000;
 
-interface Gap {
+/** A search for something pending ends this many receivers after its first find. */
+const maxPendingReceivers = 100;
+
+/**
+ * `finished`: all messages have had time to arrive. `unfinished`: a gap is a violation only if the order guarantee
+ * forbids the message to come now. `pending`: as `finished`, but any one violation is enough.
+ */
+type Stage = 'finished' | 'unfinished' | 'pending';
+
+interface Miss {
   readonly message: MessageRecord;
   readonly receiver: Receiver;
   /** A later message that the receiver got. */
@@ -28,12 +43,13 @@ interface Gap {
 }
 
 export class LossCheck {
-  readonly #options: MessageCheckerOptions;
-  readonly #faults: FaultLog;
-  /** By message, the clients that need not get it, for example because retention has deleted it. */
-  readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** Messages that still exist at the end, with the server that has them on disk. Undefined: a read returned them. */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
+  readonly #options: MessageCheckerOptions;
+  readonly #faults: FaultLog;
+  readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
+  /** By room, the index of the receiver at which something was last pending. The next search starts there. */
+  readonly #lastPending = new Map<Room, number>();
 
   constructor(options: MessageCheckerOptions, faults: FaultLog) {
     this.#options = options;
@@ -48,121 +64,175 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  /** Until the history is finished, a gap counts only if the order guarantee forbids the message to arrive now. */
-  check(room: Room, isFinished: boolean, anomalies: Anomalies): void {
+  check(room: Room, stage: Stage, anomalies: Anomalies): void {
     const { guarantees, listsAllFaults } = this.#options;
-    if (guarantees.to !== 'one') this.#checkReceivers(room, isFinished, anomalies);
-    else if (isFinished) this.#checkQueue(room, anomalies);
-    // A gap is *hidden* if it shows only when the deliveries of several members are compared.
-    const isGapless = guarantees.order === 'total' && guarantees.persisted && this.#exempt.size === 0;
-    const hidden = isGapless && !anomalies.hasViolation ? findHiddenGap(room, isFinished, this.#options) : undefined;
+    if (guarantees.to === 'one') this.#checkQueue(room, stage, anomalies);
+    else if (stage === 'pending') this.#findPending(room, anomalies);
+    else this.#checkReceivers(room, stage, anomalies);
+    const isFinished = stage !== 'unfinished';
+    // With a log, the gaps of each member are exact, and none can hide.
+    const isGapless = guarantees.order === 'total' && guarantees.to === 'members' && guarantees.persisted;
+    const mayHideGap = isGapless && this.#exempt.size === 0 && room.applied.length === 0 && !anomalies.hasViolation;
+    const hidden = mayHideGap ? findHiddenGap(room, isFinished, this.#options) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
-    if (isFinished && listsAllFaults) this.#checkOutcomes(room, anomalies);
+    if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);
   }
 
-  #checkReceivers(room: Room, isFinished: boolean, anomalies: Anomalies): void {
+  /** The first message behind the receiver's latest one that it must get. */
+  nextOwed({ order }: Room, receiver: Receiver): MessageRecord | undefined {
+    if (this.#options.guarantees.to === 'one') return undefined;
+    for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
+      const message = order[index]!;
+      const isAfterJoin = receiver.joinedAt < (receiver.isPlacedByLog(message) ? message.appliedAt : message.sentAt);
+      if (isAfterJoin && this.#excuseOf([{ message, receiver }], 'pending') === undefined) return message;
+    }
+    return undefined;
+  }
+
+  #checkReceivers(room: Room, stage: Stage, anomalies: Anomalies): void {
+    const finder = new GapFinder(room, this.#options);
     let gapCount = 0;
+    const violated = new Set<MessageRecord>();
     for (const receiver of room.receivers) {
       const isCounting = gapCount < maxCountedGaps;
-      if (!isCounting && anomalies.hasViolation) return;
-      const gaps = gapsOf(room, receiver, this.#options, isCounting ? undefined : this.#mayBeOwed(room, receiver));
-      gapCount += gaps.size;
-      // The finding names the oldest message that one delivery skips.
-      for (const [message, laterMessage] of [...gaps].sort(([a], [b]) => a.index - b.index)) {
-        const skippedAt =
-          this.#options.guarantees.order === 'none' ? undefined : laterMessage && receiver.deliveries.get(laterMessage);
-        const isDue = skippedAt !== undefined || (isFinished && receiver.state === 'member');
-        if (isDue) this.#checkMissing([{ message, receiver, laterMessage, skippedAt }], anomalies);
+      for (const [message, laterMessage] of finder.of(
+        receiver,
+        isCounting ? undefined : this.#mayBeOwed(room, receiver),
+      )) {
+        gapCount++;
+        if (!isCounting && violated.has(message)) continue;
+        if (this.#checkMissing([this.#missOf(receiver, message, laterMessage)], stage, anomalies))
+          violated.add(message);
       }
     }
+  }
+
+  /** A run asks this many times a second, so it must not visit 100,000 members each time. */
+  #findPending(room: Room, anomalies: Anomalies): void {
+    const { receivers } = room;
+    const finder = new GapFinder(room, this.#options);
+    const start = receivers.length > maxPendingReceivers ? (this.#lastPending.get(room) ?? 0) : 0;
+    let count = receivers.length;
+    let isFound = false;
+    for (let nth = 0; nth < count; nth++) {
+      const index = (start + nth) % receivers.length;
+      const receiver = receivers[index]!;
+      for (const [message, laterMessage] of finder.of(receiver)) {
+        if (!this.#checkMissing([this.#missOf(receiver, message, laterMessage)], 'pending', anomalies) || isFound)
+          continue;
+        isFound = true;
+        count = Math.min(count, nth + maxPendingReceivers);
+        this.#lastPending.set(room, index);
+      }
+    }
+  }
+
+  #missOf(receiver: Receiver, message: MessageRecord, laterMessage: MessageRecord | undefined): Miss {
+    const isOrdered = this.#options.guarantees.order !== 'none';
+    const skippedAt = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
+    return { message, receiver, laterMessage, skippedAt };
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#options;
-    // Lossy guarantees are `at-most-once` and `to: connected` (pub/sub: only current subscribers get a message).
-    if (allowsMissedMessages(guarantees) && subscriptions.length > 0) {
+    if ((allowsMissedMessages(guarantees) || guarantees.to === 'subscribed') && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
     }
     return guarantees.persisted || listsAllFaults ? undefined : new Set();
   }
 
-  /** In a queue (`to: one`), each message is owed to any one consumer. */
-  #checkQueue({ messages, receivers }: Room, anomalies: Anomalies): void {
-    const consumers = receivers.filter(({ state, joinedAt }) => state === 'member' && joinedAt !== never);
+  /** In a queue, each message is owed to any one consumer. */
+  #checkQueue({ messages, receivers }: Room, stage: Stage, anomalies: Anomalies): void {
+    const members = receivers.filter(({ joinedAt }) => joinedAt !== never);
+    const working = members.filter(({ state }) => state === 'member');
+    const consumers = working.length > 0 ? working : members.slice(-1);
     for (const message of consumers.length === 0 ? [] : messages) {
       // A message from before the history may have been consumed then.
       if (message.firstReceiver !== undefined || message.sentAt < 0) continue;
-      this.#checkMissing(
-        consumers.map((receiver) => ({ message, receiver })),
-        anomalies,
-      );
+      const misses = consumers.map((receiver) => ({ message, receiver }));
+      this.#checkMissing(misses, stage, anomalies);
     }
   }
 
-  /** `gaps` belong to one message: one gap, or one for each consumer of a queue. A fault at any can excuse the loss. */
-  #checkMissing(gaps: readonly Gap[], anomalies: Anomalies): void {
-    const gap = gaps[0]!;
-    const { message, receiver, laterMessage, skippedAt } = gap;
-    if (message.outcome === 'refused' || this.isExempt(message, receiver.node)) return;
+  /** `misses` belong to one message: one, or one for each consumer of a queue. Returns whether they are a violation. */
+  #checkMissing(misses: readonly Miss[], stage: Stage, anomalies: Anomalies): boolean {
+    const { message, laterMessage, skippedAt } = misses[0]!;
+    if (message.outcome === 'refused') return false;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
+    const excuse = this.#excuseOf(misses, stage);
+    if (excuse !== undefined) {
+      if (stage !== 'pending') anomalies.excuse(isLost ? 'lost' : 'not-delivered', message, excuse);
+      return false;
+    }
     const { listsAllFaults, guarantees } = this.#options;
-    if (message.committedAt === never) {
-      const isHit = gaps.some((each) => this.#faults.affects(message, each.receiver));
-      if (isLivenessProbe(message.id) || !listsAllFaults || isHit) {
-        if (allowsMissedMessages(guarantees) && message.outcome === undefined) anomalies.tolerate('lost', message.id);
-        return;
-      }
-    }
-    if (gaps.some((each) => this.#isTolerated(each))) {
-      anomalies.tolerate(isLost ? 'lost' : 'not-delivered', message.id);
-      return;
-    }
     const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
-    // Both report the message as *lost*. `accepted-lost` is a check of *persisted*, `validity` of *all-or-nothing*.
     const lostCheck = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       check: isLost ? lostCheck : 'undelivered',
-      messageId: message.id,
-      related: laterMessage?.id,
+      message,
+      related: laterMessage,
       room: message.room.name,
       at: skippedAt,
       describe: () => {
-        const nodes = likelyReceivers(gaps);
+        const nodes = likelyReceivers(misses);
         return isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
       },
     });
+    return true;
   }
 
-  #isTolerated(gap: Gap): boolean {
-    const { guarantees, listsAllFaults } = this.#options;
-    const { message, receiver, skippedAt = never } = gap;
+  /** In a queue, a fault at any consumer can excuse the loss. */
+  #excuseOf(misses: readonly Miss[], stage: Stage): ExcuseReason | undefined {
+    const { listsAllFaults, isBeyondBudget } = this.#options;
+    const { message, receiver, skippedAt } = misses[0]!;
+    if (this.isExempt(message, receiver.node)) return 'exempt';
+    for (const miss of misses) {
+      const reason = this.#allowedBy(miss);
+      if (reason !== undefined) return reason;
+    }
+    if (message.committedAt === never && message.appliedAt === never) {
+      const isHit = () => misses.some((miss) => this.#faults.affects(message, miss.receiver));
+      if (message.isProbe || !listsAllFaults || isHit()) return message.hasLateEcho ? 'echo' : 'unconfirmed';
+      // Even a message that was skipped may still be refused.
+      if (stage === 'unfinished' && message.outcome === undefined) return 'unfinished';
+    }
+    if (skippedAt !== undefined) return undefined;
+    if (receiver.state !== 'member') return receiver.state === 'stuck' ? 'stuck' : 'left';
+    if (stage === 'unfinished') return 'unfinished';
+    // A run waits for such messages too, because a reconfiguration may bring the damage within the budget again.
+    return stage === 'finished' && isBeyondBudget?.(receiver.node, message.room.name) ? 'beyond-budget' : undefined;
+  }
+
+  /** The part of the guarantees that allows the miss. */
+  #allowedBy(miss: Miss): ExcuseReason | undefined {
+    const { guarantees, listsAllFaults, happensBefore } = this.#options;
+    const { message, receiver, skippedAt = never } = miss;
+    if (guarantees.to === 'subscribed' && happensBefore !== undefined) return 'no-common-clock';
+    if (guarantees.to === 'subscribed' && !wasSubscribed(miss)) return 'not-subscribed';
     if (guarantees.to === 'connected') {
-      if (!this.#wasConnected(gap)) return true;
-    } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt, skippedAt)) return true;
-    if (guarantees.delivery !== 'at-most-once') return false;
+      if (!listsAllFaults && receiver.subscriptions.length === 0) return 'faults-unknown';
+      if (!this.#wasConnected(miss)) return 'not-connected';
+    } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt, skippedAt)) {
+      return listsAllFaults ? 'not-persisted' : 'faults-unknown';
+    }
+    if (guarantees.delivery !== 'at-most-once') return undefined;
+    if (!listsAllFaults) return 'faults-unknown';
     // A client may also miss a message while it is not subscribed, even if no fault happened.
-    const { subscriptions } = receiver;
-    const isSubscribed = (receiver.subscriptionBefore(message.sentAt)?.endAt ?? -1) >= skippedAt;
-    if (!listsAllFaults || (subscriptions.length > 0 && !isSubscribed)) return true;
-    return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt);
+    if (receiver.subscriptions.length > 0 && !wasSubscribed(miss)) return 'not-subscribed';
+    return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt) ? 'at-most-once' : undefined;
   }
 
-  /**
-   * Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit: the
-   * time that a delivery may take.
-   */
-  #wasConnected({ message, receiver, skippedAt = never }: Gap): boolean {
+  /** Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit. */
+  #wasConnected({ message, receiver, skippedAt = never }: Miss): boolean {
     const { latencyLimitUs, listsAllFaults, happensBefore } = this.#options;
     const { subscriptions, firstArrivalAt, node } = receiver;
     const untilUs = (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
     const isInTime = ({ startAt, startUs = 0 }: Fault) => startAt < skippedAt && startUs <= untilUs;
     if (message.sentAt < 0) return false;
-    if (subscriptions.length === 0) {
-      // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
-      if (!listsAllFaults || firstArrivalAt > message.sentAt) return false;
-      return !this.#faults.affects(message, receiver, isInTime);
-    }
+    // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
+    if (subscriptions.length === 0)
+      return firstArrivalAt < message.sentAt && !this.#faults.affects(message, receiver, isInTime);
     const subscription = receiver.subscriptionBefore(message.sentAt);
     if (subscription === undefined || happensBefore?.(subscription.startAt, message.sentAt) === false) return false;
     const { startAt, endAt, endUs = 0 } = subscription;
@@ -171,52 +241,50 @@ export class LossCheck {
     if (!isUnbroken && (endUs < untilUs || !listsAllFaults)) return false;
     return !this.#faults.affects(message, receiver, (fault) => {
       if (!isInTime(fault)) return false;
-      // The scope `crash` is a server that goes down, and `server` is any other fault of one.
       if (fault.scope === 'crash' || fault.scope === 'server') return true;
       // The client may have noticed late that its connection was broken.
       return !isUnbroken && fault.endAt > startAt && (fault.scope === 'network' || fault.node === node);
     });
   }
 
-  /**
-   * A sender must learn the outcome of a message: accepted, refused or unknown. A delivery is enough if faults
-   * happened, or if no message of this sender was confirmed.
-   */
-  #checkOutcomes(room: Room, anomalies: Anomalies): void {
-    const { guarantees, nameOfMessage, nameOfNode } = this.#options;
+  /** A sender must learn an outcome. A delivery is enough if faults happened, or if it never got a confirmation. */
+  #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
+    const { guarantees, nameOfNode, isBeyondBudget } = this.#options;
     if (allowsMissedMessages(guarantees)) return;
     for (const [sender, last] of room.lastSent) {
       if (room.receiverOf.get(sender)?.state !== 'member') continue;
       const sent = [last];
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
-      const needsOutcome = this.#faults.all.length === 0 && sent.some(({ outcome }) => outcome === 'accepted');
-      for (const { id, outcome, committedAt } of sent.reverse()) {
-        if (outcome !== undefined || isLivenessProbe(id) || (committedAt !== never && !needsOutcome)) continue;
+      const needsOutcome = this.#faults.count === 0 && sent.some(({ outcome }) => outcome === 'accepted');
+      for (const message of sent.reverse()) {
+        const { outcome, isProbe, committedAt } = message;
+        if (outcome !== undefined || isProbe || (committedAt !== never && !needsOutcome)) continue;
         const describe = () => {
-          const [message, name] = [nameOfMessage(id), nameOfNode(sender)];
+          const name = nameOfMessage(message.id);
           const description =
             committedAt === never
-              ? `${message} reached no client, and ${name} still waits for its confirmation: it must retry, or report the outcome as unknown`
-              : `${message} was delivered, but never confirmed to ${name}, although nothing failed`;
+              ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its confirmation: it must retry, or report the outcome as unknown`
+              : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing failed`;
           return { description, nodes: [sender] };
         };
-        anomalies.add({ check: 'unresolved', messageId: id, room: room.name, at: undefined, describe });
+        if (stage === 'finished' && isBeyondBudget?.(sender, room.name))
+          anomalies.excuse('stuck', message, 'beyond-budget');
+        else anomalies.add({ check: 'unresolved', message, room: room.name, at: undefined, describe });
       }
     }
   }
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
-    const subject = `${this.#options.nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
-    // The sender's client may have shown the message locally, without getting it from the system.
-    const isShownBySender = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
+    const subject = `${nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
+    const isEchoed = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
     return {
-      description: `${subject}, and no ${isShownBySender ? 'other ' : ''}client ever got it`,
+      description: `${subject}, and no ${isEchoed ? 'other ' : ''}client ever got it`,
       nodes: [...receivers, message.sender],
     };
   }
 
   #describeUndelivered(message: MessageRecord, receivers: readonly NodeId[]) {
-    const { nameOfMessage, nameOfNode, guarantees } = this.#options;
+    const { nameOfNode, guarantees } = this.#options;
     const node = receivers[0]!;
     const { firstReceiver } = message;
     const name = nameOfMessage(message.id);
@@ -231,24 +299,33 @@ export class LossCheck {
   }
 }
 
+/**
+ * Whether one subscription lasted from before the sending until the skip, or else for good. A client that reports no
+ * subscriptions counts from its first delivery.
+ */
+function wasSubscribed({ message: { sentAt }, receiver, skippedAt = never }: Miss): boolean {
+  if (receiver.subscriptions.length === 0) return receiver.firstArrivalAt < sentAt;
+  return (receiver.subscriptionBefore(sentAt)?.endAt ?? -1) >= skippedAt;
+}
+
 const maxNamedReceivers = 4;
 
 /** Leaves out the producers of a queue: the clients that send, and have never got a message. */
-function likelyReceivers(gaps: readonly Gap[]): readonly NodeId[] {
-  const consumers = gaps.filter(
+function likelyReceivers(misses: readonly Miss[]): readonly NodeId[] {
+  const consumers = misses.filter(
     ({ message, receiver }) => receiver.deliveries.size > 0 || !message.room.lastSent.has(receiver.node),
   );
-  return (consumers.length > 0 ? consumers : gaps).slice(0, maxNamedReceivers).map(({ receiver }) => receiver.node);
+  return (consumers.length > 0 ? consumers : misses).slice(0, maxNamedReceivers).map(({ receiver }) => receiver.node);
 }
 
 /** The reason why a message is owed: "was confirmed to c2". */
 export function describeCommit(
-  { outcome, sender, firstReceiver }: MessageRecord,
+  { outcome, sender, firstReceiver, firstReplica }: MessageRecord,
   { nameOfNode }: MessageCheckerOptions,
 ): string {
   const name = sender === undefined ? 'its sender' : nameOfNode(sender);
   if (outcome === 'accepted') return `was confirmed to ${name}`;
-  return firstReceiver === undefined
-    ? `was sent by ${name} while no fault was active`
-    : `was delivered to ${nameOfNode(firstReceiver)}`;
+  if (firstReceiver !== undefined) return `was delivered to ${nameOfNode(firstReceiver)}`;
+  if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
+  return `was sent by ${name} while no fault was active`;
 }

@@ -1,12 +1,11 @@
 /**
  * Checks the order of first deliveries. Two consecutive deliveries of a receiver are an edge of a graph, and a total
- * order exists as long as this graph has no cycle. Each message has a *rank*, a number that keeps the graph sorted
- * topologically, so an edge that agrees with the ranks needs no search. A *sequence* is the deliveries of one client,
- * or the messages of one read. `at`, `sentAt` and `committedAt` are numbers of events in the history, not times.
+ * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
+ * with them needs no search.
  */
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, type Sequence, unranked } from './records.ts';
+import { type MessageCheckerOptions, type MessageRecord, nameOfMessage, type Sequence, unranked } from './records.ts';
 
 /** The distance between new ranks. Leaves space for messages that the first receiver skipped. */
 const rankGap = 1024;
@@ -19,7 +18,7 @@ const maxOutOfOrder = 1_000;
 
 /**
  * `earlier` was delivered first, but belongs after the new message. `by` names the evidence: the order of sending, real
- * time, the system's own sequence numbers (`positions`), or the deliveries of other `receivers`.
+ * time, the system's own `positions`, or the deliveries of other `receivers`.
  */
 interface Inversion {
   readonly by: 'sender-order' | 'real-time' | 'positions' | 'receivers';
@@ -46,24 +45,25 @@ export class OrderCheck {
     if (message.rank === unranked) assignRank(message, sequence.last);
     const inversion = this.#findInversion(sequence, message, position);
     if (inversion !== undefined) this.#report(sequence, message, inversion, at);
-    sequence.deliveries.set(message, at);
+    sequence.deliveries.add(message, at);
     sequence.last = message;
     sequence.lastPosition = position;
     if (message.sentAt > (sequence.newest?.sentAt ?? -1)) sequence.newest = message;
-    // A sender's first message in the room (`firstOfSender`) identifies its process, so a restart makes a new sender.
-    if (message.sentAt > (sequence.newestBySender.get(message.firstOfSender)?.sentAt ?? -1)) {
-      sequence.newestBySender.set(message.firstOfSender, message);
-    }
+    if (sequence.newestBySender !== undefined) keepNewest(sequence.newestBySender, message);
+  }
+
+  /** Adds a message that may come in any order. It must stay out of the index by sender, so that is built first. */
+  addUnordered(sequence: Sequence, message: MessageRecord, at: number): void {
+    indexBySender(sequence);
+    sequence.deliveries.add(message, at);
   }
 
   #findInversion(sequence: Sequence, message: MessageRecord, position: number | undefined): Inversion | undefined {
     const { last, lastPosition, newest } = sequence;
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;
-    // A message that its sender gave up on (`wasUnknown`) may come at any later time.
-    const ofSender = message.wasUnknown ? undefined : sequence.newestBySender.get(message.firstOfSender);
+    const ofSender = message.wasUnknown ? undefined : newestOfSameSender(sequence, message);
     if (ofSender !== undefined && ofSender.sentAt > message.sentAt) return { by: 'sender-order', earlier: ofSender };
-    // Only a history without a common clock has `happensBefore`. A message is committed once confirmed or delivered.
     if (happensBefore === undefined && newest !== undefined && message.committedAt < newest.sentAt) {
       return { by: 'real-time', earlier: newest };
     }
@@ -83,15 +83,14 @@ export class OrderCheck {
     if (reported.has(message) || reported.has(earlier)) return;
     reported.add(message).add(earlier);
     if (!isViolation) {
-      this.#anomalies.tolerate('out-of-order', message.id);
+      this.#anomalies.excuse('out-of-order', message, 'unordered');
       return;
     }
     message.room.isOrderViolated = true;
     this.#anomalies.add({
-      // The part of the guarantee that is broken.
       check: by === 'positions' || by === 'receivers' ? 'total-order' : by,
-      messageId: message.id,
-      related: earlier.id,
+      message,
+      related: earlier,
       room: message.room.name,
       at,
       describe: () => this.#describe(sequence, message, inversion),
@@ -99,8 +98,9 @@ export class OrderCheck {
   }
 
   #describe({ node }: Sequence, message: MessageRecord, { by, earlier }: Inversion) {
-    const { nameOfNode, nameOfMessage } = this.#options;
-    const [late, early] = [nameOfMessage(message.id), nameOfMessage(earlier.id)];
+    const { nameOfNode } = this.#options;
+    const late = nameOfMessage(message.id);
+    const early = nameOfMessage(earlier.id);
     const got = `${nameOfNode(node)} got ${late} after ${early}`;
     if (by === 'sender-order') {
       return { description: `${got}, but ${nameOfNode(message.sender!)} sent ${late} first`, nodes: [node] };
@@ -117,6 +117,25 @@ export class OrderCheck {
     const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
     return { description: `${got}, but ${conflict}`, nodes: [node, witness] };
   }
+}
+
+/** Most sequences follow `Room.order`, which answers this without a table for each of them. */
+function newestOfSameSender(sequence: Sequence, message: MessageRecord): MessageRecord | undefined {
+  if (sequence.deliveries.isAhead(message) && !message.isOvertaken) return undefined;
+  return indexBySender(sequence).get(message.firstOfSender);
+}
+
+function indexBySender(sequence: Sequence): ReadonlyMap<MessageRecord, MessageRecord> {
+  if (sequence.newestBySender === undefined) {
+    sequence.newestBySender = new Map();
+    for (const delivered of sequence.deliveries.messages()) keepNewest(sequence.newestBySender, delivered);
+  }
+  return sequence.newestBySender;
+}
+
+function keepNewest(bySender: Map<MessageRecord, MessageRecord>, message: MessageRecord): void {
+  const { sentAt, firstOfSender } = message;
+  if (sentAt > (bySender.get(firstOfSender)?.sentAt ?? -1)) bySender.set(firstOfSender, message);
 }
 
 function assignRank(message: MessageRecord, previous: MessageRecord | undefined): void {

@@ -1,10 +1,9 @@
 /**
- * The history by message id: the sender, the outcome and the deliveries of each message. Fields that end in `At` are
- * event numbers. A message is *owed* to a client that must get it. Nothing is checked here. An *incarnation* is one
- * process of a client, from boot to crash. A message's *rank* is its place in the order that deliveries imply. A
- * *subscription* is a time in which a client is connected and listens to a room (a topic or channel).
+ * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here. In
+ * this folder, names that end in `At` are event numbers.
  */
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
+import { Deliveries, RunStore } from './deliveries.ts';
 
 /** The time or event number of something that has not happened. */
 export const never = Number.POSITIVE_INFINITY;
@@ -14,20 +13,30 @@ export const unranked = -(2 ** 30);
 
 export interface MessageCheckerOptions {
   readonly guarantees: Guarantees;
-  /** How long a delivery may take. In pub/sub (`to: connected`), a message is owed to clients subscribed that long. */
+  /** How long a delivery may take. Under `to: connected`, a message is owed to clients subscribed that long. */
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
   /** After its end, a fault excuses late deliveries for at most this long. Undefined: without a limit. */
   readonly recoveryLimitUs?: number | undefined;
-  /** Whether the history lists every fault. If not, a loss is tolerated if some unlisted fault could excuse it. */
+  /**
+   * Since when the client is connected to a working quorum of the room; `never` if it is not. If this is known, it
+   * decides which delays are excused. Otherwise any fault on a message's path does.
+   */
+  readonly reachableSinceUs?: ((node: NodeId, room: RoomId) => number) | undefined;
+  /** Whether the client or the room depends on nodes with damage beyond the fault budget. */
+  readonly isBeyondBudget?: ((node: NodeId, room: RoomId) => boolean) | undefined;
+  /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could excuse it. */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((at: number, other: number) => boolean) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
+  /** Called for the first delivery of a message to each member, except for probes. */
+  readonly onLatency?: ((latencyUs: number) => void) | undefined;
+  /** False stores and examines each delivery by itself, which gives the same verdict. Default: true. */
+  readonly isCompressed?: boolean;
   nameOfNode(node: NodeId): string;
-  nameOfMessage(message: MessageId): string;
 }
 
 export class MessageRecord {
@@ -35,33 +44,44 @@ export class MessageRecord {
   readonly room: Room;
   /** In `room.messages`. */
   readonly index: number;
+  /** In `room.order`; -1 until it is applied or delivered. */
+  orderIndex = -1;
+  isProbe = false;
   /** Undefined if the history does not show the sending. `sentAt` is then -1. */
   sender: NodeId | undefined;
   sentAt = -1;
   sentUs: number | undefined;
-  /** A hash of its content, if the history shows it. */
-  digest: number | undefined;
+  /** Undefined if the history does not show it. */
+  content: string | undefined;
   /** The first and the previous message of the same incarnation of its sender in this room. */
   firstOfSender: MessageRecord = this;
   previousOfSender: MessageRecord | undefined;
-  /** The answer that its sender got: accepted (confirmed), refused or unknown. */
+  /** Whether a later message of that incarnation precedes it in `room.order`. */
+  isOvertaken = false;
   outcome: Outcome | undefined;
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
-  /** When it was first confirmed or delivered. From then on it is owed. */
+  /** When it was first confirmed or delivered. */
   committedAt = never;
   committedUs: number | undefined;
   /** When it was confirmed. Until then its sender may retry it. */
   confirmedAt = never;
-  /** A local echo (the sender shows its own message without the system) does not count. */
+  /** When replicas put it into the room's log. They may do so again if duplicates or losses are allowed. */
+  appliedAt = never;
+  lastAppliedAt = never;
+  appliedUs: number | undefined;
+  firstReplica: NodeId | undefined;
+  /** A local echo does not count. */
   firstReceiver: NodeId | undefined;
+  /** Its sender got it some time after sending, which may be a local echo or not. */
+  hasLateEcho = false;
   /**
    * The order graph has an edge between two consecutive deliveries of a receiver. Ranks sort it topologically: a
    * successor has a higher rank.
    */
   rank = unranked;
-  predecessors: readonly MessageRecord[] = noMessages;
-  successors: readonly MessageRecord[] = noMessages;
+  predecessors: readonly MessageRecord[] = none;
+  successors: readonly MessageRecord[] = none;
 
   constructor(id: MessageId, room: Room) {
     this.id = id;
@@ -70,22 +90,23 @@ export class MessageRecord {
   }
 }
 
-const noMessages: readonly MessageRecord[] = [];
+const none: readonly never[] = [];
 
-/** The deliveries, without duplicates, of one receiver, one incarnation, or one read of a room's stored messages. */
+/** The deliveries, without duplicates, of one receiver, one incarnation, or one read. */
 export class Sequence {
   readonly node: NodeId;
-  /** In order of delivery, with the event of each. */
-  readonly deliveries = new Map<MessageRecord, number>();
+  readonly deliveries: Deliveries<MessageRecord>;
   last: MessageRecord | undefined;
-  /** The system's own sequence number for `last`, if it has one. */
+  /** The system's own position of `last`, if it has one. */
   lastPosition: number | undefined;
-  /** The delivered message that was sent last: of all, and of each sender's incarnation (keyed by `firstOfSender`). */
+  /** The delivered message that was sent last. */
   newest: MessageRecord | undefined;
-  readonly newestBySender = new Map<MessageRecord, MessageRecord>();
+  /** The same for each incarnation of a sender, by `firstOfSender`. Built when it is first needed. */
+  newestBySender: Map<MessageRecord, MessageRecord> | undefined;
 
-  constructor(node: NodeId) {
+  constructor(node: NodeId, deliveries = new Deliveries<MessageRecord>()) {
     this.node = node;
+    this.deliveries = deliveries;
   }
 }
 
@@ -98,26 +119,39 @@ export interface Interval {
 
 /** One membership of a client in a room, over all incarnations of the client. */
 export class Receiver extends Sequence {
-  /** The deliveries since the latest restart; undefined before the first restart. */
+  /** The client's earlier membership. */
+  previous: Receiver | undefined;
+  /** The deliveries since the latest restart that made the client forget the earlier ones; undefined without one. */
   incarnation: Sequence | undefined;
-  /** Messages that are sent after this event are owed. */
+  /** The most deliveries that one such incarnation had. */
+  longestReplay = 0;
+  hasDeliveredSinceBoot = false;
+  lastDeliveryUs = 0;
+  /** Messages that are applied, or else sent, after this event are owed. */
   joinedAt = never;
   /**
    * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
    * sent from then on proves the membership.
    */
   unconfirmedJoinUs: number | undefined;
-  state: 'member' | 'leaving' | 'left' = 'member';
+  state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
+  /** When the state ceased to be `member`, and when it became `left`. */
+  leavingAt = never;
   leftAt = never;
   /** The first delivery that was no local echo. */
   firstArrivalAt = never;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
   mayEcho = false;
-  readonly subscriptions: Interval[] = [];
+  subscriptions: readonly Interval[] = none;
 
   /** The latest subscription that started before this event. */
   subscriptionBefore(at: number): Interval | undefined {
     return this.subscriptions[partitionPoint(this.subscriptions, ({ startAt }) => startAt < at) - 1];
+  }
+
+  /** Whether the log shows on which side of the join the message lies. */
+  isPlacedByLog({ appliedAt }: MessageRecord): boolean {
+    return appliedAt !== never && this.unconfirmedJoinUs === undefined;
   }
 }
 
@@ -125,6 +159,10 @@ export class Room {
   readonly name: RoomId;
   /** Invariant: sorted by `sentAt`. */
   readonly messages: MessageRecord[] = [];
+  /** Invariant: sorted by `appliedAt`. */
+  readonly applied: MessageRecord[] = [];
+  /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */
+  readonly order: MessageRecord[] = [];
   readonly receivers: Receiver[] = [];
   /** The latest membership of each client. */
   readonly receiverOf = new Map<NodeId, Receiver>();
@@ -133,24 +171,53 @@ export class Room {
   maxRank = 0;
   /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
+  readonly #runStore: RunStore<MessageRecord> | undefined;
+  /** By `firstOfSender`, the highest `sentAt` in `order`. */
+  readonly #newestInOrder = new Map<MessageRecord, number>();
 
-  constructor(name: RoomId) {
+  constructor(name: RoomId, isCompressed: boolean) {
     this.name = name;
+    this.#runStore = isCompressed ? new RunStore(this.order) : undefined;
+  }
+
+  newDeliveries(): Deliveries<MessageRecord> {
+    return new Deliveries(this.#runStore);
+  }
+
+  addToOrder(message: MessageRecord): void {
+    if (message.orderIndex >= 0) return;
+    message.orderIndex = this.order.push(message) - 1;
+    message.isOvertaken = (this.#newestInOrder.get(message.firstOfSender) ?? -1) > message.sentAt;
+    if (!message.isOvertaken) this.#newestInOrder.set(message.firstOfSender, message.sentAt);
   }
 
   sentBetween(fromAt: number, untilAt: number): readonly MessageRecord[] {
     const countUntil = (at: number) => partitionPoint(this.messages, ({ sentAt }) => sentAt <= at);
     return this.messages.slice(countUntil(fromAt), countUntil(untilAt));
   }
+
+  appliedBetween(fromAt: number, untilAt: number): readonly MessageRecord[] {
+    const countUntil = (at: number) => partitionPoint(this.applied, ({ appliedAt }) => appliedAt <= at);
+    return this.applied.slice(countUntil(fromAt), countUntil(untilAt));
+  }
 }
 
 /** Binary search for the number of leading items that pass the test. */
 export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(items[middle]!)) low = middle + 1;
     else high = middle;
   }
   return low;
+}
+
+const maxNameLength = 40;
+
+/** An id as reports print it. In a recorded history, or for a message that nobody sent, it may be a whole text. */
+export function nameOfMessage(id: MessageId): string {
+  const short = id.length > maxNameLength ? `${id.slice(0, maxNameLength)}…` : id;
+  return /^[\w.:@/+~-]+$/.test(short) ? short : JSON.stringify(short);
 }

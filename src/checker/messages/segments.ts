@@ -1,8 +1,7 @@
 /**
  * Finds gaps that no single member shows, in rooms whose members come and go. If a member gets B directly after A and
- * misses nothing, B directly follows A in the room's total order. Such pairs chain into *segments*, which no other
- * message may interrupt, and the history is correct exactly if the segments can be sorted. A message is *committed*
- * once it is confirmed or delivered.
+ * misses nothing, B directly follows A in the room's total order. Such pairs chain into segments, which no other
+ * message may interrupt, and the history is correct exactly if the segments can be sorted.
  */
 import type { NodeId } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
@@ -10,6 +9,7 @@ import type { Anomaly } from './anomalies.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
+  nameOfMessage,
   never,
   partitionPoint,
   type Receiver,
@@ -40,21 +40,25 @@ const isCommitted = ({ committedAt }: MessageRecord) => committedAt !== never;
 /** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
   const committed = room.messages.filter(isCommitted);
-  // Leaves out members whose join was never confirmed, and those that have restarted (`incarnation`).
+  const byRange = new Map<string, readonly MessageRecord[]>();
+  const committedOf = ({ deliveries }: Receiver) => {
+    const { range } = deliveries;
+    const list = () => deliveries.messages().filter(isCommitted);
+    return range === undefined ? list() : getOrCreate(byRange, range, list);
+  };
   const members = room.receivers
     .filter(({ unconfirmedJoinUs, incarnation }) => unconfirmedJoinUs === undefined && incarnation === undefined)
-    .map((receiver) => ({ receiver, got: [...receiver.deliveries.keys()].filter(isCommitted) }))
+    .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;
   const conflict = findConflict(room, members, constraintsOf(room, members, isFinished, options));
   if (conflict === undefined) return undefined;
   const [message, other] = conflict[1].firstReceiver === undefined ? [conflict[1], conflict[0]] : conflict;
-  const names = conflict.map(({ id }) => options.nameOfMessage(id)).join(' and ');
+  const names = conflict.map(({ id }) => nameOfMessage(id)).join(' and ');
   return {
-    // The broken rule. `validity`: nobody got the message. `undelivered`: only some members did.
     check: message.firstReceiver === undefined ? 'validity' : 'undelivered',
-    messageId: message.id,
-    related: other.id,
+    message,
+    related: other,
     room: room.name,
     at: undefined, // No single event shows the gap.
     describe: () => ({
@@ -67,9 +71,10 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
 function findConflict({ messages }: Room, members: readonly Member[], constraints: Constraints): Conflict | undefined {
   const next = new Array<MessageRecord | undefined>(messages.length);
   const previous = new Array<MessageRecord | undefined>(messages.length);
-  for (const { got } of members) {
+  for (const got of new Set(members.map((member) => member.got))) {
     for (let nth = 1; nth < got.length; nth++) {
-      const [earlier, later] = [got[nth - 1]!, got[nth]!];
+      const earlier = got[nth - 1]!;
+      const later = got[nth]!;
       next[earlier.index] ??= later;
       previous[later.index] ??= earlier;
       if (next[earlier.index] !== later) return [next[earlier.index]!, later];
@@ -94,7 +99,7 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
 /**
  * The total order respects real-time order and each sender's order. The first message that a member gets precedes all
  * that are sent after its join. If the member stays, the last one that it gets is the last of all, once all messages
- * have had time to arrive (`isFinished`). A history without a common clock has `happensBefore` in place of real time.
+ * have had time to arrive (`isFinished`).
  */
 function constraintsOf(
   room: Room,
@@ -122,7 +127,6 @@ function constraintsOf(
     if (firstSent === undefined || firstSent === first || !happensBefore(joinedAt, firstSent.sentAt)) continue;
     getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
-  // A message that its sender gave up on (`wasUnknown`) may come at any later time.
   const ofSender: (MessageRecord | undefined)[] = [];
   for (const { previousOfSender: previous } of room.messages) {
     ofSender.push(previous && (isCommitted(previous) && !previous.wasUnknown ? previous : ofSender[previous.index]));

@@ -12,7 +12,7 @@ import { type Terminal, toolVersion } from '../terminal.ts';
 const checkOptions = {
   delivery: { value: 'guarantee', help: 'exactly-once (default), at-least-once or at-most-once' },
   order: { value: 'guarantee', help: 'total (default), per-sender or none' },
-  to: { value: 'receivers', help: 'members (default), connected (pub/sub) or one (a work queue)' },
+  to: { value: 'receivers', help: 'members (default), subscribed, connected (pub/sub) or one (a work queue)' },
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
   latency: { value: 'duration', help: 'the longest time from sending to delivery; lines need a `time`' },
   complete: { help: 'the log has every broadcast, join and fault: nothing else explains a delivery or a loss' },
@@ -61,7 +61,7 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
   const wrong = findContradiction(guarantees);
   if (wrong !== undefined) throw InputError.of(`--${wrong.key}`, wrong.reason, `remove --${wrong.key}`);
   return {
-    guarantees: Object.values(guarantees).some((value) => value !== undefined) ? guarantees : undefined,
+    guarantees,
     latencyMs: options.latency === undefined ? undefined : parseMs('--latency', options.latency),
     isComplete: options.complete,
     isUnfinished: options.unfinished,

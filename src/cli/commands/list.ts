@@ -2,7 +2,7 @@
  * `tutti list` prints scenario files, built-in protocols, properties, kinds of faults, or the keys of a scenario file.
  */
 import { InputError } from '../../api/inputs.ts';
-import { commonProperties } from '../../checker/index.ts';
+import { builtInProperties } from '../../checker/index.ts';
 import { commandName, type Protocol } from '../../contract/index.ts';
 import { catalogue, usageOf } from '../../faults/index.ts';
 import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
@@ -70,7 +70,7 @@ const itemsOf: Readonly<Record<(typeof listKinds)[number], (folders: readonly st
   protocols: () => [...registry.values()].map(protocolItem),
   properties: () => {
     const protocolProperties = [...registry.values()].flatMap(({ properties = [] }) => properties);
-    return [...commonProperties, ...protocolProperties].map(({ name, summary, checks }) => {
+    return [...builtInProperties, ...protocolProperties].map(({ name, summary, checks }) => {
       return { name, columns: [], summary, details: Object.entries(checks) };
     });
   },

@@ -3,7 +3,6 @@
  * break the same check on nodes of the same role. Errors in the protocol's code also have the same message and source
  * location.
  */
-import { isLivenessProbe } from '../../contract/index.ts';
 import type { Execution, RunResult } from '../../run/index.ts';
 import type { FailureViolation } from '../failure.ts';
 
@@ -23,14 +22,14 @@ export function kindOfFailure(violation: FailureViolation): string {
  * without getting stuck.
  */
 export function stuckCauseOf({ stuck, virtualUs }: RunResult, execution: Execution): string | undefined {
-  const { diagnosis, budget, phases, chaosEndUs, scenario } = execution;
+  const { diagnosis, replicas, phases, chaosEndUs, scenario } = execution;
   // The system must recover within a fixed time after the workload and the faults have ended.
   const recoveryDeadlineUs = (phases.workloadStartUs ?? 0) + chaosEndUs + scenario.heal.withinUs;
   if (stuck === null && virtualUs < recoveryDeadlineUs) return undefined;
   const exit = diagnosis.lastExitOf(stuck?.nodes[0]);
   const hasEnded = stuck?.cause === 'crash-loop' || stuck?.cause === 'exited';
   const error = hasEnded ? withoutValues(exit?.error ?? '') : '';
-  return [exit?.name, error, budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
+  return [exit?.name, error, replicas?.budget.isExceeded, hasUnfollowedCommand(execution)].join(' ');
 }
 
 /** Whether an admin command lacks the one that must follow it, such as `create` after `delete`. */
@@ -46,11 +45,6 @@ function hasUnfollowedCommand({ operations, system, simulator }: Execution): boo
     }
   }
   return awaited.size > 0;
-}
-
-/** Whether the violation is about probes only, and not about a message of the workload. */
-export function isAboutProbe({ messageId, related }: FailureViolation): boolean {
-  return messageId !== undefined && isLivenessProbe(messageId) && isLivenessProbe(related ?? messageId);
 }
 
 /** Drops quoted text, numbers, and names with numbers, from the message of a user's exception. */

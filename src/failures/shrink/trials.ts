@@ -20,7 +20,7 @@ import { type Decision, faultName, idOf, type Schedule } from '../../simulator/r
 import type { Deadline } from '../deadline.ts';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
 import { elementOf, operationName } from './elements.ts';
-import { isAboutProbe, kindOfFailure, stuckCauseOf } from './failure-kind.ts';
+import { kindOfFailure, stuckCauseOf } from './failure-kind.ts';
 import { Alignment, type Occurrences } from './programs/alignment.ts';
 
 /** A run to try: a scenario and a schedule. */
@@ -183,7 +183,7 @@ export class Trials implements TrialRunner {
     const schedule = materializeExecution(execution);
     const violation = violationOfTrial(tried);
     const cause = stuckCauseOf(tried.result, tried.execution);
-    this.#original ??= { prepared, schedule, cause, isAboutProbe: violation !== undefined && isAboutProbe(violation) };
+    this.#original ??= { prepared, schedule, cause, isAboutProbe: violation?.isAboutProbes === true };
     const failing = {
       prepared,
       schedule,
@@ -213,10 +213,12 @@ export class Trials implements TrialRunner {
     if (violation === undefined || kindOfFailure(violation) !== this.#kind) return false;
     if (this.#original === undefined) return true;
     const original = this.#original;
-    if (original.cause !== undefined && stuckCauseOf(tried.result, tried.execution) !== original.cause) return false;
+    // A candidate that fails without a timeout has no cause to compare.
+    const cause = stuckCauseOf(tried.result, tried.execution) ?? original.cause;
+    if (original.cause !== undefined && cause !== original.cause) return false;
     // The candidate may fail on a probe where the original failed on a message of the workload. That is the same bug
     // only if the original scenario also fails this way with probes alone.
-    const isOtherMessage = isAboutProbe(violation) && !original.isAboutProbe;
+    const isOtherMessage = violation.isAboutProbes === true && !original.isAboutProbe;
     if (isOtherMessage && this.#faultFreeKind(original) !== this.#kind) return false;
     if (candidate.prepared.data === original.prepared.data) return true;
     const faultFreeKind = this.#faultFreeKind(candidate);

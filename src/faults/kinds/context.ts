@@ -15,7 +15,7 @@ export interface BadCopyBudget {
 export interface FaultContextOptions extends ClusterView {
   readonly simulator: SimulatorControl;
   /** Default: no bad copy is tolerated. */
-  readonly badCopies?: BadCopyBudget;
+  readonly badCopies?: BadCopyBudget | undefined;
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
   /** Asks a client to broadcast a new message. `decisionId` names the decision to send it. */
   readonly sendMessage?: (client: NodeId, decisionId: string) => void;

@@ -28,6 +28,8 @@ const checks = {
   placement: 'after heal a room is in the shard that an operator asked for last',
   undeleted: 'after heal a room is deleted if an operator asked for that',
   'deleted-unasked': 'only the command delete deletes a room',
+  'deleted-out-of-place': 'every replica deletes a room after its last message',
+  'applied-behind-end': 'nothing is applied after the end of a deleted room',
 };
 
 interface Command {
@@ -86,6 +88,10 @@ class CommandsApplied implements Property {
   readonly #majorityHeads = new Map<number, LogSlot>();
   readonly #placements = new Map<RoomId, Register>();
   readonly #moveCounts = new Map<RoomId, number>();
+  /** By room, the highest position that its current move has copied. */
+  readonly #copiedPositions = new Map<RoomId, number>();
+  /** By deleted room, its last position. */
+  readonly #ends = new Map<RoomId, number>();
   readonly #deletions = new Map<RoomId, Register>();
   readonly #retired = new Set<NodeId>();
   /** By node, the commands of its running process. */
@@ -117,18 +123,17 @@ class CommandsApplied implements Property {
     }
   }
 
-  roomArrived(node: NodeId, room: RoomId, moveCount: number): void {
-    if (moveCount <= (this.#moveCounts.get(room) ?? 0)) return;
-    this.#moveCounts.set(room, moveCount);
-    this.#placementOf(room).observe(`in shard ${this.#context.nodes[node]?.shard}`);
+  custom(node: NodeId, name: string, room: RoomId, value: number): void {
+    if (name === 'copied') this.#copied(room, value);
+    else if (name === 'arrived') this.#arrived(node, room, value);
+    else if (name === 'deleted') this.#deleted(node, room, value);
   }
 
-  roomDeleted(node: NodeId, room: RoomId): void {
-    const deletion = this.#deletions.get(room);
-    deletion?.observe('deleted');
-    if (deletion !== undefined) return;
-    const description = `${this.#namesOf([node])} deleted ${room}, but no operator asked for that`;
-    this.#context.reportViolation('deleted-unasked', { description, nodes: [node], room });
+  applied(node: NodeId, room: RoomId, position: number): void {
+    const end = this.#ends.get(room);
+    if (end === undefined || position <= end) return;
+    const description = `${this.#namesOf([node])} applied ${room}#${position}, but ${room} was deleted after #${end}`;
+    this.#context.reportViolation('applied-behind-end', { description, nodes: [node], room, position });
   }
 
   crashed(node: NodeId): void {
@@ -148,6 +153,41 @@ class CommandsApplied implements Property {
 
   onDeadline(): void {
     for (const [check, finding] of this.#unmet()) this.#context.reportViolation(check, finding);
+  }
+
+  /** A room is unavailable while it moves, message by message. */
+  #copied(room: RoomId, position: number): void {
+    if (position <= (this.#copiedPositions.get(room) ?? 0)) return;
+    this.#copiedPositions.set(room, position);
+    this.#context.progressed(room);
+  }
+
+  #arrived(node: NodeId, room: RoomId, moveCount: number): void {
+    if (moveCount <= (this.#moveCounts.get(room) ?? 0)) return;
+    this.#moveCounts.set(room, moveCount);
+    this.#copiedPositions.delete(room);
+    this.#placementOf(room).observe(`in shard ${this.#context.nodes[node]?.shard}`);
+    this.#context.progressed(room);
+  }
+
+  #deleted(node: NodeId, room: RoomId, position: number): void {
+    const { history, reportViolation, closeRoom } = this.#context;
+    const deletion = this.#deletions.get(room);
+    const end = this.#ends.get(room) ?? history.lengthOf(room);
+    const action = `${this.#namesOf([node])} deleted ${room}`;
+    const finding = { nodes: [node], room };
+    if (deletion === undefined) {
+      reportViolation('deleted-unasked', { ...finding, description: `${action}, but no operator asked for that` });
+    } else if (position !== end) {
+      reportViolation('deleted-out-of-place', {
+        ...finding,
+        description: `${action} after #${position}, but it ends at #${end}`,
+      });
+    } else if (!this.#ends.has(room)) {
+      this.#ends.set(room, end);
+      deletion.observe('deleted');
+      closeRoom(room);
+    }
   }
 
   *#unmet(): Iterable<readonly [keyof typeof checks, Finding]> {

@@ -176,8 +176,7 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
       'restored',
       'memberJoined',
       'memberLeft',
-      'roomDeleted',
-      'roomArrived',
+      'custom',
       'becameLeader',
     ],
     // Packets that an idle cluster keeps sending.

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import type { Counterexample } from '../../failures/failure.ts';
 import { type Batch, type RunResult, signatureOf } from '../../run/index.ts';
 import type { Survival } from '../../search/survival.ts';
-import { countsLine } from '../finding.ts';
+import { countsLines } from '../finding.ts';
 import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLines } from '../index.ts';
 import { formatCounts, sumCounts } from '../sections.ts';
 import { adviceToMakeItPass, greenCell, survivalGrid, survivalNotes, survivalTitle } from '../survival.ts';
@@ -133,7 +133,7 @@ function sectionOf({ result, timeline, counterexample, command }: PicturedRun, n
 <header>
 <h1><span class="${verdict === 'held' ? 'good' : 'bad'}">${failureTitle(result)}:</span> ${headlineOf(result)}</h1>
 <small>${facts.filter(Boolean).join(' · ')}</small>
-<p><small>${countsLine(result.counts)} · checked for ${checkedText([result])}</small></p>
+<p><small>${countsLines(result.counts).join(' · ')} · checked for ${checkedText([result])}</small></p>
 ${command && markup`<code>${command}</code>`}
 ${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
 </header>

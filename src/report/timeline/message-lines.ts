@@ -1,14 +1,7 @@
 /**
  * Follows one message through a trace: its sender, the servers and their disks, the confirmation, deliveries and reads.
  */
-import {
-  isLivenessProbe,
-  type Message,
-  type MessageId,
-  type NodeId,
-  type Operation,
-  type Outcome,
-} from '../../contract/index.ts';
+import type { Message, MessageId, NodeId, Operation, Outcome } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import { describeEvent } from '../../run/describe.ts';
 import { firstReadNumber } from '../../run/final-read.ts';
@@ -101,7 +94,7 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 
 function describeReport({ what, name, detail }: TraceEntry, messageId: MessageId): string | undefined {
   if (what === 'operation') {
-    const purpose = isLivenessProbe(messageId) ? ', which tests whether the system still works' : '';
+    const purpose = detail.kind === 'broadcast' && detail.isProbe ? ', which tests whether the system still works' : '';
     return `sends ${messageId}${sizeOf(detail)}${purpose}`;
   }
   if (what !== 'observe') return undefined;
@@ -238,10 +231,15 @@ export function readLines(messageId: MessageId, failure: TracedFailure): readonl
   const last = pages.at(-1);
   if (last === undefined) return [];
   const { entry, isFinal } = last;
+  const probes = new Set(
+    failure.entries.flatMap(({ what, detail }) =>
+      what === 'operation' && detail.kind === 'broadcast' && detail.isProbe ? [detail.message.id] : [],
+    ),
+  );
   const messageIds = pages
     .flatMap((page) => (page.entry.node === entry.node ? page.messages : []))
     .map((message) => message.id)
-    .filter((each) => isLivenessProbe(messageId) || !isLivenessProbe(each));
+    .filter((each) => probes.has(messageId) || !probes.has(each));
   const read = isFinal ? 'the final read' : `a read of ${nameOf(entry.node)}`;
   const count = messageIds.length === 1 ? '1 message' : `${messageIds.length} messages`;
   const copies = messageIds.filter((each) => each === messageId).length;

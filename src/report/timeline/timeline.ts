@@ -203,7 +203,7 @@ function contextOf({ entries, finding }: TracedFailure): readonly TraceEntry[] {
     return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === finding.room;
   };
   return [
-    ...reports.filter((entry) => isObservation(entry, 'roomDeleted') && entry.detail[0] === finding.room).slice(0, 1),
+    ...reports.filter((entry) => isObservation(entry, 'custom') && entry.detail[1] === finding.room).slice(-1),
     ...reports.filter(({ name = '', node }) => node === affectedNode && connectionReports.includes(name)).slice(-1),
     ...entries.filter(isMembership).slice(-1),
   ];

@@ -1,5 +1,5 @@
 /** Chooses which workers of a job queue a timeline shows, since any worker may take a job. */
-import { isLivenessProbe, type NodeId } from '../../contract/index.ts';
+import type { NodeId } from '../../contract/index.ts';
 import { entriesAbout } from '../../run/mentions.ts';
 import { isDelivery } from './deliveries.ts';
 import { type TracedFailure, waitsForWorker } from './types.ts';
@@ -16,7 +16,7 @@ export function withQueueConsumers(failure: TracedFailure): TracedFailure {
     entries.some(({ what, node, detail }) => {
       const operation = what === 'operation' && node === client ? detail : undefined;
       // A worker too may send probes.
-      return operation?.kind === 'broadcast' && !isLivenessProbe(operation.message.id);
+      return operation?.kind === 'broadcast' && !operation.isProbe;
     });
   const named = finding.nodes.filter((node) => isClient(node) && (consumers.has(node) || !isProducer(node)));
   if (named.length === 0) return failure;

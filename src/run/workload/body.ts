@@ -1,4 +1,4 @@
-/** The text of generated messages. It has no line breaks, because many services separate messages by them. */
+/** The text of generated messages. It has no line breaks and no final space: many services split at those, or trim. */
 
 import type { WorkloadPlan } from '../../scenario/types.ts';
 import { mix32 } from '../../simulator/random/index.ts';
@@ -23,7 +23,8 @@ export function messageBody(number: number, sizeBytes: number, alphabet: Workloa
   for (let hash = mix32(number); ; hash = mix32(hash + 1)) {
     const word = words[(hash >>> 0) % words.length]!;
     if (word.sizeBytes > leftBytes) {
-      return body + (alphabet === 'ascii' ? word.text.slice(0, leftBytes) : '.'.repeat(leftBytes));
+      const whole = body + (alphabet === 'ascii' ? word.text.slice(0, leftBytes) : '.'.repeat(leftBytes));
+      return whole.endsWith(' ') ? `${whole.slice(0, -1)}.` : whole;
     }
     body += word.text;
     leftBytes -= word.sizeBytes;

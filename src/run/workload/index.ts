@@ -1,14 +1,3 @@
 /** The workload: the operations that simulated users perform. */
 export { messageBody } from './body.ts';
 export { planWorkload, type WorkloadOptions } from './plan.ts';
-export {
-  currentMembers,
-  finalReads,
-  isLivenessProbe,
-  maxProbersPerRoom,
-  nextPage,
-  type PostHealOperation,
-  type PostHealOptions,
-  probes,
-  repeatedProbe,
-} from './probes.ts';

@@ -261,7 +261,7 @@ const effects: ReadonlySet<string | undefined> = new Set([
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
-  const { operations, statistics } = execute({ ...options, keepGoing: false }, {});
+  const { operations } = execute({ ...options, keepGoing: false }, {});
   const lastUs = operations.at(-1)?.atUs ?? 0;
   let lastEffectUs = lastUs;
   let isHealed = false;
@@ -270,11 +270,11 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
     else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
-  const { simulator } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
+  const { simulator, checker } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
   return {
     nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
     lastEffectUs: lastEffectUs + 1,
-    deliversNothing: statistics.deliveries === 0,
+    deliversNothing: checker.messages.deliveryCount === 0,
   };
 }
 

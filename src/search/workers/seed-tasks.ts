@@ -170,12 +170,12 @@ function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keep
   const check = checkDeterminism({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
   // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
   // `unrepeatable`: even identical executions differ.
-  const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check;
+  const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check ?? {};
   const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;
   return {
     kind: 'recorded',
     failure: undefined,
-    selfCheck: { ...check, divergence: { ...divergence, ...(difference && { window: difference }) } },
+    selfCheck: { seed: found.seed, divergence: { ...divergence, ...(difference && { window: difference }) } },
   };
 }
 

@@ -228,16 +228,10 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.memberLeft(this.id, room, client, request, position);
   }
 
-  roomDeleted(room: RoomId, position: number): void {
-    if (!this.#accepts('roomDeleted', room, position)) return;
-    this.#addToDigest('roomDeleted', position, hashString(room));
-    this.#observer.roomDeleted(this.id, room, position);
-  }
-
-  roomArrived(room: RoomId, moveCount: number): void {
-    if (!this.#accepts('roomArrived', room, moveCount)) return;
-    this.#addToDigest('roomArrived', moveCount, hashString(room));
-    this.#observer.roomArrived(this.id, room, moveCount);
+  custom(name: string, room: RoomId, value: number): void {
+    if (!this.#accepts('custom', name, room, value)) return;
+    this.#addToDigest('custom', value, hashAppend(hashString(name), hashString(room)));
+    this.#observer.custom(this.id, name, room, value);
   }
 
   becameLeader(shard: number, epoch: number): void {

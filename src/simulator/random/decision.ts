@@ -13,7 +13,7 @@ export type Decision =
   | WorkloadDecision
   | { readonly about: 'clock'; readonly node: string; readonly what: 'skew' | 'drift' }
   /** Picks the client that sends the probe of a room, or that reads the room back. */
-  | { readonly about: 'probe' | 'read-back'; readonly room: string }
+  | { readonly about: 'read-back'; readonly room: string }
   /** Picks the nth replica of a shard that `heal: quorum` leaves broken. */
   | { readonly about: 'heal'; readonly shard: number; readonly nth: number };
 
@@ -162,7 +162,6 @@ export function idOf(decision: Decision): string {
       return `${decision.operation} #${decision.nth} ${decision.what}`;
     case 'clock':
       return `clock ${decision.node} ${decision.what}`;
-    case 'probe':
     case 'read-back':
       return `${decision.about} ${decision.room} member`;
     case 'heal':

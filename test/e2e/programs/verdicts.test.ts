@@ -41,7 +41,7 @@ describe('reports of clients', () => {
 
   it('count as tolerated if a fault makes them late', () => {
     const run = runChat('ids', { ...offline, deadlines: { delivery: '100ms' } });
-    expect([outcomeOf(run), Object.keys(run.counts.tolerated)]).toEqual(['held', ['late']]);
+    expect([outcomeOf(run), run.counts.excused.map(({ kind }) => kind)]).toEqual(['held', ['late']]);
   });
 
   it('are late if the fault ended longer ago than the limit after heal', () => {
@@ -55,14 +55,14 @@ describe('reports of clients', () => {
   it('are late although another client has a fault', () => {
     const faults = [{ at: '50ms', 'stop-reading': 'c2', for: '20s' }];
     const [late] = runChat('slow', { deadlines: { delivery: '1s' }, faults, ...oneSender }).violations;
-    expect(late?.description).toMatch(/to reach c1, although nothing on its way failed/);
+    expect(late?.description).toMatch(/^c1 waited \d+ ms for c1-1, although nothing on its way failed/);
   });
 
   it('show a swap beside the tolerated gap of an offline client', () => {
     const faults = [{ at: '950ms', disconnect: 'c2', for: '400ms' }];
     const run = runChat('live swap', { faults, ...oneSender, guarantees: { to: 'connected' } });
     expect(outcomeOf(run)).toBe('out-of-order');
-    expect(run.counts.tolerated['not-delivered']).toBeGreaterThan(0);
+    expect(run.counts.excused).toContainEqual(expect.objectContaining({ kind: 'not-delivered' }));
   });
 });
 
@@ -140,9 +140,9 @@ describe('persistence', () => {
 describe('a work queue', () => {
   const queue = { ...oneSender, guarantees: { to: 'one' } };
 
-  it('is vacuous if it was empty during a restart, and says how to fill it', () => {
+  it('holds if it was empty during a restart, and says that persistence was not exercised', () => {
     const run = runChat('queue roles', { ...queue, ...lateCrash });
-    expect([run.verdict, run.reason]).toEqual(['vacuous', expect.stringContaining('stop the workers')]);
+    expect([run.verdict, run.persistence]).toEqual(['held', 'not-exercised']);
   });
 
   it('holds if a server only restarts by itself, and says that persistence is untested', () => {
@@ -150,7 +150,7 @@ describe('a work queue', () => {
     const operations = [{ at: '2010ms', client: 'c1', broadcast: 'general' }];
     const run = runChat('queue roles', { ...queue, faults, operations });
     expect(run.crashes).toEqual([{ program: 'server', reason: expect.stringContaining('ENOSPC') }]);
-    expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['held', 'untestable', 1]);
+    expect([run.verdict, run.persistence, run.faults.get('restart')]).toEqual(['held', 'not-exercised', 1]);
   });
 
   it('shows no persistence by a job that was on its way to a worker during a restart', () => {
@@ -161,7 +161,7 @@ describe('a work queue', () => {
     const operations = [{ at: '40ms', client: 'c1', broadcast: 'general' }];
     const network = { latency: { p50: '8ms', p90: '8ms', p99: '8ms', max: '8ms' } };
     const keys = { ...queue, workload: { broadcasts: 0 }, operations, faults, network };
-    expect(runChat('queue roles memory', keys).persistence).toBe('untestable');
+    expect(runChat('queue roles memory', keys).persistence).toBe('not-exercised');
   });
 
   it('blames no producer for a job that is stored and never done', () => {

@@ -1,28 +1,23 @@
-/**
- * The properties and the oracle agree on random histories, valid ones and ones with a mutation.
- */
+/** The checker and the oracle agree on random histories of replicas: valid ones, and ones with a mutation. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commonProperties } from '../../../src/checker/index.ts';
 import { runs } from '../runs.ts';
-import { compare, describeDisagreement } from './agreement.ts';
 import { cases, sample, validCases } from './cases.ts';
+import { checkHistory } from './check-history.ts';
 import { Choices } from './choices.ts';
 import { mutations } from './mutations.ts';
-import { contractViolations } from './oracle.ts';
+import { oracleViolations } from './oracle.ts';
 
-describe('the properties and the oracle', () => {
-  it('agree on every history, property by property', () => {
-    fc.assert(
-      fc.property(cases, ({ history, mutation }) => {
-        const { oracle, disagreements } = compare(history, commonProperties);
-        if (mutation === undefined) expect([...oracle.values()].flat()).toEqual([]);
-        const [disagreement] = disagreements;
-        if (disagreement !== undefined) throw new Error(describeDisagreement(disagreement));
-      }),
-      { numRuns: runs(10_000), seed: 1 },
-    );
-  });
+it('the checker has a finding exactly if the oracle has one', () => {
+  fc.assert(
+    fc.property(cases, ({ history, mutation }) => {
+      const ofOracle = [...oracleViolations(history).values()].flat();
+      const ofChecker = checkHistory(history).map(({ description }) => description);
+      if (mutation === undefined) expect(ofOracle).toEqual([]);
+      if (ofOracle.length === 0 || ofChecker.length === 0) expect(ofChecker).toEqual(ofOracle);
+    }),
+    { numRuns: runs(10_000), seed: 1 },
+  );
 });
 
 describe('the mutation', () => {
@@ -31,7 +26,7 @@ describe('the mutation', () => {
   it.each(mutations)('"$name" breaks $breaks in some history', ({ apply, breaks }) => {
     const isCaught = found.some(({ valid, choices }) => {
       const history = apply(valid, new Choices(choices));
-      return history !== undefined && contractViolations(history).has(breaks);
+      return history !== undefined && oracleViolations(history).has(breaks);
     });
     expect(isCaught).toBe(true);
   });

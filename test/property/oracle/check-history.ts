@@ -1,46 +1,53 @@
-/** Checks histories with the properties, and prints them as sentences. */
+/** Checks histories with the checker, and prints them as sentences. */
 
-import { HistoryRecorder, PropertyChecker } from '../../../src/checker/index.ts';
-import type { Message, NodeId, NodeInfo, PropertyFactory } from '../../../src/contract/index.ts';
+import { Checker } from '../../../src/checker/index.ts';
+import {
+  completeGuarantees,
+  type Message,
+  type NodeId,
+  type NodeInfo,
+  type Violation,
+} from '../../../src/contract/index.ts';
 import { FakeDiskReader } from '../../support/fake-disk-reader.ts';
 import type { Fact, FactKind, FactOf, History, HistorySetup, Voters } from './facts.ts';
 
 /** Histories have no deadlines before their end. */
 const never = 1_000_000_000_000;
 
-/** Reports all facts to the checker. `disks` are its disk readers, by node id. */
-export function reportFacts(
-  history: History,
-  checker: PropertyChecker,
-  disks: ReadonlyMap<NodeId, FakeDiskReader>,
-  tick: () => void,
-): void {
-  for (const fact of history.facts) {
-    tick();
-    reportFact(fact, { checker, disks });
-  }
-}
+const observations = [
+  ...(['broadcast', 'outcome', 'delivered', 'resumed', 'truncated', 'connected', 'disconnected'] as const),
+  ...(['readStarted', 'readReturned', 'applied', 'restored', 'memberJoined', 'memberLeft', 'becameLeader'] as const),
+];
 
-/** The checker after the last fact of a history. */
-export function checkHistory(history: History, properties: readonly PropertyFactory[]): PropertyChecker {
-  const { setup } = history;
+/** The findings of a run with these facts. */
+export function checkHistory({ setup, facts }: History): readonly Violation[] {
   const disks = disksOf(setup);
   let now = 0;
   const nodes = setup.nodes.map(({ id, name, role }): NodeInfo => {
     return { id, name, role, shard: role === 'replica' ? 1 : undefined, disk: disks.get(id) };
   });
-  const recorder = new HistoryRecorder({
-    nodes: [undefined, ...nodes],
-    rooms: setup.rooms,
-    retention: setup.retention,
-    observes: new Set(setup.observes),
-    deadlines: { responseUs: never, deliveryUs: never },
-    nowUs: () => now * 1000,
+  const checker = new Checker({
+    facts: {
+      nodes: [undefined, ...nodes],
+      rooms: setup.rooms,
+      retention: setup.retention,
+      observes: new Set(observations),
+      deadlines: { responseUs: never, deliveryUs: never },
+      guarantees: completeGuarantees({}),
+      hasConsecutivePositions: true,
+      nowUs: () => now * 1000,
+      event: () => now,
+    },
+    hasLatencyLimit: false,
+    properties: [],
   });
-  const checker = new PropertyChecker({ history: recorder, properties, event: () => now });
-  reportFacts(history, checker, disks, () => now++);
+  for (const fact of facts) {
+    now++;
+    reportFact(fact, { checker, disks });
+  }
+  for (const page of checker.history.finalReads.values()) checker.history.add(page);
   checker.ended();
-  return checker;
+  return checker.findings(true).violations;
 }
 
 function disksOf({ nodes, voters, stores }: HistorySetup): ReadonlyMap<NodeId, FakeDiskReader> {
@@ -53,7 +60,7 @@ function disksOf({ nodes, voters, stores }: HistorySetup): ReadonlyMap<NodeId, F
 }
 
 interface CheckerWithDisks {
-  readonly checker: PropertyChecker;
+  readonly checker: Checker;
   readonly disks: ReadonlyMap<NodeId, FakeDiskReader>;
 }
 
@@ -83,7 +90,6 @@ const reporters: Reporters = {
     checker.memberJoined(node, room, client, request, position),
   memberLeft: ({ node, room, client, request, position }, { checker }) =>
     checker.memberLeft(node, room, client, request, position),
-  roomDeleted: ({ node, room, position }, { checker }) => checker.roomDeleted(node, room, position),
   becameLeader: ({ node, shard, epoch }, { checker }) => checker.becameLeader(node, shard, epoch),
   writes: ({ node, room, message, epoch }, target) => sync(target, node, (disk) => disk.write(epoch, room, message)),
   votes: ({ node, sets, epoch }, target) => sync(target, node, (disk) => disk.vote(epoch, sets)),
@@ -105,7 +111,7 @@ function reportFact(fact: Fact, target: CheckerWithDisks): void {
 
 /** A history in sentences, one fact a line, numbered by their times. */
 export function describeHistory(history: History): string {
-  const { nodes, rooms, retention, observes, voters, stores } = history.setup;
+  const { nodes, rooms, retention, voters, stores } = history.setup;
   const name = (id: NodeId) => nodes[id - 1]?.name ?? `node ${id}`;
   const header = [
     `nodes ${nodes.map((node) => node.name).join(' ')}`,
@@ -113,7 +119,6 @@ export function describeHistory(history: History): string {
     `retention ${retention}`,
     `disks ${voters === undefined ? 'unseen' : `seen, voters ${voters.map(name).join('+')}`}`,
     `stores ${stores ? 'seen' : 'unseen'}`,
-    `observes ${observes.join(' ')}`,
   ];
   const facts = history.facts.map((fact, index) => `${String(index + 1).padStart(4)} ${description(fact, name)}`);
   return [...header, ...facts].join('\n');

@@ -52,7 +52,6 @@ export interface Broadcast {
   hasOutcome: boolean;
 }
 
-/** See the head of this file. */
 export class Clients {
   readonly all: readonly Client[];
   readonly broadcasts: Broadcast[] = [];
@@ -103,7 +102,7 @@ export class Clients {
       }
       if (place.after === undefined) continue;
       // The record may have been durable when the process went, and the delivery not reported.
-      const isChecked = this.#setup.observes.includes('applied') && !this.#setup.stores;
+      const isChecked = !this.#setup.stores;
       if (isChecked && client.incarnation > 1 && choices.once(8) && this.#canDeliver(client, room)) place.cursor++;
       place.cursor = Math.max(place.cursor, place.stored);
       this.#emit({ kind: 'resumed', node: client.id, room, cursor: place.cursor });
@@ -156,7 +155,6 @@ export class Clients {
   get appendable(): readonly Broadcast[] {
     return this.broadcasts.filter((broadcast, index) => {
       if (!broadcast.isBegun || broadcast.isGivenUp || this.isAppended(broadcast)) return false;
-      if (this.#cluster.isDeleted(broadcast.room)) return false;
       const later = this.broadcasts.slice(index + 1);
       return !later.some(
         ({ sender, incarnation, room, ...other }) =>
@@ -172,13 +170,6 @@ export class Clients {
     return this.#cluster.messages(room).includes(message);
   }
 
-  /** There is a room more, without members. */
-  open(room: RoomId): void {
-    for (const { places } of this.all) {
-      places.set(room, { isWanted: false, requests: [], after: undefined, cursor: 0, stored: 0 });
-    }
-  }
-
   wantOther(client: Client, room: RoomId): void {
     const place = client.places.get(room)!;
     const kind = place.isWanted ? 'leave' : 'join';
@@ -188,9 +179,8 @@ export class Clients {
     this.#emit({ kind: 'asked', node: client.id, operation: { kind, room, request } });
   }
 
-  /** What no entry of the log stands for; an entry that is given up is appended again, and none comes behind a deletion. */
+  /** What no entry of the log stands for; an entry that is given up is appended again. */
   pendingRequests(client: Client, room: RoomId): readonly Request[] {
-    if (this.#cluster.isDeleted(room)) return [];
     const { requests } = client.places.get(room)!;
     const isLogged = (messageId: MessageId) =>
       this.#cluster.entries.some((entry) => 'request' in entry && entry.request === messageId);
@@ -216,7 +206,7 @@ export class Clients {
       if (isDurable && this.#setup.stores && place.stored < position) {
         this.#emit({ kind: 'writes', node, room, message, epoch: 0 });
         place.stored = position;
-        if (this.#setup.observes.includes('applied') && choices.once(6)) return;
+        if (choices.once(6)) return;
       }
       this.#emit({ kind: 'delivered', node, room, position, message });
       place.cursor = position;

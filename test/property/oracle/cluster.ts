@@ -15,7 +15,6 @@ type Content =
       readonly request: MessageId;
       readonly position: number;
     }
-  | { readonly kind: 'roomDeleted'; readonly room: RoomId; readonly position: number }
   | { readonly kind: 'votes'; readonly sets: Voters };
 
 export type Entry = Content & { readonly epoch: number };
@@ -29,7 +28,6 @@ export interface Replica {
   applied: number;
 }
 
-/** See the head of this file. */
 export class Cluster {
   readonly entries: Entry[] = [];
   readonly replicas: readonly Replica[];
@@ -56,11 +54,6 @@ export class Cluster {
     return this.entries
       .slice(0, count)
       .flatMap((entry) => (entry.kind === 'message' && entry.room === room ? [entry.message] : []));
-  }
-
-  /** Whether the first `count` entries delete the room. */
-  isDeleted(room: RoomId, count = this.entries.length): boolean {
-    return this.entries.slice(0, count).some((entry) => entry.kind === 'roomDeleted' && entry.room === room);
   }
 
   /** How many entries are committed: a quorum of the voters in force at the last of them holds it. */
@@ -162,7 +155,6 @@ export class Cluster {
     if (entry.kind === 'votes') return;
     const { kind, room, position } = entry;
     if (kind === 'message') this.#emit({ kind: 'applied', node, room, position, message: entry.message });
-    else if (kind === 'roomDeleted') this.#emit({ kind, node, room, position });
     else this.#emit({ kind, node, room, client: entry.client, request: entry.request, position });
   }
 

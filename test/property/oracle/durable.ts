@@ -13,7 +13,6 @@ interface LogEntry {
   readonly content: { readonly messageId: MessageId } | { readonly sets: Voters };
 }
 
-/** See the head of this file. */
 export class Durable {
   /** By message id, when it was durable. */
   readonly since = new Map<MessageId, number>();

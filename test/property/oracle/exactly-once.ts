@@ -1,7 +1,7 @@
 /** The oracle for **exactly-once**. Each check follows the sentence of the definition that it implements. */
-import { type HistoryView, same } from './history-view.ts';
+import type { HistoryView } from './history-view.ts';
 
-/** Every contract violation, in a sentence. */
+/** Every violation, in a sentence. */
 export function* exactlyOnceBreaches(view: HistoryView): Generator<string> {
   for (const room of view.rooms) {
     for (const { position, message } of view.sequence(room)) {
@@ -10,22 +10,8 @@ export function* exactlyOnceBreaches(view: HistoryView): Generator<string> {
       if (first !== position) yield `${message.id} stands at ${room}#${first} and ${position}`;
     }
   }
-  // Who applies or delivers a message says that it stands there.
-  for (const { room, message, at } of [...view.of('applied'), ...view.of('delivered')]) {
-    const { id: messageId } = message;
-    // "only if it was broadcast there"
-    const begun = view
-      .of('broadcast')
-      .filter((each) => each.room === room && each.messageId === messageId && each.at < at);
-    if (begun.length === 0) yield `${messageId} stands in ${room} and was not broadcast there`;
-    // "bytes unchanged"
-    const asks = view.asked('broadcast').map(({ operation }) => operation);
-    const asked = asks.find((each) => each.room === room && each.message.id === messageId);
-    if (asked !== undefined && !same(asked.message, message)) yield `${messageId} stands with other bytes`;
-  }
   yield* deliveredOnce(view);
   yield* effectiveOnce(view);
-  yield* deletedOnce(view);
 }
 
 /**
@@ -66,18 +52,5 @@ function* effectiveOnce(view: HistoryView): Generator<string> {
       const changes = view.changes(room, client, at + 1);
       if (changes.every((each) => each.request !== request)) yield `${request} took effect out of its place`;
     }
-  }
-}
-
-/**
- * "the room is deleted behind `position`, its last message"; "an operator asked for it"; every replica
- * reports the same, again after each restart
- */
-function* deletedOnce(view: HistoryView): Generator<string> {
-  for (const { node, room, position, at } of view.of('roomDeleted')) {
-    if (!view.mayDelete(room, at)) yield `${view.name(node)} has ${room} deleted, which nobody asked for`;
-    const deletion = view.deletion(room);
-    if (deletion === undefined || deletion.at > at) yield `${room} was deleted behind ${position}, and ends elsewhere`;
-    else if (deletion.position !== position) yield `${room} was deleted behind ${deletion.position} and ${position}`;
   }
 }

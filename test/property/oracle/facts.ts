@@ -6,7 +6,6 @@ import type {
   Message,
   MessageId,
   NodeId,
-  ObservationName,
   Operation,
   Outcome,
   Role,
@@ -53,7 +52,6 @@ export type Fact =
   | ({ readonly kind: 'restored'; readonly position: number } & InRoom)
   | ({ readonly kind: 'memberJoined' } & Membership)
   | ({ readonly kind: 'memberLeft' } & Membership)
-  | ({ readonly kind: 'roomDeleted'; readonly position: number } & InRoom)
   | { readonly kind: 'becameLeader'; readonly node: NodeId; readonly shard: number; readonly epoch: number }
   /** The synced log of `node` grows by a message. */
   | ({ readonly kind: 'writes'; readonly message: Message; readonly epoch: number } & InRoom)
@@ -79,7 +77,6 @@ export interface HistorySetup {
   readonly nodes: readonly HistoryNode[];
   readonly rooms: readonly RoomSpec[];
   readonly retention: number;
-  readonly observes: readonly ObservationName[];
   /** Voters before the first change, where the disks of replicas can be read; undefined where they cannot. */
   readonly voters: readonly NodeId[] | undefined;
   /** Whether the stores of clients can be read. */
@@ -89,4 +86,8 @@ export interface HistorySetup {
 export interface History {
   readonly setup: HistorySetup;
   readonly facts: readonly Fact[];
+}
+
+export function isProbe(message: MessageId): boolean {
+  return message.startsWith('probe-');
 }

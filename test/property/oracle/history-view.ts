@@ -1,8 +1,8 @@
 /**
- * Queries on a whole history, for the oracle: the order of each room, incarnations, memberships, deletions,
+ * Queries on a whole history, for the oracle: the order of each room, incarnations, memberships,
  * retention, and when messages became durable. Each query searches all facts again, to stay simple.
  */
-import type { Message, MessageId, NodeId, ObservationName, RoomId } from '../../../src/contract/index.ts';
+import type { Message, MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
 import { Durable } from './durable.ts';
 import type { Fact, FactKind, FactOf, History, HistorySetup } from './facts.ts';
 
@@ -24,14 +24,12 @@ export interface Interval {
   readonly wantedAt: number;
 }
 
-/** See the head of this file. */
 export class HistoryView {
   readonly setup: HistorySetup;
   readonly clients: readonly NodeId[];
   readonly replicas: readonly NodeId[];
   readonly #facts: readonly (Fact & { readonly at: number })[];
   readonly #sequences = new Map<RoomId, readonly Fixed[]>();
-  readonly #deletions = new Map<RoomId, At<'roomDeleted'> | undefined>();
   #durable: Durable | undefined;
 
   constructor({ setup, facts }: History) {
@@ -45,18 +43,12 @@ export class HistoryView {
     return this.#facts.filter((fact): fact is At<Kind> => fact.kind === kind);
   }
 
-  /** Those that the topology names, and those that were made since. */
   get rooms(): readonly RoomId[] {
-    const heardOf = this.#facts.flatMap((fact) => ('room' in fact ? [fact.room] : []));
-    return [...new Set([...this.setup.rooms.map(({ name }) => name), ...heardOf])];
+    return this.setup.rooms.map(({ name }) => name);
   }
 
   name(node: NodeId): string {
     return this.setup.nodes[node - 1]?.name ?? `node ${node}`;
-  }
-
-  observes(name: ObservationName): boolean {
-    return this.setup.observes.includes(name);
   }
 
   /** When the first fact of this kind came; Infinity when it never did. */
@@ -69,30 +61,17 @@ export class HistoryView {
     return this.of('booted').filter((boot) => boot.node === node && boot.at < at).length;
   }
 
-  /**
-   * "Let L(r) be room r's sequence of messages, fixed position by position by the first replica
-   * that reports applied. Where no replica reports applied, the first delivery at a position fixes
-   * L(r)." In order of positions.
-   */
+  /** The room's log, L(r), in order of positions. The first replica that applies a position fixes it. */
   sequence(room: RoomId): readonly Fixed[] {
     let sequence = this.#sequences.get(room);
     if (sequence === undefined) {
-      const deletion = this.deletion(room);
-      // "Nothing more stands in it."
-      const isBehind = ({ position, at }: { readonly position: number; readonly at: number }) =>
-        deletion !== undefined && deletion.at < at && deletion.position < position;
-      sequence = this.#reports(room)
-        .filter((report) => !isBehind(report))
+      sequence = this.of('applied')
+        .filter((fact) => fact.room === room)
         .filter((report, index, all) => !all.slice(0, index).some(({ position }) => position === report.position))
         .sort((a, b) => a.position - b.position);
       this.#sequences.set(room, sequence);
     }
     return sequence;
-  }
-
-  /** What may fix a position of `L(r)`. */
-  #reports(room: RoomId): readonly (At<'applied'> | At<'delivered'>)[] {
-    return this.of(this.observes('applied') ? 'applied' : 'delivered').filter((fact) => fact.room === room);
   }
 
   fixed(room: RoomId, position: number): Fixed | undefined {
@@ -126,47 +105,6 @@ export class HistoryView {
     );
   }
 
-  /**
-   * "The room is deleted behind `position`, its last message", "an operator asked for it, by a command
-   * with the name of the room among its arguments": the first report of which both are true. What others
-   * say is void, and a matter of exactly-once.
-   */
-  deletion(room: RoomId): At<'roomDeleted'> | undefined {
-    if (!this.#deletions.has(room)) {
-      const isMeant = ({ position, at, ...each }: At<'roomDeleted'>) => {
-        const length = Math.max(
-          0,
-          ...this.#reports(room).flatMap((report) => (report.at < at ? [report.position] : [])),
-        );
-        const isLast = this.observes('applied') ? position === length : position >= length;
-        return each.room === room && isLast && this.mayDelete(room, at);
-      };
-      this.#deletions.set(room, this.of('roomDeleted').find(isMeant));
-    }
-    return this.#deletions.get(room);
-  }
-
-  /** Whether an operator had asked for something that names the room, with or without its generation. */
-  mayDelete(room: RoomId, by: number): boolean {
-    const names = this.asked('command').filter(({ at }) => at < by);
-    return names.some(({ operation }) => {
-      const told = Object.values(operation.arguments);
-      return told.includes(room) || told.includes(room.replace(/~.*/, ''));
-    });
-  }
-
-  /** Whether it was deleted by then. */
-  isDeleted(room: RoomId, by: number): boolean {
-    return (this.deletion(room)?.at ?? Number.POSITIVE_INFINITY) < by;
-  }
-
-  /** Whether there ever was such a room: one of the topology, or one in which something happened. */
-  isThere(room: RoomId): boolean {
-    const end = Number.POSITIVE_INFINITY;
-    if (this.setup.rooms.some(({ name }) => name === room) || this.length(room, end) > 0) return true;
-    return this.clients.some((client) => this.changes(room, client, end).length > 0);
-  }
-
   /** "Members that the topology names": clients are counted among clients. */
   founders(room: RoomId): readonly NodeId[] {
     const members = this.setup.rooms.find(({ name }) => name === room)?.members ?? [];
@@ -190,9 +128,6 @@ export class HistoryView {
       if (kind === 'memberJoined')
         intervals.push({ after: position, until: Number.POSITIVE_INFINITY, wantedAt: asked });
     }
-    // "Nobody is a member any more."
-    const end = this.isDeleted(room, by) ? (this.deletion(room)?.position ?? 0) : Number.POSITIVE_INFINITY;
-    for (const interval of intervals) interval.until = Math.min(interval.until, end);
     return intervals;
   }
 
@@ -206,18 +141,10 @@ export class HistoryView {
       const { kind, request, position, at } = report;
       const asked = this.requested(kind, room, client, request);
       if (asked === undefined || asked >= at || changes.some((each) => each.request === request)) continue;
-      if (position < (changes.at(-1)?.position ?? 0) || !this.isReached(room, position, at)) continue;
-      if (this.isDeleted(room, at)) continue;
+      if (position !== this.length(room, at)) continue;
       changes.push({ ...report, asked });
     }
     return changes;
-  }
-
-  /**
-   * "`position` of the last message before the entry": one that some replica has applied by then, where they say so.
-   */
-  isReached(room: RoomId, position: number, at: number): boolean {
-    return !this.observes('applied') || position <= this.length(room, at);
   }
 
   /** "At boot it reports its cursor": before it delivers anything in that incarnation. What comes later is void. */
@@ -236,7 +163,7 @@ export class HistoryView {
 
   /** What replicas restored; nobody restores what nobody has applied. */
   get restores(): readonly At<'restored'>[] {
-    return this.of('restored').filter(({ room, position, at }) => this.isReached(room, position, at));
+    return this.of('restored').filter(({ room, position, at }) => position <= this.length(room, at));
   }
 
   intervalAt(room: RoomId, client: NodeId, position: number, by?: number): Interval | undefined {
@@ -254,11 +181,9 @@ export class HistoryView {
   }
 
   /**
-   * "Due until the client asks to leave", or the room is deleted. Of two intervals, the one wanted last before that is
-   * meant.
+   * "Due until the client asks to leave". Of two intervals, the one wanted last before that is meant.
    */
   isDue(room: RoomId, client: NodeId, interval: Interval): boolean {
-    if (this.isDeleted(room, this.first('overdue'))) return false;
     const next = this.intervals(room, client).find(({ wantedAt }) => wantedAt > interval.wantedAt);
     const end = next?.wantedAt ?? Number.POSITIVE_INFINITY;
     return !this.asked('leave').some(
@@ -284,18 +209,6 @@ export class HistoryView {
       if (each.node !== client || each.room !== room) return false;
       if (each.position === position) return messageId === undefined || each.message.id === messageId;
       return each.message.id === messageId && this.fixed(room, each.position)?.message.id !== messageId;
-    });
-  }
-
-  isDeliveredAnywhere(room: RoomId, messageId: MessageId): boolean {
-    return this.of('delivered').some((delivery) => delivery.room === room && delivery.message.id === messageId);
-  }
-
-  /** Whether anyone is a member, and due, to the end. */
-  hasMembers(room: RoomId): boolean {
-    return this.clients.some((client) => {
-      const last = this.intervals(room, client).at(-1);
-      return last?.until === Number.POSITIVE_INFINITY && this.isDue(room, client, last);
     });
   }
 
@@ -329,7 +242,7 @@ export class HistoryView {
         resumed.node === client &&
         resumed.room === room &&
         resumed.at < by &&
-        (at < resumed.at || !this.observes('applied')) &&
+        at < resumed.at &&
         position <= resumed.cursor &&
         (!this.setup.stores || this.#holds(client, room, message.id, resumed.at)) &&
         !this.#hasPassed(client, room, { position, message, at: resumed.at }),
@@ -345,7 +258,7 @@ export class HistoryView {
   }
 
   /** What was asked for under this verb. */
-  asked<Verb extends 'broadcast' | 'join' | 'leave' | 'read' | 'command'>(verb: Verb) {
+  asked<Verb extends 'broadcast' | 'join' | 'leave' | 'read'>(verb: Verb) {
     type Ask = At<'asked'> & { readonly operation: { readonly kind: Verb } };
     return this.of('asked').filter((fact): fact is Ask => fact.operation.kind === verb);
   }

@@ -2,18 +2,16 @@
  * The oracle for **liveness**, as far as histories go: they have no bounds of time, so what is due
  * is due when time has run out after heal.
  */
-import type { MessageId, NodeId, RoomId } from '../../../src/contract/index.ts';
-import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
+import type { MessageId, NodeId } from '../../../src/contract/index.ts';
 import type { HistoryView } from './history-view.ts';
 
-/** Every contract violation, in a sentence. */
+/** Every violation, in a sentence. */
 export function* livenessBreaches(view: HistoryView): Generator<string> {
   const overdue = view.first('overdue');
   // "while nothing fails … no `unknown`"
   for (const { node, messageId, outcome, at } of view.of('outcome')) {
     if (outcome === 'unknown' && isCalm(view, node, messageId, at)) yield `${messageId} is unknown, and nothing failed`;
   }
-  if (overdue === Number.POSITIVE_INFINITY) return;
   const isRunning = (node: number, at: number) => view.incarnation(node, at) === view.incarnation(node, overdue);
   // "after heal every pending one is resolved": the application that asked went with its process
   for (const { node, at, operation } of view.asked('broadcast')) {
@@ -23,36 +21,17 @@ export function* livenessBreaches(view: HistoryView): Generator<string> {
       .of('outcome')
       .filter((each) => each.room === operation.room && each.messageId === messageId && each.at > at);
     if (outcomes.length === 0) yield `${messageId} has no outcome`;
-    // "a probe broadcast per room is accepted and delivered": by one of those who lack it, where there are any
-    if (!isLivenessProbe(messageId) || view.isDeleted(operation.room, overdue)) continue;
-    if (!outcomes.some(({ outcome }) => outcome === 'accepted')) yield `probe ${messageId} was not accepted`;
-    if (!view.isDeliveredAnywhere(operation.room, messageId) && isLacked(view, operation.room, messageId))
-      yield `probe ${messageId} was not delivered`;
   }
   // "What it declares is due: a join asked for and never reported is a contract violation of answered"
   for (const { node, at, operation } of view.of('asked')) {
     if (!isRunning(node, at) || at > overdue) continue;
     const { kind } = operation;
-    // Nobody becomes a member of a deleted room, or ceases to be one, and there is nothing to read.
-    if ('room' in operation && view.isDeleted(operation.room, overdue)) continue;
-    if ('room' in operation && !view.isThere(operation.room)) continue;
-    if (kind === 'read' && view.observes('readReturned')) {
-      const isReturned = view.of('readReturned').some((each) => each.node === node && each.read === operation.read);
-      if (!isReturned) yield `read ${operation.read} was asked for and never returned`;
-    }
-    if ((kind === 'join' && view.observes('memberJoined')) || (kind === 'leave' && view.observes('memberLeft'))) {
+    if (kind === 'join' || kind === 'leave') {
       const reports = [...view.of('memberJoined'), ...view.of('memberLeft')];
       const isReported = reports.some(({ client, request }) => client === node && request === operation.request);
       if (!isReported) yield `${operation.request} was asked for and never reported`;
     }
   }
-}
-
-/** Nobody lacks what was truncated rightly: but the newest message of a room never is. */
-function isLacked(view: HistoryView, room: RoomId, messageId: MessageId): boolean {
-  const position = view.positionOf(room, messageId);
-  if (position === undefined) return view.hasMembers(room);
-  return view.clients.some((client) => view.lacks(room, client, position));
 }
 
 /** Whether nothing was down, and nothing crashed, from the broadcast on until then. Other clients do not matter. */

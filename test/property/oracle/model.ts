@@ -1,20 +1,13 @@
 /** The state of a random history while it is made: its setup, clients and replicas, and the facts so far. */
-import type { ObservationName, RoomId } from '../../../src/contract/index.ts';
-import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
+import type { RoomId } from '../../../src/contract/index.ts';
 import type { Choices } from './choices.ts';
 import { type Broadcast, type Client, Clients } from './clients.ts';
 import { Cluster, type Replica } from './cluster.ts';
 import type { Fact, HistorySetup } from './facts.ts';
+import { isProbe } from './facts.ts';
 import { randomSetup } from './random-setup.ts';
 import { Reads } from './reads.ts';
 
-/** What only a protocol that observes it reports. */
-const optional: ReadonlySet<string> = new Set<ObservationName>([
-  ...(['resumed', 'truncated', 'connected', 'disconnected', 'readStarted', 'readReturned'] as const),
-  ...(['applied', 'restored', 'memberJoined', 'memberLeft', 'roomDeleted', 'becameLeader'] as const),
-]);
-
-/** See the head of this file. */
 export class HistoryModel {
   readonly choices: Choices;
   readonly facts: Fact[] = [];
@@ -22,8 +15,7 @@ export class HistoryModel {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly reads: Reads;
-  /** Rooms of the setup, and rooms that were created again after a deletion. */
-  readonly rooms: RoomId[];
+  readonly rooms: readonly RoomId[];
   readonly #incarnations = new Map<number, number>();
 
   /** Everyone boots, and most clients connect. */
@@ -33,7 +25,7 @@ export class HistoryModel {
     this.setup = model.setup;
     this.rooms = this.setup.rooms.map(({ name }) => name);
     const emit = (fact: Fact) => {
-      if (!optional.has(fact.kind) || this.setup.observes.includes(fact.kind as ObservationName)) this.facts.push(fact);
+      this.facts.push(fact);
     };
     this.cluster = new Cluster(this.setup, emit);
     this.clients = new Clients(model, this.cluster, emit);
@@ -90,7 +82,7 @@ export class HistoryModel {
 
   /** A pending broadcast gets its outcome. */
   resolve(): void {
-    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isLivenessProbe(each.message.id));
+    const pending = this.clients.broadcasts.filter((each) => this.isPending(each) && !isProbe(each.message.id));
     const broadcast = this.choices.pick(pending);
     if (broadcast === undefined) return;
     const { room, message, sender } = broadcast;
@@ -140,24 +132,6 @@ export class HistoryModel {
     const reader = this.clients.all.find(({ id }) => id === node)!;
     if (reader.isUp && reader.incarnation === incarnation) this.reads.finish(index, this.choices);
     else this.reads.pending.splice(index, 1);
-  }
-
-  /** An operator deletes a room and creates it again. Clients that want to be members join. */
-  recreateRoom(): void {
-    const room = this.room();
-    if (!this.setup.observes.includes('roomDeleted') || this.cluster.isDeleted(room)) return;
-    const [name, generation = 1] = room.split('~');
-    const operation = {
-      kind: 'command',
-      name: 'remake',
-      arguments: { room: this.choices.once(2) ? room : name! },
-    } as const;
-    this.facts.push({ kind: 'asked', node: this.replica().id, operation });
-    this.cluster.append({ kind: 'roomDeleted', room, position: this.cluster.messages(room).length });
-    const next = `${name}~${Number(generation) + 1}`;
-    if (this.rooms.includes(next)) return;
-    this.rooms.push(next);
-    this.clients.open(next);
   }
 
   broadcast(): void {

@@ -1,8 +1,7 @@
 /** What may go wrong with outcomes and reads. */
-import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
 import type { Choices } from './choices.ts';
 import { altered, type Found, find, insert, pick, remove, replace } from './edit.ts';
-import type { Fact, History } from './facts.ts';
+import type { History } from './facts.ts';
 import type { Mutation } from './mutations.ts';
 
 export const answerMutations: readonly Mutation[] = [
@@ -15,59 +14,11 @@ export const answerMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a probe is not accepted',
-    breaks: 'liveness',
-    apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', ({ messageId }) => isLivenessProbe(messageId));
-      return (
-        outcome && replace(history, outcome.at, { ...outcome.fact, outcome: choices.once(2) ? 'refused' : 'unknown' })
-      );
-    },
-  },
-  {
     name: 'an outcome is unknown',
     breaks: 'liveness',
     apply(history, choices) {
-      const outcome = pick(
-        history,
-        choices,
-        'outcome',
-        (fact) => fact.outcome === 'accepted' && !isLivenessProbe(fact.messageId),
-      );
+      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted');
       return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'unknown' });
-    },
-  },
-  {
-    name: 'an outcome is taken back',
-    breaks: 'all-or-nothing',
-    apply(history, choices) {
-      const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome !== 'unknown');
-      const other = outcome?.fact.outcome === 'accepted' ? 'refused' : 'accepted';
-      return outcome && insert(history, outcome.at + 1, { ...outcome.fact, outcome: other });
-    },
-  },
-  {
-    name: 'what was refused is applied',
-    breaks: 'all-or-nothing',
-    apply(history, choices) {
-      const applied = pick(history, choices, 'applied');
-      const messageId = applied?.fact.message.id ?? '';
-      const begun = find(history, 'broadcast', (fact) => fact.messageId === messageId)[0];
-      if (begun === undefined) return undefined;
-      const isLater = (fact: Fact) =>
-        (fact.kind === 'delivered' && fact.message.id === messageId) ||
-        (fact.kind === 'outcome' && fact.messageId === messageId);
-      const end = history.facts.findIndex(isLater);
-      const facts = history.facts.slice(0, end < 0 ? history.facts.length : end);
-      return { ...history, facts: [...facts, { ...begun.fact, kind: 'outcome', outcome: 'refused' }] };
-    },
-  },
-  {
-    name: 'a read is never returned',
-    breaks: 'liveness',
-    apply(history, choices) {
-      const page = pick(history, choices, 'readReturned', (_, at) => !isReadBack(history, at));
-      return page && remove(history, (_, at) => at === page.at);
     },
   },
   {

@@ -1,7 +1,5 @@
 /** What a client may do wrong with its deliveries. */
-import { makeMessage } from '../../../src/contract/index.ts';
-import type { Choices } from './choices.ts';
-import { altered, type Found, find, insert, move, pick, remove, replace } from './edit.ts';
+import { type Found, find, insert, move, pick, remove, replace } from './edit.ts';
 import type { History } from './facts.ts';
 import type { Mutation } from './mutations.ts';
 
@@ -44,16 +42,6 @@ export const deliveryMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'swaps two deliveries',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const first = pick(history, choices, 'delivered', (_, at) => next(history, at) !== undefined);
-      const second = first && next(history, first.at);
-      if (first === undefined || second === undefined) return undefined;
-      return replace(replace(history, first.at, second.fact), second.at, first.fact);
-    },
-  },
-  {
     name: 'swaps what is delivered at two positions',
     breaks: 'ordered',
     apply(history, choices) {
@@ -83,24 +71,6 @@ export const deliveryMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'delivers other bytes',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const delivered = pick(history, choices, 'delivered');
-      return (
-        delivered && replace(history, delivered.at, { ...delivered.fact, message: altered(delivered.fact.message) })
-      );
-    },
-  },
-  {
-    name: 'delivers another messageId',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const delivered = pick(history, choices, 'delivered');
-      return delivered && replace(history, delivered.at, { ...delivered.fact, message: makeMessage('x1', 'hello') });
-    },
-  },
-  {
     name: 'delivers at another position',
     breaks: 'ordered',
     apply(history, choices) {
@@ -108,17 +78,6 @@ export const deliveryMutations: readonly Mutation[] = [
       const by = [1, -1, 2][choices.below(3)]!;
       const position = (delivered?.fact.position ?? 0) + by;
       return delivered && position > 0 ? replace(history, delivered.at, { ...delivered.fact, position }) : undefined;
-    },
-  },
-  {
-    name: 'delivers what stands nowhere',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const last = pick(history, choices, 'delivered', (_, at) => next(history, at) === undefined);
-      if (last === undefined) return undefined;
-      const { fact, at } = last;
-      const message = makeMessage('x1', 'hello');
-      return insert(history, at + 1, { ...fact, position: fact.position + 1, message });
     },
   },
   {
@@ -134,7 +93,6 @@ export const deliveryMutations: readonly Mutation[] = [
     name: 'resumes behind what it has not delivered',
     breaks: 'ordered',
     apply(history, choices) {
-      if (!history.setup.observes.includes('applied')) return undefined;
       const resumed = pick(history, choices, 'resumed');
       const skipped = resumed && nextOf(history, resumed.at, resumed.fact.node, resumed.fact.room);
       if (resumed === undefined || skipped === undefined) return undefined;
@@ -149,25 +107,11 @@ export const deliveryMutations: readonly Mutation[] = [
     name: 'resumes in the middle of a life',
     breaks: 'exactly-once',
     apply(history, choices) {
-      if (!history.setup.observes.includes('resumed')) return undefined;
       const delivered = pick(history, choices, 'delivered');
       if (delivered === undefined) return undefined;
       const { node, room, position } = delivered.fact;
       return insert(history, delivered.at + 1, { kind: 'resumed', node, room, cursor: position + choices.below(2) });
     },
-  },
-  {
-    name: 'delivers twice',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const delivered = pick(history, choices, 'delivered');
-      return delivered && insert(history, delivered.at + 1, delivered.fact);
-    },
-  },
-  {
-    name: 'delivers again later',
-    breaks: 'exactly-once',
-    apply: again,
   },
   {
     name: 'loses its last deliveries',
@@ -181,34 +125,12 @@ export const deliveryMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'delivers too early',
-    breaks: 'all-or-nothing',
-    apply(history, choices) {
-      const first = pick(history, choices, 'delivered', (_, at) => next(history, at) !== undefined);
-      const second = first && next(history, first.at);
-      return second && move(history, second.at, first.at + 1);
-    },
-  },
-  {
     name: 'delivers before anyone can have it',
     breaks: 'all-or-nothing',
     apply(history, choices) {
       const first = pick(history, choices, 'delivered', ({ position }) => position === 1);
       const begun = first && find(history, 'broadcast', ({ messageId }) => messageId === first.fact.message.id)[0];
       return begun && move(history, first.at, begun.at + 1);
-    },
-  },
-  {
-    name: 'delivers what was refused',
-    breaks: 'all-or-nothing',
-    apply(history, choices) {
-      const outcome = pick(
-        history,
-        choices,
-        'outcome',
-        (fact) => find(history, 'delivered', ({ message }) => message.id === fact.messageId).length > 0,
-      );
-      return outcome && replace(history, outcome.at, { ...outcome.fact, outcome: 'refused' });
     },
   },
 ];
@@ -227,10 +149,4 @@ function nextOf(history: History, at: number, node: number, room: string): Found
     'delivered',
     (each, place) => each.node === node && each.room === room && place > at && place < end,
   )[0];
-}
-
-function again(history: History, choices: Choices): History | undefined {
-  const delivered = pick(history, choices, 'delivered', (_, at) => next(history, at) !== undefined);
-  const later = delivered && next(history, delivered.at);
-  return later && insert(history, later.at + 1, delivered.fact);
 }

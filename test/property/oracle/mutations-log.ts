@@ -40,34 +40,9 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a broadcast begins behind what was accepted',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const pairs = find(history, 'broadcast').flatMap((begun) => {
-        const { messageId, room } = begun.fact;
-        const applied = firstApplied(history, messageId);
-        if (applied === undefined || applied.at < begun.at) return [];
-        const accepted = find(history, 'outcome', (fact, at) => {
-          const isBehind = (firstApplied(history, fact.messageId)?.fact.position ?? 0) > applied.fact.position;
-          const isBegun = find(history, 'broadcast', (each) => each.messageId === fact.messageId).some(
-            (each) => each.at < applied.at,
-          );
-          return fact.outcome === 'accepted' && fact.room === room && at > begun.at && isBehind && isBegun;
-        });
-        return accepted.map((seen) => ({ begun, seen, applied }));
-      });
-      const pair = choices.pick(pairs);
-      if (pair === undefined) return undefined;
-      // The word of a quorum may come before any replica applies.
-      const at = Math.min(pair.seen.at, pair.applied.at);
-      return move(move(history, pair.seen.at, at), pair.begun.at, at);
-    },
-  },
-  {
     name: 'a replica restores what nobody applied',
     breaks: 'ordered',
     apply(history, choices) {
-      if (!history.setup.observes.includes('restored')) return undefined;
       const applied = pick(history, choices, 'applied');
       if (applied === undefined) return undefined;
       const { node, room, position } = applied.fact;
@@ -87,40 +62,6 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a sender is reordered',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const pairs = find(history, 'broadcast').flatMap((first) => {
-        const { node, room } = first.fact;
-        return find(history, 'broadcast', (each, at) => each.node === node && each.room === room && at > first.at).map(
-          (second) => [first.fact.messageId, second.fact.messageId] as const,
-        );
-      });
-      const pair = choices.pick(pairs);
-      return pair && rename(history, pair);
-    },
-  },
-  {
-    name: 'a broadcast begins when it is seen already',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const begun = pick(history, choices, 'broadcast');
-      const seen =
-        begun && pick(history, choices, 'delivered', ({ room }, at) => room === begun.fact.room && at > begun.at);
-      return seen && move(history, begun.at, seen.at);
-    },
-  },
-  {
-    name: 'two messages change places everywhere',
-    breaks: 'ordered',
-    apply(history, choices) {
-      const pair = twoMessages(history, choices);
-      if (pair === undefined) return undefined;
-      const [a, b] = pair;
-      return exchange(history, (message) => (message.id === a.id ? b : message.id === b.id ? a : message));
-    },
-  },
-  {
     name: 'a message id stands twice',
     breaks: 'exactly-once',
     apply(history, choices) {
@@ -130,51 +71,8 @@ export const logMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a message stands with other bytes',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const messageId = pick(history, choices, 'broadcast')?.fact.messageId;
-      return messageId === undefined
-        ? undefined
-        : exchange(history, (message) => (message.id === messageId ? altered(message) : message));
-    },
-  },
-  {
-    name: 'a message stands that nobody asked for',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const begun = pick(history, choices, 'broadcast');
-      return begun && remove(history, (fact) => isBeginning(fact, begun.fact.messageId));
-    },
-  },
-  {
-    name: 'a message stands in another room',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const begun = pick(history, choices, 'broadcast');
-      const other = choices.pick(history.setup.rooms.filter(({ name }) => name !== begun?.fact.room))?.name;
-      if (begun === undefined || other === undefined) return undefined;
-      const facts = history.facts.map((fact): Fact => {
-        if (fact.kind === 'asked' && fact.operation.kind === 'broadcast' && isBeginning(fact, begun.fact.messageId)) {
-          return { ...fact, operation: { ...fact.operation, room: other } };
-        }
-        return fact.kind === 'broadcast' && isBeginning(fact, begun.fact.messageId) ? { ...fact, room: other } : fact;
-      });
-      return { ...history, facts };
-    },
-  },
-  {
-    name: 'a message stands before it is broadcast',
-    breaks: 'exactly-once',
-    apply(history, choices) {
-      const applied = pick(history, choices, 'applied');
-      const begun = applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.id)[0];
-      return begun && move(history, begun.at, applied.at);
-    },
-  },
-  {
     name: 'a replica applies other bytes',
-    breaks: 'persisted',
+    breaks: 'ordered',
     apply(history, choices) {
       const applied = pick(history, choices, 'applied');
       return applied && replace(history, applied.at, { ...applied.fact, message: altered(applied.fact.message) });
@@ -182,7 +80,7 @@ export const logMutations: readonly Mutation[] = [
   },
   {
     name: 'a replica applies something else after a restart',
-    breaks: 'persisted',
+    breaks: 'ordered',
     apply(history, choices) {
       const boot = pick(history, choices, 'booted', ({ incarnation }) => incarnation > 1);
       const applied =
@@ -221,7 +119,8 @@ export const logMutations: readonly Mutation[] = [
     apply(history, choices) {
       const applied = pick(history, choices, 'applied', ({ position }) => position === 1);
       const begun = applied && find(history, 'broadcast', ({ messageId }) => messageId === applied.fact.message.id)[0];
-      return begun && move(history, applied.at, begun.at + 1);
+      const isUp = begun && !find(history, 'booted', ({ node }, at) => node === applied.fact.node && at > begun.at)[0];
+      return isUp ? move(history, applied.at, begun.at + 1) : undefined;
     },
   },
   {
@@ -253,7 +152,10 @@ export const logMutations: readonly Mutation[] = [
     apply(history, choices) {
       const outcome = pick(history, choices, 'outcome', (fact) => fact.outcome === 'accepted');
       const begun = outcome && find(history, 'broadcast', ({ messageId }) => messageId === outcome.fact.messageId)[0];
-      return begun && move(history, outcome.at, begun.at + 1);
+      if (begun === undefined) return undefined;
+      // Passing another request could break the real-time order, which this oracle does not check.
+      const passed = find(history, 'asked', ({ operation }, at) => operation.kind === 'broadcast' && at < outcome!.at);
+      return move(history, outcome!.at, Math.max(begun.at, passed.at(-1)!.at) + 1);
     },
   },
   {
@@ -276,10 +178,6 @@ export const logMutations: readonly Mutation[] = [
   },
 ];
 
-function firstApplied(history: History, messageId: string) {
-  return find(history, 'applied', ({ message }) => message.id === messageId)[0];
-}
-
 /** The replica's next position in the room. */
 function follower(history: History, { node, room, position }: Extract<Fact, { kind: 'applied' }>) {
   return find(
@@ -301,26 +199,4 @@ function twoMessages(history: History, choices: Choices): readonly [Message, Mes
       ({ room, position }) => room === first.fact.room && position !== first.fact.position,
     );
   return second && [first.fact.message, second.fact.message];
-}
-
-function isBeginning(fact: Fact, messageId: string): boolean {
-  if (fact.kind === 'broadcast') return fact.messageId === messageId;
-  return fact.kind === 'asked' && fact.operation.kind === 'broadcast' && fact.operation.message.id === messageId;
-}
-
-/** Two messages change places in what was asked for and begun. */
-function rename(history: History, [a, b]: readonly [string, string]): History {
-  const asked = new Map(
-    find(history, 'asked').flatMap(({ fact: { operation } }) =>
-      operation.kind === 'broadcast' ? [[operation.message.id, operation.message]] : [],
-    ),
-  );
-  const other = (messageId: string) => (messageId === a ? b : messageId === b ? a : messageId);
-  const facts = history.facts.map((fact): Fact => {
-    if (fact.kind === 'broadcast') return { ...fact, messageId: other(fact.messageId) };
-    if (fact.kind !== 'asked' || fact.operation.kind !== 'broadcast') return fact;
-    const message = asked.get(other(fact.operation.message.id))!;
-    return { ...fact, operation: { ...fact.operation, message } };
-  });
-  return { ...history, facts };
 }

@@ -109,8 +109,8 @@ export const membershipMutations: readonly Mutation[] = [
     },
   },
   {
-    name: 'a leave takes effect later',
-    breaks: 'all-or-nothing',
+    name: 'a leave takes effect earlier',
+    breaks: 'exactly-once',
     apply(history, choices) {
       const left = pick(history, choices, 'memberLeft');
       return left && everywhere(history, left.fact.request, Math.max(0, left.fact.position - 1));

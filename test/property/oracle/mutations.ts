@@ -6,7 +6,6 @@
 import type { Choices } from './choices.ts';
 import type { History } from './facts.ts';
 import { answerMutations } from './mutations-answer.ts';
-import { deletionMutations } from './mutations-deletion.ts';
 import { deliveryMutations } from './mutations-delivery.ts';
 import { logMutations } from './mutations-log.ts';
 import { membershipMutations } from './mutations-membership.ts';
@@ -19,8 +18,6 @@ export interface Mutation {
 }
 
 export const mutations: readonly Mutation[] = [
-  // Where one finds nothing to break the next is tried, and few histories have a room deleted.
-  ...deletionMutations,
   ...deliveryMutations,
   ...logMutations,
   ...membershipMutations,

@@ -1,5 +1,6 @@
 /**
- * The oracle: a second, simple implementation of the properties that the tests compare with the checker.
+ * A second, simple implementation of the invariants, and of the memberships that a log makes exact. The oracle in
+ * `messages/` has the checks that need no positions.
  * It looks at a whole history at once, keeps no state, and shares no code with `src/checker`.
  */
 import { allOrNothingBreaches } from './all-or-nothing.ts';
@@ -27,8 +28,8 @@ export const oracles: ReadonlyMap<string, Oracle> = new Map<string, Oracle>([
   ['one-leader', oneLeaderBreaches],
 ]);
 
-/** The contract violations of each broken guarantee, in sentences. */
-export function contractViolations(history: History): ReadonlyMap<string, readonly string[]> {
+/** The violations of each broken guarantee, in sentences. */
+export function oracleViolations(history: History): ReadonlyMap<string, readonly string[]> {
   const view = new HistoryView(history);
   const all = new Map<string, readonly string[]>();
   for (const [name, oracle] of oracles) {

@@ -2,19 +2,12 @@
 import type { RoomId } from '../../../src/contract/index.ts';
 import { type HistoryView, same } from './history-view.ts';
 
-/** Every contract violation, in a sentence. */
+/** Every violation, in a sentence. */
 export function* persistedBreaches(view: HistoryView): Generator<string> {
   // "what was applied, accepted or delivered was durable by then"; "not durable but accepted is persisted's check"
   for (const { messageId, outcome, at } of view.of('outcome')) {
     if (outcome !== 'accepted' || !view.hasDisks || view.wasDurable(messageId, at)) continue;
     yield `${messageId} was accepted before it was durable`;
-  }
-  // "no replica ever applies something else at its position"
-  for (const { node, room, position, message } of view.of('applied')) {
-    const fixed = view.fixed(room, position);
-    if (fixed !== undefined && !same(fixed.message, message)) {
-      yield `${view.name(node)} applied something else at ${room}#${position}`;
-    }
   }
   yield* gone(view);
   for (const room of view.rooms) yield* readBack(view, room);
@@ -46,17 +39,11 @@ function* stored(view: HistoryView): Generator<string> {
  * "what was applied, accepted or delivered … stays in `L(r)`"
  *
  * What was delivered and never stood there is a matter of all-or-nothing, as is what was delivered
- * and not durable. Where no replica reports what it applies, an accepted message must be
- * delivered by someone, if anyone is there to do so.
+ * and not durable.
  */
 function* gone(view: HistoryView): Generator<string> {
-  if (view.first('overdue') === Number.POSITIVE_INFINITY) return;
-  for (const { room, messageId, outcome, at } of view.of('outcome')) {
+  for (const { room, messageId, outcome } of view.of('outcome')) {
     if (outcome !== 'accepted' || view.positionOf(room, messageId) !== undefined) continue;
-    // What was refused before is none: all-or-nothing objects.
-    if (view.of('outcome').some((each) => each.messageId === messageId && each.outcome === 'refused' && each.at < at))
-      continue;
-    if (!view.observes('applied') && (view.isDeliveredAnywhere(room, messageId) || !view.hasMembers(room))) continue;
     yield `${messageId} was accepted and stands nowhere`;
   }
 }
@@ -79,13 +66,10 @@ function* readBack(view: HistoryView, room: RoomId): Generator<string> {
   );
   for (const { position, message } of items) {
     const fixed = view.fixed(room, position);
-    // Where no replica reports what it applies, a read may bring what nobody has delivered.
-    if (fixed === undefined ? !view.observes('applied') : same(fixed.message, message)) continue;
+    if (fixed !== undefined && same(fixed.message, message)) continue;
     yield `${room}#${position} is read back otherwise`;
   }
   if (pages.length === 0 || pages.length < asked.length) return;
-  // Of a deleted room nothing need be there any more.
-  if (view.isDeleted(room, pages[0]!.at)) return;
   const length = view.length(room);
   for (let position = Math.max(1, length - view.setup.retention + 1); position <= length; position++) {
     if (!items.some((item) => item.position === position)) yield `${room}#${position} is not read back`;

@@ -1,11 +1,11 @@
 /** The end of a random history: heal, probes, everything due, and read-backs. */
-import { isLivenessProbe } from '../../../src/run/workload/probes.ts';
+
 import { Choices } from './choices.ts';
 import type { Broadcast } from './clients.ts';
 import type { Replica } from './cluster.ts';
+import { isProbe } from './facts.ts';
 import type { HistoryModel } from './model.ts';
 
-/** See the head of this file. */
 export class PostHeal {
   readonly #model: HistoryModel;
   /** Heal does not cover it; it may do its part all the same, or not. */
@@ -16,8 +16,7 @@ export class PostHeal {
   }
 
   settle(): void {
-    const { clients, cluster } = this.#model;
-    const { all } = clients;
+    const { all } = this.#model.clients;
     if (this.#model.choices.below(4) === 3) this.#leaveBehind();
     for (const replica of this.#model.cluster.replicas) {
       if (replica.isUp || replica === this.#leftBehind) continue;
@@ -27,8 +26,7 @@ export class PostHeal {
     }
     for (const client of all) if (!client.isUp) this.#model.clients.boot(client, this.#model.choices);
     this.#model.facts.push({ kind: 'healed' });
-    // A deletion may be under way still.
-    for (const room of this.#model.rooms.filter((each) => !cluster.isDeleted(each, cluster.applied))) {
+    for (const room of this.#model.rooms) {
       const prober = this.#model.choices.pick(this.#model.clients.members(room));
       if (prober !== undefined) this.#model.clients.ask(prober, room, `probe-${room}-c${prober.number}`);
     }
@@ -46,7 +44,7 @@ export class PostHeal {
     while (this.#model.reads.pending.length > 0) this.#model.finishRead(0);
     this.#model.facts.push({ kind: 'overdue' });
     this.#model.facts.push({ kind: 'settled' });
-    for (const room of this.#model.rooms) if (!cluster.isDeleted(room)) this.#readBack(room);
+    for (const room of this.#model.rooms) this.#readBack(room);
   }
 
   #leaveBehind(): void {
@@ -69,7 +67,7 @@ export class PostHeal {
       }
     }
     const isWanted = ({ message, sender, incarnation }: Broadcast) =>
-      isLivenessProbe(message.id) || sender.isDurable || sender.incarnation === incarnation;
+      isProbe(message.id) || sender.isDurable || sender.incarnation === incarnation;
     for (
       let next = this.#model.clients.appendable.find(isWanted);
       next !== undefined;

@@ -1,7 +1,7 @@
 /**
  * Random valid histories, made by a small model of clients and replicas. They have crashes and restarts, snapshots,
- * joins and leaves, retries, unknown outcomes, changes of leaders and voters, rooms that are deleted and created
- * again, retention and reads. Then come heal, probes and read-backs. Some histories end before heal.
+ * joins and leaves, retries, unknown outcomes, changes of leaders and voters, retention and reads. Then come
+ * heal, probes and final reads.
  */
 
 import { Choices } from './choices.ts';
@@ -15,9 +15,8 @@ export function validHistory(bytes: Uint8Array): History {
   const model = new HistoryModel(choices);
   const chaos = new Chaos(model);
   const steps = 2 + choices.below(16);
-  const isCut = choices.once(10);
   for (let step = 0; step < steps && !choices.isOver; step++) chaos.act();
-  if (!isCut) new PostHeal(model).settle();
+  new PostHeal(model).settle();
   return { setup: model.setup, facts: model.facts };
 }
 
@@ -45,7 +44,6 @@ class Chaos {
       [2, () => this.#toggleReplica()],
       [3, () => this.#want()],
       [2, () => this.#appendRequests()],
-      [2, () => this.#model.recreateRoom()],
       [3, () => this.#model.read()],
       [1, () => this.#model.cluster.lead(this.#model.choices)],
       [1, () => this.#model.cluster.vote(this.#model.choices)],
@@ -58,8 +56,7 @@ class Chaos {
   #want(): void {
     const client = this.#model.client();
     const room = this.#model.room();
-    const isChecked = this.#model.setup.observes.includes('memberJoined');
-    if (client !== undefined && isChecked && this.#model.clients.pendingRequests(client, room).length === 0) {
+    if (client !== undefined && this.#model.clients.pendingRequests(client, room).length === 0) {
       this.#model.clients.wantOther(client, room);
     }
   }
@@ -120,7 +117,6 @@ class Chaos {
   }
 
   #restore(): void {
-    const { setup } = this.#model;
     const behind = this.#model.cluster.replicas.filter(
       ({ isUp, applied }) => isUp && applied < this.#model.cluster.applied,
     );
@@ -135,6 +131,6 @@ class Chaos {
       return;
     }
     const full = this.#model.choices.pick(this.#model.cluster.replicas.filter(({ isUp }) => isUp));
-    if (full !== undefined && setup.observes.includes('applied')) this.#model.cluster.snapshot(full);
+    if (full !== undefined) this.#model.cluster.snapshot(full);
   }
 }

@@ -13,7 +13,6 @@ interface Read {
   readonly limit: number;
 }
 
-/** See the head of this file. */
 export class Reads {
   readonly pending: Read[] = [];
   readonly #setup: HistorySetup;

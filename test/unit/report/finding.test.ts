@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { countsLine, findingHeadline, persistenceText } from '../../../src/report/finding.ts';
+import { countsLines, findingHeadline, persistenceText } from '../../../src/report/finding.ts';
 import { colorsAt } from '../../../src/report/format.ts';
 
 it('names the client that lacks a message in the headline', () => {
@@ -9,10 +9,12 @@ it('names the client that lacks a message in the headline', () => {
   );
 });
 
-it('counts tolerated anomalies apart from violations', () => {
-  expect(countsLine({ sent: 40, confirmed: 39, violated: { altered: 1 }, tolerated: { duplicated: 3 } })).toBe(
-    '40 sent, 39 confirmed: 0 lost, 0 out of order, 1 altered; tolerated: 3 duplicated',
-  );
+it('counts excused anomalies apart from violations, with their reason', () => {
+  const excused = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
+  expect(countsLines({ sent: 40, confirmed: 39, violated: { altered: 1 }, excused })).toEqual([
+    '40 sent, 39 confirmed: 0 lost, 0 out of order, 1 altered',
+    'tolerated: 3 duplicated (at-least-once allows it)',
+  ]);
 });
 
 it('says how many runs tested persistence', () => {

@@ -1,6 +1,6 @@
-import { describe, expect, it, vi } from 'vitest';
-import { createChecker } from '../../../src/run/checker.ts';
-import { run } from '../../../src/run/index.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Checker } from '../../../src/checker/index.ts';
+import { execute } from '../../../src/run/execution.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -8,24 +8,24 @@ describe('the checker of a run', () => {
   it('is told about a sync after the disk reader has every change of it', () => {
     const heard: string[] = [];
     const settings = 'settings: { segmentBytes: 1024, snapshotBytes: 1024 }';
-    run({
-      ...inlineScenario(
-        `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}`,
-      ),
-      schedule: scheduleOfSeed('1'),
-      keepGoing: true,
-      createChecker: (options) => {
-        const seated = createChecker(options);
-        vi.spyOn(seated.checker, 'synced').mockImplementation((node) => heard.push(`asked ${node}`));
-        for (const [node, reader] of seated.diskReaders.entries()) {
-          if (reader === undefined) continue;
-          for (const method of ['changed', 'removed'] as const) {
-            vi.spyOn(reader, method).mockImplementation(() => heard.push(`told ${node}`));
+    const synced = vi.spyOn(Checker.prototype, 'synced').mockImplementation((node) => heard.push(`asked ${node}`));
+    onTestFinished(() => synced.mockRestore());
+    const options = inlineScenario(
+      `protocol: rooms, topology: { replicas: 1, clients: 2 }, workload: { broadcasts: 30 }, ${settings}`,
+    );
+    execute(
+      { ...options, schedule: scheduleOfSeed('1'), keepGoing: true },
+      {
+        onStart: ({ diskReaders }) => {
+          for (const [node, reader] of diskReaders.entries()) {
+            if (reader === undefined) continue;
+            for (const method of ['changed', 'removed'] as const) {
+              vi.spyOn(reader, method).mockImplementation(() => heard.push(`told ${node}`));
+            }
           }
-        }
-        return seated;
+        },
       },
-    });
+    );
     expect(heard.filter((what) => what === 'told 1').length).toBeGreaterThan(20);
     const unasked = heard.filter(
       (what, at) => what.startsWith('told') && heard[at + 1]?.split(' ')[1] !== what.split(' ')[1],

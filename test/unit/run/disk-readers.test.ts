@@ -134,7 +134,7 @@ describe('a disk reader', () => {
       contents: () => each(reader.contents(), (durable) => ({ ...durable, digest: durable.digest + 1 })),
     });
     expect(violationsWith(garbled)).toContainEqual(
-      expect.stringMatching(/^persisted\/stored-differs: chat1's disk holds .* with other bytes than at /),
+      expect.stringMatching(/^persisted\/stored-differs: chat1's disk holds .* with other bytes than were sent$/),
     );
   });
 

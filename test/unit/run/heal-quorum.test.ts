@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../src/contract/index.ts';
-import { excludedFromQuorum, type HealQuorumOptions } from '../../../src/run/run-phases.ts';
+import { excludedFromQuorum, type HealQuorumOptions } from '../../../src/run/heal-quorum.ts';
 import { Decisions, type Schedule, scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { byHand } from '../faults/fake-simulator.ts';
 

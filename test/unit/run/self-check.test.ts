@@ -30,6 +30,12 @@ describe('a self-check', () => {
     expect(checkDeterminism(options, run(options))).toEqual({ seed: '1', divergence: undefined });
   });
 
+  it('claims nothing about a run that it does not repeat', async () => {
+    const options = await optionsFor('relay');
+    const timeout = { property: 'contract', check: 'limit-exceeded', description: '', nodes: [], event: 1, atUs: 0 };
+    expect(checkDeterminism(options, { ...run(options), violations: [timeout] })).toBeUndefined();
+  });
+
   it.each(['newsfeed', 'chat-server', 'rooms'])('finds nothing in %s, whatever goes wrong', (name) => {
     const options = {
       ...inlineScenario(`protocol: ${name}, ${harsh}`),
@@ -38,12 +44,12 @@ describe('a self-check', () => {
     };
     const found = run(options);
     expect(found.faults.get('restart')).toBeGreaterThan(0);
-    expect(checkDeterminism(options, found).divergence).toBeUndefined();
+    expect(checkDeterminism(options, found)).toEqual({ seed: '3', divergence: undefined });
   });
 
   it('finds state shared by processes, and the first event that differs', async () => {
     const options = await optionsFor('counts-boots');
-    const { divergence } = checkDeterminism(options, run(options));
+    const divergence = checkDeterminism(options, run(options))?.divergence;
     // All four nodes boot in events 1 to 4. The second one sees that another booted before.
     expect(divergence).toEqual({
       cause: 'shared',
@@ -77,7 +83,7 @@ describe('a self-check', () => {
       `protocol: chat-server, ${few}, faults: [{ at: 90ms, crash: replica, restart: 10ms }]`,
     );
     const options = { ...crashing, system: protocolSystem(forgetful), schedule: scheduleOfSeed('1') };
-    const { divergence } = checkDeterminism(options, run(options));
+    const divergence = checkDeterminism(options, run(options))?.divergence;
     expect(divergence).toMatchObject({
       cause: 'shared',
       firstDifference: { first: { text: 's1 reports sometimes back' }, second: { text: 's1 boots, and nothing more' } },
@@ -86,7 +92,7 @@ describe('a self-check', () => {
 
   it('finds state that survives a run, and the first event that differs', async () => {
     const options = await optionsFor('counts-runs');
-    const { divergence } = checkDeterminism(options, run(options));
+    const divergence = checkDeterminism(options, run(options))?.divergence;
     expect(divergence).toMatchObject({
       cause: 'unrepeatable',
       firstDifference: {
@@ -105,7 +111,10 @@ describe('a self-check', () => {
       ...options,
       system: protocolSystem(protocol, { reloadProtocol: () => (made++ === 0 ? other : protocol) }),
     };
-    expect(checkDeterminism(once, run(once)).divergence).toEqual({ cause: 'unrepeatable', firstDifference: undefined });
+    expect(checkDeterminism(once, run(once))?.divergence).toEqual({
+      cause: 'unrepeatable',
+      firstDifference: undefined,
+    });
   });
 });
 

@@ -21,7 +21,7 @@ const stuck = (...faults: readonly string[]) =>
   outcome(`heal: { within: 2s }, expect: stuck, faults: [${faults.join(', ')}]`);
 
 describe('a run whose quorum never returns', () => {
-  it('ends stuck within a bound, as expected or not, and names nodes, room and position', () => {
+  it('ends stuck within a bound, as expected or not, and names nodes and room', () => {
     const loss = '{ at: 200ms, power-loss: [s1r2, s1r3], restart: never }';
     const { verdict, reason, asExpected, beyondBudget, virtualUs, undecidedCheck } = stuck(loss);
     expect({ verdict, asExpected, beyondBudget, undecidedCheck }).toEqual({
@@ -31,9 +31,10 @@ describe('a run whose quorum never returns', () => {
       undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
     });
     expect(reason).toMatch(
-      /^liveness is undecided: general accepts nothing within 2s after heal; s1r2 and s1r3 are down since 200ms; nobody gets general#\d+; /,
+      / got no message confirmed or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
     );
-    expect(virtualUs).toBeLessThan(3_000_000);
+    // The probes and the final read each wait for `heal.within`.
+    expect(virtualUs).toBeLessThan(5_000_000);
     expect(outcome(`faults: [${loss}]`)).toMatchObject({ verdict: 'stuck', asExpected: false });
   });
 
@@ -45,12 +46,12 @@ describe('a run whose quorum never returns', () => {
     expect(reason).toContain('; s1r2 is down since 100ms; s1r3 is down since 200ms; ');
   });
 
-  it('is stuck without its gateway, and says who lacks which message', () => {
+  it('is stuck without its gateway, and names a message that is pending', () => {
     const { reason } = stuck(
       '{ at: 100ms, partition: { from: gw1, to: c2 }, for: 400ms }',
       '{ at: 200ms, crash: gw1, restart: never }',
     );
-    expect(reason).toMatch(/; gw1 is down since 200ms; c2 lacks c\d-\d+ \(general#\d+\)$/);
+    expect(reason).toMatch(/; gw1 is down since 200ms; c\d-\d+ has no outcome$/);
   });
 });
 
@@ -73,21 +74,21 @@ describe('a stuck run without any failure', () => {
     return { ...protocol, layout };
   }
 
-  const reasonOf = (protocol: Protocol) => {
+  const resultOf = (protocol: Protocol) => {
     const { scenario } = inlineScenario('protocol: chat-server, topology: { clients: 3 }, heal: { within: 2s }');
-    return run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).reason;
+    return run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') });
   };
 
-  it('names a delivered message without outcome, but none that was never sent', () => {
+  it('is a violation if a probe is delivered and has no outcome', () => {
     const silent = changed<Packet>(relay('silent'), (host, operation) => {
       if (operation.kind !== 'broadcast' || !operation.message.id.startsWith('probe-')) return false;
       host.observe.broadcast(operation.room, operation.message.id);
       host.send(1, { ...operation, kind: 'say' });
       return true;
     });
-    expect(reasonOf(silent as Protocol)).toBe(
-      'liveness is undecided: general accepts nothing within 2s after heal; s1 runs; probe-general-c1 is delivered and has no outcome',
-    );
+    expect(resultOf(silent as Protocol).violations).toMatchObject([
+      { check: 'unanswered', messageId: 'probe-general-c1', isAboutProbes: true },
+    ]);
   });
 
   it('names no message where a room cannot be read back', () => {
@@ -96,7 +97,9 @@ describe('a stuck run without any failure', () => {
       host.observe.readStarted(operation.read, operation.room);
       return true;
     });
-    expect(reasonOf(mute)).toBe('persisted is undecided: general cannot be read back within 2s after heal; chat1 runs');
+    expect(resultOf(mute).reason).toBe(
+      'persisted is undecided: general cannot be read back within 2s after heal; chat1 runs',
+    );
   });
 });
 

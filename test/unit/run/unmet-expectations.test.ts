@@ -6,6 +6,7 @@ import { scenarioWith } from '../../support/results.ts';
 describe('unmet expectations', () => {
   const shown = {
     deliveries: 9,
+    hasDelivered: true,
     faults: new Map(),
     sometimes: new Map(),
     nemesis: { faultCounts: [], labels: [], isDisabled: () => false, neverTriggered: () => false },

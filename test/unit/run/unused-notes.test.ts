@@ -25,19 +25,18 @@ it('says whether a stated delivery deadline was checked', () => {
   const scenario = { ...small, deadlines: { delivery: '1s' } };
   expect(runText(simulate(scenario))).toContain('delivery within 1s');
   expect(runText(simulate(small))).not.toContain('delivery within');
-  const unchecked = runText(simulate(scenario, { protocol: 'test/fixtures/protocols/counts-boots.ts' }));
-  expect(unchecked).toContain('so deadlines.delivery is not checked');
-  expect(unchecked).not.toContain('delivery within');
+  const withoutConnections = simulate(scenario, { protocol: 'test/fixtures/protocols/counts-boots.ts' });
+  expect(runText(withoutConnections)).toContain('delivery within 1s');
 });
 
 it('names each event once that faults wait for and the protocol never reports', () => {
   const faults = `faults: [
     { after: { observed: becameLeader }, crash: it, restart: 1ms },
     { every: 1s, between: [{ observed: becameLeader }, { observed: applied }], crash: client, restart: 1ms },
-    { after: { observed: connected }, hold: { from: it, to: servers }, release-on: { observed: roomDeleted } }]`;
+    { after: { observed: connected }, hold: { from: it, to: servers }, release-on: { observed: custom } }]`;
   expect(notes('chat-server', faults)).toEqual([
     'chat-server does not report becameLeader, but faults wait for it',
-    'chat-server does not report roomDeleted, but faults wait for it',
+    'chat-server does not report custom, but faults wait for it',
   ]);
   expect(notes('rooms', faults)).toEqual([]);
 });

@@ -99,7 +99,7 @@ export class State {
     if (room === undefined || room.targetShard !== undefined) return undefined;
     this.rooms.delete(name);
     this.deletedRooms.set(name, room.sessions);
-    observe.roomDeleted(name, room.head);
+    observe.custom('deleted', name, room.head);
     return { index, room: name, sender: undefined, change: { kind: 'deleted' } };
   }
 
@@ -321,6 +321,7 @@ class RoomMigrations {
         const arrival = this.movingIn.get(name);
         if (arrival?.room.epoch !== epoch || arrival.room.head + 1 !== body.position) return undefined;
         arrival.room.add(index);
+        observe.custom('copied', name, body.position);
         return this.#completeMigration(index, name, observe);
       }
     }
@@ -341,7 +342,7 @@ class RoomMigrations {
     this.#rooms.set(name, room);
     // Reports that this replica has all positions up to `head`, although it did not apply them one by one.
     if (head > 0) observe.restored(name, head);
-    observe.roomArrived(name, room.epoch);
+    observe.custom('arrived', name, room.epoch);
     return { index, room: name, sender: undefined, change: { kind: 'movedIn', epoch: room.epoch } };
   }
 }

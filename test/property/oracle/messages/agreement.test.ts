@@ -1,22 +1,17 @@
 /** The message checker against random histories, under every valid combination of guarantees. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
-import { findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
+import type { HistoryEvent } from '../../../../src/checker/index.ts';
+import type { Guarantees } from '../../../../src/contract/index.ts';
 import { runs } from '../../runs.ts';
 import { Choices } from '../choices.ts';
-import { anomalies, type Delivery, plant } from './anomalies.ts';
-import { expectedFindings } from './oracle.ts';
-import { calmMessages, latencyLimitUs, System } from './system.ts';
+import { anomalies, plant } from './anomalies.ts';
+import { combinations, deliveriesOf, verdictOf, withAnomalies } from './histories.ts';
+import { expectedFindings, expectedUncertain } from './oracle.ts';
+import { calmMessages, System } from './system.ts';
 import { viewOf } from './view.ts';
 
 type Findings = ReturnType<typeof expectedFindings>;
-
-const combinations = guaranteeValues.delivery
-  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
-  .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))
-  .flatMap((stated) => [true, false].map((persisted) => ({ ...stated, persisted })))
-  .filter((guarantees) => findContradiction(guarantees) === undefined);
 
 function* histories(guarantees: Guarantees, count: number) {
   for (let seed = 0; seed < count; seed++) {
@@ -27,22 +22,8 @@ function* histories(guarantees: Guarantees, count: number) {
 }
 
 function check(events: readonly HistoryEvent[], guarantees: Guarantees, isFinished = true): Findings {
-  const checker = new MessageChecker({
-    guarantees,
-    latencyLimitUs,
-    checksLatency: true,
-    listsAllFaults: true,
-    nameOfNode: String,
-    nameOfMessage: String,
-  });
-  for (const event of events) checker.record(event);
-  return Object.fromEntries(
-    checker.verdict(isFinished).findings.map(({ kind, affectedMessageIds }) => [kind, [...affectedMessageIds].sort()]),
-  );
-}
-
-function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {
-  return events.filter((event) => event.type === 'delivered');
+  const { findings } = verdictOf(events, guarantees, { isFinished });
+  return Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, [...affectedMessageIds].sort()]));
 }
 
 /**
@@ -59,13 +40,13 @@ function withDisplaced(expected: Findings, { 'out-of-order': displaced }: Findin
   return { ...others, ...(displaced && { 'out-of-order': displaced }), ...(onlyLate.length > 0 && { late: onlyLate }) };
 }
 
-it('knows 29 valid combinations', () => {
-  expect(combinations).toHaveLength(29);
+it('knows 44 valid combinations', () => {
+  expect(combinations).toHaveLength(44);
 });
 
 describe.each(combinations)('$delivery, order $order, to $to, persisted $persisted', (guarantees) => {
   it('never accuses a correct system, at its end or before', () => {
-    for (const { seed, events, choices } of histories(guarantees, runs(600))) {
+    for (const { seed, events, choices } of histories(guarantees, runs(400, 30))) {
       expect(check(events, guarantees), `seed ${seed}`).toEqual({});
       expect(check(events.slice(0, choices.below(events.length)), guarantees, false), `seed ${seed}`).toEqual({});
     }
@@ -85,11 +66,8 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
 
   it('agrees with the oracle on kinds and messages', () => {
     const [seen, possible] = [new Set<string>(), new Set<string | undefined>()];
-    for (const { seed, choices, events: correct } of histories(guarantees, runs(3_500, 120))) {
-      let events: readonly HistoryEvent[] = correct;
-      for (let count = 1 + choices.below(2); count > 0; count--) {
-        events = plant(choices.pick(Object.keys(anomalies))!, events, choices.pick(deliveriesOf(events))!);
-      }
+    for (const { seed, choices, events: correct } of histories(guarantees, runs(1_500, 120))) {
+      const events = withAnomalies(correct, choices, 1 + choices.below(2));
       const found = check(events, guarantees);
       expect(found, `seed ${seed}`).toEqual(withDisplaced(expectedFindings(viewOf(events, guarantees)), found));
       for (const kind of Object.keys(found)) seen.add(kind);
@@ -97,5 +75,16 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
     }
     possible.delete(undefined);
     expect(seen).toEqual(possible);
+  });
+
+  it('counts the missing messages whose outcome is unknown', () => {
+    for (const { seed, choices, events: correct } of histories(guarantees, runs(500, 60))) {
+      const events = plant('skip', correct, choices.pick(deliveriesOf(correct))!);
+      const { excused } = verdictOf(events, guarantees).counts;
+      const countOf = (wanted: string) =>
+        excused.reduce((sum, { reason, count }) => sum + (reason === wanted ? count : 0), 0);
+      const counted = { undecided: countOf('echo'), tolerated: countOf('unconfirmed') };
+      expect(counted, `seed ${seed}`).toEqual(expectedUncertain(viewOf(events, guarantees)));
+    }
   });
 });

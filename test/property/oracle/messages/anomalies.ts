@@ -37,7 +37,10 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
     plant: (events, target) => replace(events, target, target, target),
     kind: ({ delivery }) => (delivery === 'at-least-once' ? undefined : 'duplicated'),
   },
-  alter: { plant: (events, target) => replace(events, target, { ...target, digest: 1 }), kind: () => 'altered' },
+  alter: {
+    plant: (events, target) => replace(events, target, { ...target, content: 'altered' }),
+    kind: () => 'altered',
+  },
   invent: {
     plant: (events, target) => replace(events, target, target, { ...target, message: 'invented' }),
     kind: () => 'unexpected',

@@ -40,13 +40,39 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     'not-delivered': followsLoss(view, undelivered, lost) ? [] : undelivered,
     'out-of-order': inverted,
     duplicated: ids((message) => isDuplicated(view, message)),
-    altered: ids(({ id }) => delivered.some(({ message, digest }) => message === id && digest !== 0)),
-    late: ids((message) => sessions.some((session) => isLate(view, message, session))),
+    altered: ids(({ id }) => delivered.some(({ message, content }) => message === id && content !== 'as sent')),
+    late: ids((message) => sessions.some((session) => isLate(view, message, session)), lost, undelivered),
     stuck: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
   };
   return Object.fromEntries(
     Object.entries(findings).flatMap(([kind, found]) => (found.length > 0 ? [[kind, [...new Set(found)].sort()]] : [])),
   );
+}
+
+/**
+ * The messages with an unknown outcome, or none, that a member lacks and that the guarantees would otherwise owe to it.
+ * They are `undecided` if their sender got them.
+ */
+export function expectedUncertain(view: View): { readonly undecided: number; readonly tolerated: number } {
+  const { guarantees, messages, sessions } = view;
+  const consumers = sessions.filter(({ stays }) => stays);
+  const isUncertainJob = (message: Message) =>
+    consumers.some((each) => isUncertain(view, message, each)) &&
+    !consumers.some((each) => isAllowed(view, message, each, end.at));
+  const uncertain = messages.filter((message) =>
+    guarantees.to === 'one'
+      ? isUncertainJob(message)
+      : sessions.some((session) => {
+          if (session.got.some((each) => each.message === message.id) || message.at < session.joinedAt) return false;
+          const skip = session.got.find((each) =>
+            messages.some((other) => other.id === each.message && mustPrecede(view, message, other)),
+          );
+          if (message.at > session.leftAt && skip === undefined) return false;
+          return isUncertain(view, message, session) && !isAllowed(view, message, session, (skip ?? end).at);
+        }),
+  );
+  const undecided = uncertain.filter(({ isEchoed }) => isEchoed).length;
+  return { undecided, tolerated: uncertain.length - undecided };
 }
 
 /** Whether a crash lies between a delivered message that is lost, and all undelivered ones. */
@@ -74,14 +100,16 @@ function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message)
  * incarnation.
  */
 function sequencesOf({
+  guarantees,
   sessions,
   messages,
   allowsMissedMessages,
   read = [],
 }: View): readonly ReadonlyMap<string, number>[] {
-  const lists = sessions.flatMap(({ got, incarnations, joinedAt }) => {
+  const lists = sessions.flatMap(({ got, incarnations, joinedAt, subscriptions }) => {
+    const sinceAt = guarantees.to === 'subscribed' ? (subscriptions[0]?.from ?? end).at : joinedAt;
     const isOwed = (id: string) =>
-      !allowsMissedMessages && messages.some((each) => each.id === id && each.at > joinedAt);
+      !allowsMissedMessages && messages.some((each) => each.id === id && each.at > sinceAt);
     return [...incarnations, got.filter((each) => incarnations[0]!.includes(each) || isOwed(each.message))];
   });
   const lastOfAll = read.map((message, nth) => ({ message, at: 1e9 + nth }));
@@ -126,18 +154,27 @@ function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrd
 
 /** `skippedAt`: from this event on, the message can no longer come in order. Later faults explain nothing. */
 function isExempt(view: View, message: Message, session: Session, skippedAt: number): boolean {
+  return isAllowed(view, message, session, skippedAt) || isUncertain(view, message, session);
+}
+
+/** Nothing shows that the system has the message, and a fault may have hit it. */
+function isUncertain(view: View, message: Message, session: Session): boolean {
+  return message.commit === end && !message.isRefused && faultsOnPath(view, message, session).length > 0;
+}
+
+function isAllowed(view: View, message: Message, session: Session, skippedAt: number): boolean {
   const { delivery, to } = view.guarantees;
-  const faults = faultsOnPath(view, message, session);
-  if (message.commit === end && faults.length > 0) return true;
-  const earlier = faults.filter(({ from }) => from.at < skippedAt);
+  const earlier = faultsOnPath(view, message, session).filter(({ from }) => from.at < skippedAt);
+  const { subscriptions } = session;
+  const isSubscribed = subscriptions.some(({ from, until }) => from.at < message.at && until.at >= skippedAt);
+  const isKnownSubscriber = subscriptions.length > 0 ? isSubscribed : passedBefore(view, message, session).length > 0;
+  if (to === 'subscribed' && !isKnownSubscriber) return true;
   if (
     to === 'connected'
       ? !isConnected(view, message, session, earlier, skippedAt)
       : isForgotten(view, message, skippedAt)
   )
     return true;
-  const { subscriptions } = session;
-  const isSubscribed = subscriptions.some(({ from, until }) => from.at < message.at && until.at >= skippedAt);
   return delivery === 'at-most-once' && (earlier.length > 0 || (subscriptions.length > 0 && !isSubscribed));
 }
 

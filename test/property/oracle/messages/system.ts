@@ -21,6 +21,8 @@ interface Client {
   readonly node: number;
   isMember: boolean;
   isOnline: boolean;
+  /** Under `to: subscribed`: the server keeps messages for the client. */
+  isSubscribed: boolean;
   queue: Message[];
 }
 
@@ -28,7 +30,13 @@ export class System {
   readonly #events: HistoryEvent[] = [];
   readonly #guarantees: Guarantees;
   readonly #choices: Choices;
-  readonly #clients: Client[] = [1, 2, 3, 4].map((node) => ({ node, isMember: false, isOnline: true, queue: [] }));
+  readonly #clients: Client[] = [1, 2, 3, 4].map((node) => ({
+    node,
+    isMember: false,
+    isOnline: true,
+    isSubscribed: false,
+    queue: [],
+  }));
   readonly #hasEcho: boolean;
   readonly #reportsSubscriptions: boolean;
   readonly #dropsWhileOffline: boolean;
@@ -49,6 +57,7 @@ export class System {
     for (const client of this.#clients.slice(0, 3)) this.#toggleMembership(client);
     for (let steps = this.#choices.below(50); steps > 0; steps--) this.#step(hasFaults);
     for (const client of this.#clients) this.#connect(client);
+    for (const client of this.#clients) if (!client.isSubscribed) this.#toggleSubscription(client);
     // A message to each client shows that the faults are over. The last client is no consumer of a queue.
     const isQueue = this.#guarantees.to === 'one';
     if (isQueue && this.#clients[3]!.isMember) this.#toggleMembership(this.#clients[3]!);
@@ -57,7 +66,7 @@ export class System {
       this.#idle();
     }
     if (this.#guarantees.to === 'members' && this.#choices.once(2)) {
-      const items = this.#log.map(({ id }) => ({ message: id, digest: 0 }));
+      const items = this.#log.map(({ id }) => ({ message: id, content: 'as sent' }));
       this.#add({ type: 'read', node: 1, room, extent: 'final', startedAt: this.#events.length, items });
     }
     return this.#events;
@@ -66,10 +75,11 @@ export class System {
   #step(hasFaults: boolean): void {
     const client = this.#choices.pick(this.#clients)!;
     const action = this.#choices.below(hasFaults ? 24 : 18);
-    if (action < 4) this.#send(client, `m${this.#events.length}`);
+    if (action < 4) this.#send(client, `m${this.#events.length}`, action === 3);
     else if (action < 8) this.#process(this.#choices.once(8));
     else if (action < 15) this.#deliver(client);
     else if (action < 16) this.#idle();
+    else if (action < 17 && this.#guarantees.to === 'subscribed') this.#toggleSubscription(client);
     else if (action < 18) this.#toggleMembership(this.#clients[3]!);
     else if (action < 20) this.#connect(client);
     else if (action < 21) this.#disconnect(client);
@@ -83,11 +93,13 @@ export class System {
     this.#events.push({ at: this.#events.length, atUs: this.#nowUs, ...fact });
   }
 
-  #send({ node, isMember, isOnline }: Client, id: string): void {
+  /** A sender that `forgets` reports the outcome as unknown at once, as a client of core NATS does. */
+  #send({ node, isMember, isOnline }: Client, id: string, forgets = false): void {
     if (!isMember || !isOnline) return;
-    this.#inbox.push({ id, sender: node, isAbandoned: false });
-    this.#add({ type: 'sent', node, room, message: id, digest: 0 });
-    if (this.#hasEcho) this.#add({ type: 'delivered', node, room, message: id, digest: 0 });
+    this.#inbox.push({ id, sender: node, isAbandoned: forgets });
+    this.#add({ type: 'sent', node, room, message: id, content: 'as sent' });
+    if (this.#hasEcho) this.#add({ type: 'delivered', node, room, message: id, content: 'as sent' });
+    if (forgets) this.#add({ type: 'outcome', message: id, outcome: 'unknown' });
   }
 
   /** Removes any message that may overtake those before it. */
@@ -103,21 +115,21 @@ export class System {
   #process(refuses: boolean): void {
     const message = this.#take(this.#inbox);
     if (message === undefined) return;
-    if (!message.isAbandoned || this.#choices.once(2))
+    if (!message.isAbandoned || refuses || this.#choices.once(2))
       this.#add({ type: 'outcome', message: message.id, outcome: refuses ? 'refused' : 'accepted' });
     if (refuses) return;
     this.#log.push(message);
     const receivers = this.#guarantees.to === 'one' ? [this.#clients[this.#log.length % 3]!] : this.#clients;
-    for (const { node, isMember, isOnline, queue } of receivers) {
+    for (const { node, isMember, isOnline, isSubscribed, queue } of receivers) {
       const isEchoed = this.#hasEcho && node === message.sender;
-      if (isMember && !isEchoed && (isOnline || !this.#dropsWhileOffline)) queue.push(message);
+      if (isMember && isSubscribed && !isEchoed && (isOnline || !this.#dropsWhileOffline)) queue.push(message);
     }
   }
 
   #deliver({ node, isOnline, queue }: Client): void {
     if (!isOnline || queue.length === 0) return;
     const message = (this.#guarantees.order === 'total' ? queue.shift() : this.#take(queue))!;
-    this.#add({ type: 'delivered', node, room, message: message.id, digest: 0 });
+    this.#add({ type: 'delivered', node, room, message: message.id, content: 'as sent' });
     if (this.#guarantees.delivery === 'at-least-once' && this.#choices.once(8)) queue.push(message);
   }
 
@@ -132,7 +144,16 @@ export class System {
     client.isMember = !client.isMember;
     client.queue = [];
     this.#add({ type: client.isMember ? 'joined' : 'left', node: client.node, room });
+    client.isSubscribed = true;
     this.#report('subscribed', client);
+  }
+
+  /** A client that unsubscribes may still get what was queued, but need not. */
+  #toggleSubscription(client: Client): void {
+    if (!client.isOnline || !client.isMember || !this.#reportsSubscriptions) return;
+    client.isSubscribed = !client.isSubscribed;
+    if (this.#choices.once(2) && !client.isSubscribed) client.queue = [];
+    this.#report(client.isSubscribed ? 'subscribed' : 'unsubscribed', client);
   }
 
   #report(type: 'subscribed' | 'unsubscribed', { node, isMember }: Client): void {
@@ -143,14 +164,14 @@ export class System {
     if (client.isOnline) return;
     client.isOnline = true;
     this.#add({ type: 'recovered', scope: 'client', node: client.node });
-    this.#report('subscribed', client);
+    if (client.isSubscribed) this.#report('subscribed', client);
   }
 
   #disconnect(client: Client): void {
     if (!client.isOnline) return;
     client.isOnline = false;
     this.#add({ type: 'fault', scope: 'client', node: client.node });
-    this.#report('unsubscribed', client);
+    if (this.#guarantees.to !== 'subscribed') this.#report('unsubscribed', client);
     this.#abandon(this.#inbox.filter(({ sender }) => sender === client.node));
     if (this.#dropsWhileOffline) client.queue = [];
   }
@@ -168,7 +189,8 @@ export class System {
     const isDurable = this.#choices.once(2);
     this.#disconnect(client);
     this.#add({ type: 'restarted', node: client.node, isDurable });
-    if (!isDurable && client.isMember && !this.#hasEcho && this.#guarantees.to !== 'one') client.queue = [...this.#log];
+    const replays = this.#guarantees.to === 'members' || this.#guarantees.to === 'connected';
+    if (!isDurable && client.isMember && !this.#hasEcho && replays) client.queue = [...this.#log];
   }
 
   #crash(): void {

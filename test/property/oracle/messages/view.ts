@@ -20,6 +20,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     all(...types).find((event) => event.at > at && 'node' in event && event.node === node) ?? end;
   const [sent, delivered, restarts] = [all('sent'), all('delivered'), all('restarted')];
 
+  const isDurable = guarantees.to === 'subscribed';
   const sessions = all('joined').map((join) => {
     const leftAt = next(join, 'left').at;
     const isInside = ({ node, at }: { node: number; at: number }) => node === join.node && join.at < at && at < leftAt;
@@ -30,8 +31,11 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     );
     const subscriptions = all('subscribed')
       .filter(isInside)
-      .map((from) => ({ from, until: next(from, 'unsubscribed', 'restarted', 'left') }));
-    return { node: join.node, joinedAt: join.at, stays: leftAt === end.at, got, incarnations, subscriptions };
+      .map((from) => ({
+        from,
+        until: next(from, 'unsubscribed', 'left', ...(isDurable ? [] : ['restarted' as const])),
+      }));
+    return { node: join.node, joinedAt: join.at, leftAt, stays: leftAt === end.at, got, incarnations, subscriptions };
   });
 
   const mayEcho = guarantees.order !== 'total' && guarantees.to !== 'one';
@@ -50,6 +54,9 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
       atUs,
       outcomes,
       arrivals,
+      /** Its sender got it, which may have been a local echo. */
+      isEchoed:
+        mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
       /** Identifies the incarnation of the sender. */
       process: `${sender} ${next({ at, node: sender }, 'restarted').at}`,
       hasLivingSender: next({ at, node: sender }, 'restarted') === end,

@@ -35,7 +35,11 @@ describe('a recorded history', () => {
     ['a missing last message', ['1', '2'], ['not-delivered: b never got 3, which a got']],
     ['a doubled message', ['1', '2', '1', '3'], ['duplicated: b got 1 twice']],
     ['a reordered message', ['1', '3', '2'], ['out-of-order: b got 2 after 3, but a sent 2 first']],
-    ['an altered message', ['1', '2=too', '3'], ['altered: b got 2 with other content than was sent']],
+    [
+      'an altered message',
+      ['1', '2=too', '3'],
+      ['altered: b got 2 as "too" instead of "two" (3 characters, and 3 were sent; the first 1 are equal)'],
+    ],
     ['an invented message', ['1', '2', '3', '4'], ['not-delivered: a never got 4, which b got']],
   ])('shows %s', (_, messages, violations) => {
     const deliveries = messages.map((message) => `b delivered ${message}`).join('\n');
@@ -85,7 +89,7 @@ describe('a recorded history', () => {
     [
       'a message for somebody who has left',
       ['a broadcast 1', 'a delivered 1', 'a left', 'a broadcast 2', 'a delivered 2'],
-      ['unexpected: a got 2, but is no member of general'],
+      ['unexpected: a got 2 in general, but is no member'],
     ],
     [
       'a member that is shown nothing',
@@ -197,7 +201,7 @@ describe('a recorded history', () => {
     const log = ['b joined\na broadcast 1\na broadcast 2\nb delivered 2'];
     const guarantees = { delivery: 'at-most-once' } as const;
     const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
-    expect([verdict, counts.tolerated]).toEqual(['held', { lost: 1 }]);
+    expect([verdict, counts.excused]).toEqual(['held', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
     expect(skippedChecks).toContain('whether messages are lost without a fault: log all faults, and use --complete');
     expect(checkLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
   });

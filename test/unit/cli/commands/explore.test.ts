@@ -101,7 +101,7 @@ describe('tutti explore', () => {
   });
 
   it('reports no failure that the scenario expects', async () => {
-    const { code, folder } = await explored(`${lossy}expect: { violated: [all-or-nothing, ordered, persisted] }`);
+    const { code, folder } = await explored(`${lossy}expect: { violated: [all-or-nothing] }`);
     expect([code, readdirSync(folder)]).toEqual([0, ['a.yaml']]);
   });
 

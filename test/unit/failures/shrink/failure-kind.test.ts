@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FailureViolation } from '../../../../src/failures/failure.ts';
-import { isAboutProbe, kindOfFailure } from '../../../../src/failures/shrink/failure-kind.ts';
+import { kindOfFailure } from '../../../../src/failures/shrink/failure-kind.ts';
 
 const threw: FailureViolation = {
   property: 'contract',
@@ -31,10 +31,4 @@ it.each<Partial<FailureViolation>>([
 it('tells a skip from a missing end', () => {
   const missing = { ...threw, kind: 'not-delivered', messageId: 'c1-1' } as const;
   expect(kindOfFailure({ ...missing, related: 'c1-2' })).not.toBe(kindOfFailure(missing));
-});
-
-it('tells whether only probes are concerned', () => {
-  const isProbing = (related: string) => isAboutProbe({ ...threw, messageId: 'probe-general-c2', related });
-  expect(isProbing('probe-general-c1')).toBe(true);
-  expect(isProbing('c3-1')).toBe(false);
 });

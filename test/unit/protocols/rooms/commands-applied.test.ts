@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeSpec, Operation, Protocol } from '../../../../src/contract/index.ts';
+import {
+  makeMessage,
+  type NodeSpec,
+  type Operation,
+  type PropertyContext,
+  type Protocol,
+} from '../../../../src/contract/index.ts';
+import { commandsApplied } from '../../../../src/protocols/rooms/commands-applied.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../../support/inline-scenario.ts';
@@ -53,6 +60,20 @@ describe('commands-applied', () => {
 
   it('reports a move that deletes', () => {
     expect(checksOf([move(100, 'gw2', 1)], '', 'delete')).toEqual(['commands-applied/deleted-unasked']);
+  });
+
+  it('reports a deletion before the last message, and a message behind the end of a deleted room', () => {
+    const reported: string[] = [];
+    const property = commandsApplied.create({
+      nodes: [undefined, { id: 1, name: 'gw1', role: 'gateway' }],
+      history: { lengthOf: () => 2, incarnationOf: () => 1 },
+      reportViolation: (check: string) => reported.push(check),
+      closeRoom: (room: string) => reported.push(`closed ${room}`),
+    } as unknown as PropertyContext);
+    property.requested!(1, { kind: 'command', name: 'delete', arguments: { room: 'general' } });
+    for (const position of [1, 2]) property.custom!(1, 'deleted', 'general', position);
+    for (const position of [2, 3]) property.applied!(1, 'general', position, makeMessage('c1-1', ''));
+    expect(reported).toEqual(['deleted-out-of-place', 'closed general', 'applied-behind-end']);
   });
 
   it('lets a command be lost in a crash or a race, but not in a cut', () => {

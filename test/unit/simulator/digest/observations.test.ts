@@ -36,8 +36,7 @@ function reportOf(name: string, act: Action): { digest: string; events: number }
     'restored',
     'memberJoined',
     'memberLeft',
-    'roomDeleted',
-    'roomArrived',
+    'custom',
     'becameLeader',
     'sometimes',
     'printed',
@@ -125,15 +124,11 @@ const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
     ({ observe }) => observe.memberLeft('a', 3, 'r2', 1),
     ({ observe }) => observe.memberLeft('a', 3, 'r1', 2),
   ],
-  roomDeleted: [
-    ({ observe }) => observe.roomDeleted('a', 1),
-    ({ observe }) => observe.roomDeleted('b', 1),
-    ({ observe }) => observe.roomDeleted('a', 2),
-  ],
-  roomArrived: [
-    ({ observe }) => observe.roomArrived('a', 1),
-    ({ observe }) => observe.roomArrived('b', 1),
-    ({ observe }) => observe.roomArrived('a', 2),
+  custom: [
+    ({ observe }) => observe.custom('x', 'a', 1),
+    ({ observe }) => observe.custom('y', 'a', 1),
+    ({ observe }) => observe.custom('x', 'b', 1),
+    ({ observe }) => observe.custom('x', 'a', 2),
   ],
   becameLeader: [
     ({ observe }) => observe.becameLeader(1, 2),

@@ -64,7 +64,7 @@ const unfit: readonly Report[] = [
   ['replica', 'memberJoined', ['general', 1, 'j', 0], 'client 1, expected the id of a client'],
   ['replica', 'memberJoined', ['general', 77, 'j', 0], 'client 77, expected the id of a client'],
   ['replica', 'memberLeft', ['general', undefined, 'l', 0], 'client undefined, expected the id of a client'],
-  ['replica', 'roomDeleted', ['general', -1], `position -1, ${prefix}`],
+  ['replica', 'restored', ['general', -1], `position -1, ${prefix}`],
   ['replica', 'becameLeader', [1, Number.NaN], 'epoch NaN, expected an integer from 0 on'],
   ['replica', 'becameLeader', [0, 1], 'shard 0, expected the shard of the node'],
 ];
@@ -73,7 +73,7 @@ const strangers: readonly Report[] = [
   ['replica', 'delivered', ['general', 1, hello], 'which is for clients, and is a replica'],
   ['gateway', 'outcome', ['general', 'a', 'accepted'], 'which is for clients, and is a gateway'],
   ['client', 'applied', ['general', 1, hello], 'which is for replicas, and is a client'],
-  ['client', 'roomDeleted', ['general', 1], 'which is for replicas, and is a client'],
+  ['client', 'restored', ['general', 1], 'which is for replicas, and is a client'],
   ['gateway', 'becameLeader', [1, 1], 'which is for replicas, and is a gateway'],
 ];
 

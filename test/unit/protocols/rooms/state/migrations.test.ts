@@ -55,7 +55,12 @@ describe('a room that moves', () => {
     };
     expect(to.apply({ kind: 'receiveRoom', room, epoch: 1, image })).toBeUndefined();
     expect([carry(2), carry(1), carry(1), carry(2)]).toEqual([undefined, undefined, undefined, 'movedIn']);
-    expect(to.news()).toEqual(['observe restored general 2', 'observe roomArrived general 1']);
+    expect(to.news()).toEqual([
+      'observe custom copied general 1',
+      'observe custom copied general 2',
+      'observe restored general 2',
+      'observe custom arrived general 1',
+    ]);
     expect(to.state.rooms.get(room)?.messageIndexes).toEqual([3, 5]);
     expect(to.state.rooms.get(room)?.members.has(9)).toBe(true);
     expect(to.say(2)).toBeUndefined();

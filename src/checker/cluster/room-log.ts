@@ -1,0 +1,90 @@
+/** The log of one room as its replicas report it, and how far each of them has applied it. Nothing is checked here. */
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+
+interface ReplicaProgress {
+  /** The next position to apply in this incarnation. */
+  next: number;
+  /** The highest position that it ever applied or restored. */
+  highestPosition: number;
+}
+
+export class RoomLog {
+  readonly name: RoomId;
+  /** True for the rooms of the topology. Others exist from their first message or member. */
+  exists = false;
+  isClosed = false;
+  /** Only the protocol knows what its commands mean, so such a room may have moved to any shard. */
+  isNamedByCommand = false;
+  /** Whether replicas that all had crashed have replaced a part of the log. Only without `persisted`. */
+  hasForgotten = false;
+  /** The latest call of `PropertyContext.progressed`. */
+  progressedUs = 0;
+  readonly replicas = new Map<NodeId, ReplicaProgress>();
+  /** From index 1. */
+  readonly #entries: (MessageId | undefined)[] = [undefined];
+  readonly #positions = new Map<MessageId, number>();
+
+  constructor(name: RoomId) {
+    this.name = name;
+  }
+
+  /** The highest position with a message. */
+  get length(): number {
+    return this.#entries.length - 1;
+  }
+
+  messageAt(position: number): MessageId | undefined {
+    return this.#entries[position];
+  }
+
+  /** The latest position that the message got. */
+  positionOf(message: MessageId): number | undefined {
+    return this.#positions.get(message);
+  }
+
+  /** Both ends are inclusive. */
+  messagesBetween(from: number, to: number): readonly MessageId[] {
+    return this.#entries.slice(from, to + 1).filter((message) => message !== undefined);
+  }
+
+  nextPositionOf(replica: NodeId): number {
+    return this.replicas.get(replica)?.next ?? 1;
+  }
+
+  /** Whether a running replica has applied the position. */
+  isInMemory(position: number): boolean {
+    return [...this.replicas.values()].some(({ next }) => next > position);
+  }
+
+  /** Only the first message at a position counts. */
+  assign(position: number, message: MessageId): void {
+    if (this.#entries[position] !== undefined) return;
+    this.#entries[position] = message;
+    this.#positions.set(message, position);
+    this.exists = true;
+  }
+
+  /** Removes this position and all later ones. */
+  forgetFrom(position: number): void {
+    for (const message of this.#entries.splice(position)) if (message !== undefined) this.#positions.delete(message);
+    this.hasForgotten = true;
+  }
+
+  /** The replica has applied or restored the position. */
+  advance(replica: NodeId, position: number): void {
+    const progress = this.replicas.get(replica) ?? { next: 1, highestPosition: 0 };
+    progress.next = position + 1;
+    progress.highestPosition = Math.max(progress.highestPosition, position);
+    this.replicas.set(replica, progress);
+  }
+
+  crashed(replica: NodeId): void {
+    const progress = this.replicas.get(replica);
+    if (progress !== undefined) progress.next = 1;
+  }
+}
+
+/** `general#41` */
+export function formatPosition({ name }: RoomLog, position: number): string {
+  return `${name}#${position}`;
+}

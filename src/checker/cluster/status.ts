@@ -1,0 +1,212 @@
+/**
+ * The current state of the cluster: the gateway of each client, the leaders, which replicas are healthy, whether some
+ * replicas are a quorum, and why a room makes no progress. Derived from events of the simulator and from disks. Nothing
+ * here is checked. Each log records the changes of voters, so logs may disagree on them.
+ */
+import type { DiskReader, LogSlot, NodeId, NodeInfo, RoomId } from '../../contract/index.ts';
+import type { Cluster } from './cluster.ts';
+import { isAfter } from './durability.ts';
+
+/** Something that keeps a room from making progress, since a virtual time. */
+export type StallReason = { readonly sinceUs: number } & (
+  | {
+      /**
+       * `down`: the processes are gone. `late`: they are paused or degraded. `cut-off`: they reach too few other
+       * voters.
+       */
+      readonly kind: 'down' | 'late' | 'cut-off';
+      readonly nodes: readonly NodeId[];
+    }
+  /** The last leader is gone, and no new one is elected. */
+  | { readonly kind: 'leaderless'; readonly shard: number }
+);
+
+export class ClusterStatus {
+  readonly #servers: readonly NodeInfo[];
+  readonly #cluster: Cluster;
+
+  constructor(cluster: Cluster) {
+    const { nodes } = cluster.facts;
+    this.#servers = nodes.flatMap((node) => (node === undefined || node.role === 'client' ? [] : [node]));
+    this.#cluster = cluster;
+  }
+
+  /** The gateway that the client reported last, while it is connected. */
+  gatewayOf(client: NodeId): NodeId | undefined {
+    const { sessions } = this.#cluster.health;
+    return sessions.isConnected(client) ? sessions.gatewayOf(client) : undefined;
+  }
+
+  /** The last node that reported to lead the shard in its highest epoch. */
+  leaderOf(shard: number): NodeId | undefined {
+    return this.#cluster.health.leaders.of(shard);
+  }
+
+  /** Whether a replica runs, is not degraded, and reaches a majority of its shard both ways. */
+  isHealthy(replica: NodeId): boolean {
+    const { connectivity } = this.#cluster.health;
+    // Infinity: the replica is down, paused or degraded.
+    if (connectivity.runningSinceUs(replica) === Number.POSITIVE_INFINITY) return false;
+    return this.#cutOffSinceUs(replica, this.#votersOfShard(this.#shardOf(replica))) === undefined;
+  }
+
+  /** Whether a replica reaches a majority of some set of voters, and so may lead, but does not reach every node. */
+  isPartlyCutOff(replica: NodeId): boolean {
+    const { facts, health } = this.#cluster;
+    const isCut = (other: NodeInfo | undefined) =>
+      other !== undefined &&
+      other.id !== replica &&
+      health.connectivity.disconnectedSinceUs(replica, other.id) !== undefined;
+    const mayLead = (voters: readonly NodeId[]) => this.#cutOffSinceUs(replica, voters) === undefined;
+    return facts.nodes.some(isCut) && this.#voterSetsOfLogs(this.#shardOf(replica)).some(mayLead);
+  }
+
+  /**
+   * Whether these replicas are a quorum of the shard: they have a majority of each set of voters at the end of each
+   * log, and include any fixed leader. If no disk shows the voters, all replicas vote.
+   */
+  isQuorum(replicas: readonly NodeId[], shard: number): boolean {
+    return this.#cluster.quorums.isQuorum(replicas, this.#voterSetsOfLogs(shard));
+  }
+
+  /** The sets of voters at the end of the shard's newest log. All replicas if no disk shows the voters. */
+  voterSetsOf(shard: number): readonly (readonly NodeId[])[] {
+    const [first, ...others] = this.#logsOf(shard);
+    if (first === undefined) return this.#initialVoterSets(shard);
+    const newest = others.reduce((latest, log) => (isAfter(log.head, latest.head) ? log : latest), first);
+    return newest.disk.votersAt(newest.head);
+  }
+
+  /**
+   * The sets of voters that the shard may need: those at the newest slot that a quorum has stored, and those of newer
+   * logs.
+   */
+  requiredVoterSets(shard: number): readonly (readonly NodeId[])[] {
+    const agreed = this.#cluster.durability.quorumSlotOf(shard);
+    if (agreed === undefined) return this.#voterSetsOfLogs(shard);
+    const newer = this.#logsOf(shard).filter(({ head }) => isAfter(head, agreed.slot));
+    return [...agreed.voterSets, ...newer.flatMap(({ disk, head }) => disk.votersAt(head))];
+  }
+
+  /**
+   * The shards that a room may depend on. All of them without a room, or if an operator's command may have moved it.
+   */
+  shardsOf(room: RoomId | undefined): readonly number[] {
+    const replicas =
+      room === undefined || this.#cluster.log(room).isNamedByCommand
+        ? this.#servers.flatMap(({ id, role }) => (role === 'replica' ? [id] : []))
+        : this.votersOf(room);
+    return [...new Set(replicas.map((id) => this.#shardOf(id)))];
+  }
+
+  /** The last index of the node's log; 0 without one. */
+  logLengthOf(node: NodeId): number {
+    return this.#cluster.facts.nodes[node]?.disk?.head()?.index ?? 0;
+  }
+
+  /** Whether something was requested in a room that does not exist. The request may wait for the room. */
+  get isAbsentRoomRequested(): boolean {
+    return [...this.#cluster.logs].some(({ exists }) => !exists);
+  }
+
+  /** By shard, the end of its newest log. */
+  newestSlots(): ReadonlyMap<number, LogSlot> {
+    const slots = new Map<number, LogSlot>();
+    for (const { id, role, shard = 1, disk } of this.#servers) {
+      const head = role === 'replica' && !this.#cluster.isRetired(id) ? disk?.head() : undefined;
+      const newest = slots.get(shard);
+      if (head !== undefined && (newest === undefined || isAfter(head, newest))) slots.set(shard, head);
+    }
+    return slots;
+  }
+
+  /** The replicas whose logs end before the slot that `slots` gives for their shard. */
+  logsBehind(
+    slots: ReadonlyMap<number, LogSlot>,
+  ): readonly { readonly id: NodeId; readonly head: LogSlot | undefined }[] {
+    return this.#servers.flatMap(({ id, role, shard = 1, disk }) => {
+      const slot = slots.get(shard);
+      if (role !== 'replica' || disk === undefined || slot === undefined) return [];
+      const head = disk.head();
+      return head === undefined || isAfter(slot, head) ? [{ id, head }] : [];
+    });
+  }
+
+  /** Why the room may make no progress: failures of its voters, of gateways, or a missing leader. */
+  stallReasonsOf(room: RoomId): readonly StallReason[] {
+    const { connectivity, leaders } = this.#cluster.health;
+    const voters = this.#cluster.voters.of(this.#cluster.log(room));
+    const found: { kind: 'down' | 'late' | 'cut-off'; nodes: NodeId[]; sinceUs: number }[] = [];
+    const add = (node: NodeId, kind: 'down' | 'late' | 'cut-off', sinceUs: number) => {
+      const same = found.find((each) => each.kind === kind && each.sinceUs === sinceUs);
+      if (same === undefined) found.push({ kind, nodes: [node], sinceUs });
+      else same.nodes.push(node);
+    };
+    const gateways = this.#servers.filter(({ role }) => role === 'gateway').map(({ id }) => id);
+    for (const node of [...voters, ...gateways]) {
+      if (connectivity.runningSinceUs(node) === Number.POSITIVE_INFINITY) {
+        add(node, this.#cluster.isUp(node) ? 'late' : 'down', connectivity.failingSinceUs(node));
+      } else if (voters.includes(node)) {
+        const sinceUs = this.#cutOffSinceUs(node, voters);
+        if (sinceUs !== undefined) add(node, 'cut-off', sinceUs);
+      }
+    }
+    const shards = [...new Set(voters.map((voter) => this.#shardOf(voter)))];
+    const leaderless = shards.flatMap((shard): readonly StallReason[] => {
+      const sinceUs = leaders.leaderlessSinceUs(shard);
+      return sinceUs === undefined ? [] : [{ kind: 'leaderless', shard, sinceUs }];
+    });
+    return [...found, ...leaderless];
+  }
+
+  votersOf(room: RoomId): readonly NodeId[] {
+    return this.#cluster.voters.of(this.#cluster.log(room));
+  }
+
+  /** Since when the node reaches no majority of the voters both ways; undefined if it does. */
+  #cutOffSinceUs(node: NodeId, voters: readonly NodeId[]): number | undefined {
+    const { connectivity } = this.#cluster.health;
+    const outagesSinceUs = voters.flatMap((other) =>
+      other === node ? [] : (connectivity.disconnectedSinceUs(node, other) ?? []),
+    );
+    const toleratedOutages = Math.ceil(voters.length / 2) - 1;
+    return outagesSinceUs.sort((a, b) => a - b)[toleratedOutages];
+  }
+
+  #votersOfShard(shard: number): readonly NodeId[] {
+    return [...new Set(this.#voterSetsOfLogs(shard).flat())];
+  }
+
+  #voterSetsOfLogs(shard: number): readonly (readonly NodeId[])[] {
+    const sets = this.#logsOf(shard).flatMap(({ disk, head }) => disk.votersAt(head));
+    return sets.length > 0 ? sets : this.#initialVoterSets(shard);
+  }
+
+  /** The voters while all logs are still empty, which may be only some replicas. All replicas if no disk shows them. */
+  #initialVoterSets(shard: number): readonly (readonly NodeId[])[] {
+    const replicas = this.#replicasOf(shard);
+    const disk = this.#servers.find(({ id, disk }) => replicas.includes(id) && disk !== undefined)?.disk;
+    // Index 0 asks for the initial voters, whatever the log's name.
+    const sets = disk?.votersAt({ log: '', epoch: 0, index: 0 }) ?? [];
+    return sets.length > 0 ? sets : [replicas];
+  }
+
+  /** The non-empty disks of replicas that may still run. */
+  #logsOf(shard: number): readonly { readonly disk: DiskReader; readonly head: LogSlot }[] {
+    const replicas = this.#replicasOf(shard);
+    return this.#servers.flatMap(({ id, disk }) => {
+      const head = replicas.includes(id) && !this.#cluster.isRetired(id) ? disk?.head() : undefined;
+      return disk === undefined || head === undefined ? [] : [{ disk, head }];
+    });
+  }
+
+  #replicasOf(shard: number): readonly NodeId[] {
+    const replicas = this.#servers.filter(({ role, id }) => role === 'replica' && this.#shardOf(id) === shard);
+    return replicas.map(({ id }) => id);
+  }
+
+  /** Protocols with one shard need not number it. */
+  #shardOf(id: NodeId): number {
+    return this.#servers.find((node) => node.id === id)?.shard ?? 1;
+  }
+}

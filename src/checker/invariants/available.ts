@@ -1,0 +1,205 @@
+/**
+ * A healthy cluster serves its clients: it connects them and answers their requests in time, and after the heal it
+ * answers everything. A request may wait in a queue, so its deadline restarts with each answer to an earlier one.
+ */
+import {
+  allowsMissedMessages,
+  type Finding,
+  type MessageId,
+  type NodeId,
+  type Operation,
+  type Outcome,
+  type Property,
+  type RoomId,
+} from '../../contract/index.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+
+const checks = {
+  'answered-late': {
+    property: 'liveness',
+    kind: 'late',
+    rule: 'while nothing fails, a broadcast gets an outcome in time',
+  },
+  unknown: { property: 'liveness', kind: 'stuck', rule: 'while nothing fails, no outcome is unknown' },
+  unanswered: {
+    property: 'liveness',
+    kind: 'stuck',
+    rule: 'after the heal, every broadcast, join and leave of a running client is answered',
+  },
+  'connected-late': {
+    property: 'bounded-latency',
+    kind: 'late',
+    rule: 'while nothing fails, a client that wants to be connected gets connected in time',
+  },
+  unconnected: { property: 'bounded-latency', kind: 'stuck', rule: 'after the heal, every client is connected' },
+} as const;
+
+interface Request {
+  readonly kind: 'broadcast' | 'join' | 'leave';
+  readonly client: NodeId;
+  readonly room: RoomId;
+  readonly atUs: number;
+}
+
+class Available implements Property {
+  readonly #context: InvariantContext<keyof typeof checks>;
+  readonly #reportsConnections: boolean;
+  /** The requests without an answer, oldest first. */
+  readonly #open = new Map<MessageId, Request>();
+  /** Answers that open requests may have waited for. Sorted by `requestedUs`, and also by `atUs`. */
+  readonly #answers: { readonly requestedUs: number; readonly atUs: number }[] = [];
+
+  constructor(context: InvariantContext<keyof typeof checks>) {
+    this.#context = context;
+    this.#reportsConnections = context.observes.has('connected') && context.observes.has('disconnected');
+  }
+
+  requested(client: NodeId, operation: Operation): void {
+    const { observes, guarantees, nowUs } = this.#context;
+    if (operation.kind === 'disconnect') this.#beforeFaultOf(client);
+    if (operation.kind !== 'broadcast' && operation.kind !== 'join' && operation.kind !== 'leave') return;
+    const { kind, room } = operation;
+    const needsAnswer =
+      kind === 'broadcast'
+        ? !allowsMissedMessages(guarantees)
+        : observes.has(kind === 'join' ? 'memberJoined' : 'memberLeft') &&
+          (kind === 'join' || this.#willBeMember(client, room));
+    const id = operation.kind === 'broadcast' ? operation.message.id : operation.request;
+    if (needsAnswer) this.#open.set(id, { kind, client, room, atUs: nowUs() });
+  }
+
+  outcome(client: NodeId, room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    const request = this.#answer(messageId, { kind: 'broadcast', client, room });
+    if (request === undefined || outcome !== 'unknown' || this.#healthySinceUs(client) > request.atUs) return;
+    const description = `${this.#context.nameOf(client)} does not know the outcome of ${messageId}, although nothing failed since its request`;
+    this.#context.report('unknown', { description, nodes: [client], room, messageId });
+  }
+
+  memberJoined(_node: NodeId, room: RoomId, client: NodeId, request: MessageId): void {
+    this.#answer(request, { kind: 'join', client, room });
+  }
+
+  memberLeft(_node: NodeId, room: RoomId, client: NodeId, request: MessageId): void {
+    this.#answer(request, { kind: 'leave', client, room });
+  }
+
+  connected(client: NodeId): void {
+    this.#checkConnecting(client);
+  }
+
+  /** The requests of a client end with its process. */
+  crashed(node: NodeId): void {
+    this.#beforeFaultOf(node);
+    for (const [id, { client }] of this.#open) if (client === node) this.#open.delete(id);
+  }
+
+  paused(): void {
+    this.#checkOpen();
+  }
+
+  degraded(): void {
+    this.#checkOpen();
+  }
+
+  outageStarted(): void {
+    this.#checkOpen();
+  }
+
+  pending(): string | undefined {
+    for (const [, { description }] of this.#obligations()) return description;
+    return undefined;
+  }
+
+  onDeadline(): void {
+    for (const [check, finding] of this.#obligations()) this.#context.report(check, finding);
+  }
+
+  *#obligations(): Iterable<readonly [keyof typeof checks, Finding]> {
+    const { cluster, nameOf } = this.#context;
+    // No invariant requires that an operator's command creates a room. A closed room must still refuse messages.
+    const isServed = (room: RoomId) =>
+      cluster.log(room).exists && !cluster.log(room).isClosed && !cluster.mayHaveForgotten;
+    for (const [messageId, { kind, client, room }] of this.#open) {
+      if (kind !== 'broadcast' && !isServed(room)) continue;
+      const description =
+        kind === 'broadcast'
+          ? `${messageId} has no outcome`
+          : `${nameOf(client)}'s ${kind} ${messageId} in ${room} took no effect`;
+      yield ['unanswered', { description, nodes: [client], room, messageId }];
+    }
+    for (const client of this.#reportsConnections ? cluster.health.sessions.waiting : []) {
+      yield ['unconnected', { description: `${nameOf(client)} is not connected`, nodes: [client] }];
+    }
+  }
+
+  /** A protocol need not report the leave of a client that is no member once its earlier requests have taken effect. */
+  #willBeMember(client: NodeId, room: RoomId): boolean {
+    const latest = [...this.#open.values()].findLast(
+      (each) => each.kind !== 'broadcast' && each.client === client && each.room === room,
+    );
+    if (latest !== undefined) return latest.kind === 'join';
+    const receiver = this.#context.messages.rooms.get(room)?.receiverOf.get(client);
+    return receiver !== undefined && receiver.state !== 'left';
+  }
+
+  /** Returns the request, if the answer fits an open one. */
+  #answer(id: MessageId, { kind, client, room }: Omit<Request, 'atUs'>): Request | undefined {
+    const { nowUs, deadlines } = this.#context;
+    const request = this.#open.get(id);
+    if (request?.kind !== kind || request.client !== client || request.room !== room) return undefined;
+    // The answer restarts the deadlines of later requests. They can be overdue only if this one is old enough.
+    if (nowUs() - request.atUs > deadlines.responseUs) this.#checkOpen();
+    this.#open.delete(id);
+    const answers = this.#answers;
+    while ((answers.at(-1)?.requestedUs ?? -1) >= request.atUs) answers.pop();
+    if (this.#open.size === 0) answers.length = 0;
+    else answers.push({ requestedUs: request.atUs, atUs: nowUs() });
+    return request;
+  }
+
+  /** A fault restarts the deadlines, so those that have passed are reported first. */
+  #beforeFaultOf(node: NodeId): void {
+    this.#checkOpen();
+    this.#checkConnecting(node);
+  }
+
+  #checkOpen(): void {
+    const { cluster, deadlines, nowUs, nameOf, report } = this.#context;
+    for (const [messageId, { kind, client, room, atUs }] of this.#open) {
+      const answeredUs = this.#answers.findLast(({ requestedUs }) => requestedUs <= atUs)?.atUs ?? 0;
+      // This time never decreases from one request to the next.
+      const queuedUs = Math.max(atUs, answeredUs);
+      if (nowUs() - queuedUs <= deadlines.responseUs) return;
+      const waitedUs = nowUs() - Math.max(queuedUs, cluster.log(room).progressedUs, this.#healthySinceUs(client));
+      if (kind !== 'broadcast' || waitedUs <= deadlines.responseUs) continue;
+      const description = `${nameOf(client)} waited ${formatMs(waitedUs)} for the outcome of ${messageId}, although nothing failed; the limit is ${formatMs(deadlines.responseUs)} (deadlines.response)`;
+      report('answered-late', { description, nodes: [client], room, messageId });
+    }
+  }
+
+  #checkConnecting(client: NodeId): void {
+    const { cluster, deadlines, nowUs, nameOf, report } = this.#context;
+    const { connectivity, sessions } = cluster.health;
+    if (!this.#reportsConnections || !sessions.waiting.has(client)) return;
+    const waitedUs = nowUs() - Math.max(sessions.waitingSinceUs(client), connectivity.healthySinceUs(client));
+    if (waitedUs <= deadlines.deliveryUs) return;
+    const description = `${nameOf(client)} waited ${formatMs(waitedUs)} to be connected, although nothing failed; the limit is ${formatMs(deadlines.deliveryUs)} (deadlines.delivery)`;
+    report('connected-late', { description, nodes: [client] });
+  }
+
+  /** Since when nothing fails that this client depends on, while its user wants it to be connected. */
+  #healthySinceUs(client: NodeId): number {
+    const { connectivity, sessions } = this.#context.cluster.health;
+    return Math.max(connectivity.healthySinceUs(client), sessions.wantsConnectionSinceUs(client));
+  }
+}
+
+function formatMs(us: number): string {
+  return `${Math.floor(us / 1000)} ms`;
+}
+
+export const available: Invariant<keyof typeof checks> = {
+  checks,
+  needs: [['connected-late', 'whether clients get connected in time', 'connected']],
+  create: (context) => new Available(context),
+};

@@ -1,0 +1,102 @@
+/**
+ * Clients move through a room's log without holes and never backwards, also across restarts and from one read to the
+ * next. The message checker cannot see this: it knows no cursors or heads, and owes a client each message only once.
+ * Needs consecutive positions.
+ */
+import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
+import { formatPosition } from '../cluster/room-log.ts';
+import { receiverOf } from '../messages/memberships.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+
+const checks = {
+  'replay-gap': {
+    property: 'ordered',
+    kind: 'not-delivered',
+    rule: 'after a restart, a client without a disk delivers all messages again that retention keeps',
+    isSymptom: true,
+  },
+  'before-cursor': {
+    property: 'exactly-once',
+    kind: 'duplicated',
+    rule: 'a client with a disk delivers nothing up to the position at which it resumed',
+    isSymptom: true,
+  },
+  'head-decreased': {
+    property: 'no-stale-reads',
+    kind: 'not-delivered',
+    rule: 'the head of a read is not below that of a read that returned before it began',
+    isSymptom: true,
+  },
+} as const;
+
+class Cursors implements Property {
+  readonly #context: InvariantContext<keyof typeof checks>;
+  /** For each restarted client, by room, the position at which it has resumed since. */
+  readonly #cursors = new Map<NodeId, Map<RoomId, number>>();
+  /** By room, the highest head that a read has returned. */
+  readonly #heads = new Map<RoomId, number>();
+  readonly #reads = new Map<number, { readonly room: RoomId; readonly minHead: number }>();
+
+  constructor(context: InvariantContext<keyof typeof checks>) {
+    this.#context = context;
+  }
+
+  booted(node: NodeId, incarnation: number): void {
+    if (incarnation > 1) this.#cursors.set(node, new Map());
+  }
+
+  resumed(node: NodeId, room: RoomId, cursor: number): void {
+    this.#cursors.get(node)?.set(room, cursor);
+  }
+
+  delivered(node: NodeId, room: RoomId, position: number, { id }: Message): void {
+    const cursors = this.#cursors.get(node);
+    if (cursors === undefined) return;
+    const { cluster, guarantees, nameOf, report } = this.#context;
+    if (cluster.mayHaveForgotten) return;
+    const cursor = cursors.get(room);
+    const skipped = cursor === undefined ? this.#skippedInReplay(node, room, position) : undefined;
+    if (skipped === undefined && (position > (cursor ?? 0) || guarantees.delivery === 'at-least-once')) return;
+    const got = `${nameOf(node)} restarted and got ${id} (${formatPosition(cluster.log(room), position)})`;
+    const finding = { nodes: [node], room, position, messageId: skipped ?? id };
+    if (skipped !== undefined) report('replay-gap', { ...finding, description: `${got}, but skipped ${skipped}` });
+    else report('before-cursor', { ...finding, description: `${got}, but had resumed after #${cursor ?? 0}` });
+  }
+
+  requested(node: NodeId, operation: Operation): void {
+    if (operation.kind === 'read') this.readStarted(node, operation.read, operation.room);
+  }
+
+  readStarted(_node: NodeId, read: number, room: RoomId): void {
+    this.#reads.set(read, { room, minHead: this.#heads.get(room) ?? 0 });
+  }
+
+  readReturned(node: NodeId, read: number, _from: number, _items: readonly Message[], head: number): void {
+    const { cluster, nameOf, report } = this.#context;
+    const request = this.#reads.get(read);
+    if (request === undefined) return;
+    const { room, minHead } = request;
+    const log = cluster.log(room);
+    this.#heads.set(room, Math.max(head, this.#heads.get(room) ?? 0));
+    if (head >= minHead || log.isClosed || cluster.mayHaveForgotten) return;
+    const description = `a read of ${nameOf(node)} ends at ${formatPosition(log, head)}, but an earlier one ended at #${minHead}`;
+    report('head-decreased', { description, nodes: [node], room, position: minHead });
+  }
+
+  /** The message before this position, if the client got it only before its restart, and in the same membership. */
+  #skippedInReplay(node: NodeId, room: RoomId, position: number): MessageId | undefined {
+    const { cluster, messages } = this.#context;
+    const log = cluster.log(room);
+    const [previous, current] = [position - 1, position].map((at) => messages.messages.get(log.messageAt(at) ?? ''));
+    if (previous === undefined || current === undefined || position <= cluster.oldestRetained(log)) return undefined;
+    const receiver = receiverOf(node, current);
+    if (receiver?.incarnation === undefined || !receiver.deliveries.has(previous)) return undefined;
+    return receiver.incarnation.deliveries.has(previous) ? undefined : previous.id;
+  }
+}
+
+export const cursors: Invariant<keyof typeof checks> = {
+  checks,
+  needs: [],
+  create: (context) => (context.hasConsecutivePositions ? new Cursors(context) : {}),
+};

@@ -1,0 +1,158 @@
+/**
+ * All replicas apply one log, without gaps (Raft, figure 3: State Machine Safety), and clients see the positions of
+ * that log. Needs consecutive positions.
+ */
+import { messageIdOf } from '../../contract/bytes/index.ts';
+import type { Finding, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
+import { formatPosition, type RoomLog } from '../cluster/room-log.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+
+const checks = {
+  overwritten: {
+    property: 'persisted',
+    kind: 'lost',
+    rule: 'no replica applies another message at a position that is taken',
+  },
+  'twice-in-log': { property: 'exactly-once', kind: 'duplicated', rule: 'a message has one position in its room' },
+  'applied-gap': {
+    property: 'ordered',
+    kind: 'out-of-order',
+    rule: 'between two restarts, a replica applies consecutive positions, from 1 or from the position it restored',
+  },
+  'restored-unapplied': {
+    property: 'ordered',
+    kind: 'unexpected',
+    rule: 'a replica only restores positions that some replica has applied',
+  },
+  misplaced: {
+    property: 'ordered',
+    kind: 'unexpected',
+    rule: 'deliveries and reads give each message the position that it has in the log',
+    isSymptom: true,
+  },
+  unapplied: {
+    property: 'all-or-nothing',
+    kind: 'stuck',
+    rule: 'a confirmed message is applied, and every voter applies or restores the messages that clients have got',
+  },
+} as const;
+
+class OneLog implements Property {
+  readonly #context: InvariantContext<keyof typeof checks>;
+  readonly #reportsApplied: boolean;
+  readonly #roomOfRead = new Map<number, RoomId>();
+  #isSettled = false;
+
+  constructor(context: InvariantContext<keyof typeof checks>) {
+    this.#context = context;
+    this.#reportsApplied = context.observes.has('applied');
+  }
+
+  applied(node: NodeId, room: RoomId, position: number, message: Message): void {
+    const { cluster, guarantees, nameOf, report } = this.#context;
+    const log = cluster.log(room);
+    const known = log.messageAt(position);
+    const next = log.nextPositionOf(node);
+    if (known === message.id && position === next) return;
+    const messageId = messageIdOf(message.bytes);
+    const finding = { nodes: [node], room, position, messageId };
+    const where = formatPosition(log, position);
+    const earlier = log.positionOf(messageId);
+    if (known === undefined) {
+      const description = `${messageId} is in ${room} twice, at #${earlier} and #${position}`;
+      if (earlier !== undefined && guarantees.delivery !== 'at-least-once')
+        report('twice-in-log', { ...finding, description });
+    } else if (known !== messageId && (!cluster.mayHaveForgotten || log.isInMemory(position))) {
+      const description = `${known} was committed at ${where}, and ${nameOf(node)} replaced it with ${messageId}`;
+      report('overwritten', { ...finding, description, messageId: known, related: messageId });
+    }
+    if (position === next) return;
+    report('applied-gap', {
+      ...finding,
+      description: `${nameOf(node)} applied ${messageId} as ${where}, but #${next} was next`,
+    });
+  }
+
+  restored(node: NodeId, room: RoomId, position: number): void {
+    const { cluster, nameOf, report } = this.#context;
+    const { length, hasForgotten } = cluster.log(room);
+    if (position <= length || !this.#reportsApplied || hasForgotten) return;
+    const description = `${nameOf(node)} restored ${room} up to #${position}, but only ${length} were applied`;
+    report('restored-unapplied', { description, nodes: [node], room, position });
+  }
+
+  delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
+    const log = this.#context.cluster.log(room);
+    if (log.messageAt(position) !== message.id) this.#checkPosition(node, log, position, message);
+  }
+
+  requested(_node: NodeId, operation: Operation): void {
+    if (operation.kind === 'read') this.#roomOfRead.set(operation.read, operation.room);
+  }
+
+  readReturned(node: NodeId, read: number, from: number, items: readonly Message[], head: number): void {
+    const { cluster, nameOf, report } = this.#context;
+    const room = this.#roomOfRead.get(read);
+    if (room === undefined) return;
+    const log = cluster.log(room);
+    for (const [index, item] of items.entries()) this.delivered(node, room, from + index, item);
+    // Until the run has settled, the head may count messages that are committed and not applied yet.
+    if (head <= log.length || !this.#isSettled || !this.#reportsApplied || log.hasForgotten) return;
+    const description = `a read of ${nameOf(node)} ends at ${formatPosition(log, head)}, but only ${log.length} were applied`;
+    report('misplaced', { description, nodes: [node], room, position: head });
+  }
+
+  settled(): void {
+    this.#isSettled = true;
+  }
+
+  pending(): string | undefined {
+    for (const { description } of this.#unapplied()) return description;
+    return undefined;
+  }
+
+  onDeadline(): void {
+    for (const finding of this.#unapplied()) this.#context.report('unapplied', finding);
+  }
+
+  #checkPosition(node: NodeId, log: RoomLog, position: number, { bytes }: Message): void {
+    const { cluster, guarantees, nameOf, report } = this.#context;
+    const messageId = messageIdOf(bytes);
+    const known = log.messageAt(position);
+    if (known === messageId || cluster.mayHaveForgotten) return;
+    // Without `applied`, the first delivery decides a position. Only a total order makes it bind other clients.
+    const isDecided =
+      known !== undefined || (log.positionOf(messageId) !== undefined && guarantees.delivery !== 'at-least-once');
+    if (!this.#reportsApplied && (!isDecided || guarantees.order !== 'total')) return;
+    const got = `${nameOf(node)} got ${messageId} as ${formatPosition(log, position)}`;
+    const description = `${got}, but the log has ${known ?? 'nothing'} there`;
+    report('misplaced', { description, nodes: [node], room: log.name, position, messageId });
+  }
+
+  *#unapplied(): Iterable<Finding> {
+    const { cluster, messages, nameOf } = this.#context;
+    if (!this.#reportsApplied || cluster.mayHaveForgotten) return;
+    for (const log of cluster.logs) {
+      // The message checker misses the loss of a message that is owed to no member.
+      for (const { id, outcome, sender } of messages.rooms.get(log.name)?.messages ?? []) {
+        if (outcome !== 'accepted' || log.positionOf(id) !== undefined) continue;
+        const description = `${id} was confirmed to ${nameOf(sender!)}, but no replica has applied it`;
+        yield { description, nodes: [sender!], room: log.name, messageId: id };
+      }
+      const newest = messages.rooms.get(log.name)?.applied.findLast(({ firstReceiver }) => firstReceiver !== undefined);
+      const position = newest && log.positionOf(newest.id);
+      if (newest === undefined || position === undefined || log.isClosed) continue;
+      for (const node of cluster.voters.of(log)) {
+        if (cluster.isRetired(node) || (log.replicas.get(node)?.highestPosition ?? 0) >= position) continue;
+        const description = `${nameOf(node)} has not applied ${newest.id} (${formatPosition(log, position)}), which was delivered`;
+        yield { description, nodes: [node], room: log.name, position, messageId: newest.id };
+      }
+    }
+  }
+}
+
+export const oneLog: Invariant<keyof typeof checks> = {
+  checks,
+  needs: [['overwritten', 'whether all replicas apply the same log', 'applied']],
+  create: (context) => (context.hasConsecutivePositions ? new OneLog(context) : {}),
+};

@@ -1,0 +1,75 @@
+/** The checks of what clients see. Each is a part of one guarantee, and gives one kind of finding. */
+import type { FindingKind } from '../../contract/index.ts';
+
+export interface Check {
+  readonly property: string;
+  readonly kind?: FindingKind;
+  /** What must be true, for `tutti list properties`. */
+  readonly rule: string;
+}
+
+export const messageChecks = {
+  'total-order': {
+    property: 'ordered',
+    kind: 'out-of-order',
+    rule: 'one order of all messages agrees with the first deliveries of every client',
+  },
+  'sender-order': {
+    property: 'ordered',
+    kind: 'out-of-order',
+    rule: 'messages of one sender keep the order in which it sent them, until it restarts',
+  },
+  'real-time': {
+    property: 'ordered',
+    kind: 'out-of-order',
+    rule: 'a message follows all that were confirmed or delivered before it was sent',
+  },
+  'delivered-twice': {
+    property: 'exactly-once',
+    kind: 'duplicated',
+    rule: 'a client gets a message once, over all reconnects; a client with a disk also over its restarts',
+  },
+  'never-broadcast': {
+    property: 'exactly-once',
+    kind: 'unexpected',
+    rule: 'only messages that were sent in a room are applied or delivered there',
+  },
+  'bytes-changed': {
+    property: 'exactly-once',
+    kind: 'altered',
+    rule: 'messages are applied and delivered with the content that was sent',
+  },
+  validity: {
+    property: 'all-or-nothing',
+    kind: 'lost',
+    rule: 'a message that is confirmed, or that no fault can have hit, is delivered',
+  },
+  undelivered: {
+    property: 'all-or-nothing',
+    kind: 'not-delivered',
+    rule: 'a message that exists reaches every client that it is owed to',
+  },
+  'delivered-to-non-member': { property: 'all-or-nothing', kind: 'unexpected', rule: 'only members get a message' },
+  'refused-yet-delivered': {
+    property: 'all-or-nothing',
+    kind: 'unexpected',
+    rule: 'a refused message is never applied or delivered',
+  },
+  'accepted-and-refused': {
+    property: 'all-or-nothing',
+    kind: 'unexpected',
+    rule: 'confirmed stays confirmed, and refused stays refused',
+  },
+  'accepted-lost': {
+    property: 'persisted',
+    kind: 'lost',
+    rule: 'a message that was confirmed or delivered survives every crash, and the final read returns it',
+  },
+  stale: {
+    property: 'no-stale-reads',
+    kind: 'not-delivered',
+    rule: 'a read lacks no message that was confirmed or delivered before it began',
+  },
+  late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
+  unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns what has become of its message' },
+} as const satisfies Record<string, Check>;

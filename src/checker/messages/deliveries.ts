@@ -1,0 +1,142 @@
+/**
+ * The messages that one client got, each with the event of its delivery. A room may have 100,000 members that get every
+ * message, mostly in one order. So deliveries ahead of a cursor in that order are stored as runs, and only the others
+ * one by one. Nothing is lost by this: the answers are those of a `Map`.
+ */
+
+export interface Ordered {
+  /** Its index in the common order; -1 if it has none yet. */
+  readonly orderIndex: number;
+}
+
+/** A run is consecutive messages in consecutive events: the index of its first message, its length, its first event. */
+const runFields = 3;
+
+const maxSlabFields = 1 << 16;
+
+/** The common order, and memory for runs. Arrays in V8's heap would add 150 MB to the peak of a room of 100,000. */
+export class RunStore<Message> {
+  readonly order: readonly Message[];
+  slab = new Int32Array(0);
+  #usedFields = 0;
+
+  constructor(order: readonly Message[]) {
+    this.order = order;
+  }
+
+  /** Returns an offset in `slab`, which may be a new one. */
+  allocate(fields: number): number {
+    if (this.#usedFields + fields > this.slab.length) {
+      this.slab = new Int32Array(Math.max(4 * fields, Math.min(2 * this.slab.length, maxSlabFields)));
+      this.#usedFields = 0;
+    }
+    this.#usedFields += fields;
+    return this.#usedFields - fields;
+  }
+}
+
+const noRuns = new Int32Array(0);
+
+export class Deliveries<Message extends Ordered> {
+  size = 0;
+  /** The highest `orderIndex` of a delivered message; -1 without one. */
+  cursor = -1;
+  readonly #store: RunStore<Message> | undefined;
+  /** The runs lie in `#slab` from `#start` to `#end`. Invariant: ascending by index and by event. */
+  #slab = noRuns;
+  #start = 0;
+  #end = 0;
+  #capacity = 0;
+  #others: Map<Message, number> | undefined;
+
+  /** Without a store, nothing is compressed. */
+  constructor(store?: RunStore<Message>) {
+    this.#store = store;
+  }
+
+  /** Equal for clients that got the same part of the common order, in that order and without a hole. Else undefined. */
+  get range(): string | undefined {
+    if (this.#store === undefined || this.#others !== undefined) return undefined;
+    const first = this.#slab[this.#start] ?? 0;
+    return this.cursor - first + 1 === this.size ? `${first} ${this.size}` : undefined;
+  }
+
+  /** Whether the message is known to follow all delivered ones in the common order. */
+  isAhead({ orderIndex }: Message): boolean {
+    return this.#store !== undefined && orderIndex > this.cursor;
+  }
+
+  has(message: Message): boolean {
+    return !this.isAhead(message) && this.get(message) !== undefined;
+  }
+
+  get(message: Message): number | undefined {
+    return this.#others?.get(message) ?? this.#findInRuns(message.orderIndex);
+  }
+
+  /** The message must be new, and `at` an integer that is not below that of an earlier call. */
+  add(message: Message, at: number): void {
+    const { orderIndex } = message;
+    this.size++;
+    if (this.isAhead(message)) this.#addToRuns(orderIndex, at);
+    else {
+      this.#others ??= new Map();
+      this.#others.set(message, at);
+    }
+    if (orderIndex > this.cursor) this.cursor = orderIndex;
+  }
+
+  /** In order of delivery. */
+  entries(): readonly (readonly [message: Message, at: number])[] {
+    const slab = this.#slab;
+    const entries: (readonly [Message, number])[] = [];
+    for (let run = this.#start; run < this.#end; run += runFields) {
+      for (let nth = 0; nth < slab[run + 1]!; nth++) {
+        entries.push([this.#store!.order[slab[run]! + nth]!, slab[run + 2]! + nth]);
+      }
+    }
+    return this.#others === undefined ? entries : [...entries, ...this.#others].sort(([, a], [, b]) => a - b);
+  }
+
+  /** In order of delivery. */
+  messages(): readonly Message[] {
+    return this.entries().map(([message]) => message);
+  }
+
+  #addToRuns(index: number, at: number): void {
+    const last = this.#end - runFields;
+    if (last >= this.#start && index === this.cursor + 1 && at === this.#slab[last + 2]! + this.#slab[last + 1]!) {
+      this.#slab[last + 1]!++;
+      return;
+    }
+    if (this.#end - this.#start === this.#capacity) this.#grow();
+    this.#slab[this.#end++] = index;
+    this.#slab[this.#end++] = 1;
+    this.#slab[this.#end++] = at;
+  }
+
+  #grow(): void {
+    const store = this.#store!;
+    const runs = this.#slab.subarray(this.#start, this.#end);
+    this.#capacity = Math.max(4 * runFields, 2 * this.#capacity);
+    this.#start = store.allocate(this.#capacity);
+    this.#end = this.#start + runs.length;
+    this.#slab = store.slab;
+    this.#slab.set(runs, this.#start);
+  }
+
+  #findInRuns(index: number): number | undefined {
+    const slab = this.#slab;
+    let low = 0;
+    let high = (this.#end - this.#start) / runFields - 1;
+    if (high < 0) return undefined;
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (slab[this.#start + middle * runFields]! <= index) low = middle;
+      else high = middle - 1;
+    }
+    const run = this.#start + low * runFields;
+    const offset = index - slab[run]!;
+    return offset >= 0 && offset < slab[run + 1]! ? slab[run + 2]! + offset : undefined;
+  }
+}

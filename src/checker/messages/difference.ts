@@ -1,0 +1,23 @@
+/** Shows how the content of a delivered message differs from the content that was sent. */
+import type { ContentDifference } from '../../contract/index.ts';
+
+const charactersBefore = 12;
+const charactersAfter = 12;
+
+export function firstDifference(sentText: string, gotText: string): ContentDifference {
+  const sent = [...sentText];
+  const got = [...gotText];
+  let offset = 0;
+  while (offset < sent.length && sent[offset] === got[offset]) offset++;
+  const start = Math.max(0, offset - charactersBefore);
+  const end = offset + charactersAfter;
+  const excerptOf = (characters: readonly string[]) =>
+    `${start > 0 ? '…' : ''}${characters.slice(start, end).join('')}${end < characters.length ? '…' : ''}`;
+  return { offset, sentLength: sent.length, gotLength: got.length, sent: excerptOf(sent), got: excerptOf(got) };
+}
+
+/** `"…forte" instead of "…forte " (36 characters instead of 37, the first 36 equal)` */
+export function describeDifference({ offset, sentLength, gotLength, sent, got }: ContentDifference): string {
+  const lengths = `${gotLength} characters, and ${sentLength} were sent`;
+  return `${JSON.stringify(got)} instead of ${JSON.stringify(sent)} (${lengths}; the first ${offset} are equal)`;
+}

@@ -1,0 +1,76 @@
+/** Follows the memberships and subscriptions of clients through joins, leaves and restarts. Nothing is checked here. */
+import type { NodeId } from '../../contract/index.ts';
+import type { EventOf, Moment } from './events.ts';
+import { type MessageCheckerOptions, type MessageRecord, never, Receiver, type Room, Sequence } from './records.ts';
+
+type MemberEvent = EventOf<
+  'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
+>;
+
+export function changeMembership(room: Room, event: MemberEvent, options: MessageCheckerOptions): void {
+  const { type, node, at, atUs } = event;
+  const current = room.receiverOf.get(node);
+  if (type === 'joined' || type === 'joining') {
+    const receiver = new Receiver(node, room.newDeliveries());
+    receiver.previous = current;
+    if (type === 'joined') receiver.joinedAt = at;
+    // An earlier leave may still be on its way.
+    else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;
+    if (current !== undefined) leave(current, 'left', event);
+    room.receivers.push(receiver);
+    room.receiverOf.set(node, receiver);
+    return;
+  }
+  if (current === undefined) return;
+  if (type === 'subscribed') subscribe(current, event, options);
+  else if (type === 'unsubscribed') endSubscription(current, event);
+  else if (type === 'resumed') resume(current);
+  else leave(current, type, event);
+}
+
+export function restartClient(room: Room, event: EventOf<'restarted'>, { guarantees }: MessageCheckerOptions): void {
+  room.lastSent.delete(event.node);
+  for (let receiver = room.receiverOf.get(event.node); receiver !== undefined; receiver = receiver.previous) {
+    receiver.hasDeliveredSinceBoot = false;
+    if (guarantees.to !== 'subscribed') endSubscription(receiver, event);
+    if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node, room.newDeliveries());
+  }
+}
+
+/** The membership in which the client may get the message; undefined if there is none. */
+export function receiverOf(node: NodeId, message: MessageRecord): Receiver | undefined {
+  let receiver = message.room.receiverOf.get(node);
+  if (receiver?.isPlacedByLog(message) !== true) return receiver?.state === 'left' ? undefined : receiver;
+  while (receiver !== undefined && message.lastAppliedAt < receiver.joinedAt) receiver = receiver.previous;
+  return receiver !== undefined && message.appliedAt < receiver.leftAt ? receiver : undefined;
+}
+
+function subscribe(receiver: Receiver, moment: Moment, { guarantees }: MessageCheckerOptions): void {
+  const { at, atUs } = moment;
+  // A durable subscription that is confirmed again, as after a reconnect, goes on.
+  if (guarantees.to === 'subscribed' && receiver.subscriptions.at(-1)?.endAt === never) return;
+  endSubscription(receiver, moment);
+  receiver.subscriptions = [...receiver.subscriptions, { startAt: at, startUs: atUs, endAt: never, endUs: undefined }];
+  receiver.joinedAt = Math.min(receiver.joinedAt, at);
+}
+
+function endSubscription({ subscriptions }: Receiver, { at, atUs }: Moment): void {
+  const open = subscriptions.at(-1);
+  if (open?.endAt !== never) return;
+  open.endAt = at;
+  open.endUs = atUs;
+}
+
+function resume(latest: Receiver): void {
+  for (let receiver: Receiver | undefined = latest; receiver !== undefined; receiver = receiver.previous) {
+    if (!receiver.hasDeliveredSinceBoot) receiver.incarnation = undefined;
+  }
+}
+
+function leave(receiver: Receiver, state: 'stuck' | 'leaving' | 'left', moment: Moment): void {
+  endSubscription(receiver, moment);
+  if (receiver.state === 'left') return;
+  receiver.state = state;
+  receiver.leavingAt = Math.min(receiver.leavingAt, moment.at);
+  if (state === 'left') receiver.leftAt = moment.at;
+}

@@ -1,0 +1,33 @@
+/** Numbers the events of a run's history, and remembers the simulator's event and time of each. */
+import { doubles, integers } from './column.ts';
+
+export class Moments {
+  /** The number of the next history event. */
+  nextAt = 0;
+  /** One row for all history events with the same event and time of the simulator. */
+  #rowCount = 0;
+  readonly #firstAts = integers();
+  readonly #events = integers();
+  readonly #timesUs = doubles();
+  #latestEvent = -1;
+  #latestUs = -1;
+
+  /** Returns the number of the new history event. */
+  add(event: number, atUs: number): number {
+    if (event !== this.#latestEvent || atUs !== this.#latestUs) {
+      this.#latestEvent = event;
+      this.#latestUs = atUs;
+      this.#firstAts.set(this.#rowCount, this.nextAt);
+      this.#events.set(this.#rowCount, event);
+      this.#timesUs.set(this.#rowCount++, atUs);
+    }
+    return this.nextAt++;
+  }
+
+  /** Searches backwards: it is only called for the few findings of a run. */
+  of(at: number): { readonly event: number; readonly atUs: number } {
+    let row = this.#rowCount - 1;
+    while (this.#firstAts.get(row) > at) row--;
+    return { event: this.#events.get(row), atUs: this.#timesUs.get(row) };
+  }
+}

@@ -1,0 +1,433 @@
+/**
+ * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
+ * Where a protocol reports positions, the room's log turns them into messages.
+ */
+import type {
+  LinkOutage,
+  Message,
+  MessageId,
+  NodeId,
+  Operation,
+  Outcome,
+  Property,
+  RoomId,
+} from '../contract/index.ts';
+import type { Cluster } from './cluster/cluster.ts';
+import type { RoomLog } from './cluster/room-log.ts';
+import type { FaultScope, HistoryEvent, HistoryFact, MessageCopy, MessageFinding } from './messages/events.ts';
+import { MessageChecker } from './messages/message-checker.ts';
+import type { Read } from './messages/reads.ts';
+import type { MessageCheckerOptions } from './messages/records.ts';
+import { Moments } from './moments.ts';
+import type { RunFacts } from './run-facts.ts';
+import { SentBytes } from './sent-bytes.ts';
+
+export interface RunHistoryOptions
+  extends Pick<MessageCheckerOptions, 'recoveryLimitUs' | 'isBeyondBudget' | 'onLatency' | 'isCompressed'> {
+  readonly facts: RunFacts;
+  readonly cluster: Cluster | undefined;
+  /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */
+  readonly hasLatencyLimit: boolean;
+  /** Gets each event of the message checker, which keeps none. */
+  readonly onEvent?: ((event: HistoryEvent) => void) | undefined;
+}
+
+/** Faults without a duration that the simulator only counts, by the names of their counters. */
+const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
+  ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
+  ...['clock-step', 'clock-rate', 'failed-read', 'refused-write', 'rot', 'signal'].map(
+    (name) => [name, 'server'] as const,
+  ),
+]);
+
+/** After a fault without a duration, further ones of the same scope are not recorded for this long. */
+const instantFaultUs = 100_000;
+
+/** A requested join or leave that no replica has reported yet. */
+interface MembershipRequest {
+  readonly node: NodeId;
+  readonly room: RoomId;
+  /** The client has requested to leave since. */
+  isRevoked: boolean;
+}
+
+export class RunHistory implements Property {
+  readonly checker: MessageChecker;
+  readonly moments = new Moments();
+  /** By room, the pages that the final read has returned, once they are complete. */
+  readonly finalReads = new Map<RoomId, Read>();
+  /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
+  readonly reportsConnections: boolean;
+  readonly #facts: RunFacts;
+  readonly #cluster: Cluster | undefined;
+  readonly #onEvent: RunHistoryOptions['onEvent'];
+  /** Whether replicas report messages, joins and leaves in one log, which makes memberships exact. */
+  readonly #hasMembershipLog: boolean;
+  readonly #bytes = new SentBytes();
+  #pending: { readonly length: number; readonly finding: MessageFinding | undefined } | undefined;
+  /** By message, the latest position at which it was applied. */
+  readonly #positions = new Map<MessageId, number>();
+  readonly #membershipRequests = new Map<MessageId, MembershipRequest>();
+  readonly #durableClients = new Set<NodeId>();
+  /** `at` is that of the first event after the power loss. */
+  readonly #powerLosses: { readonly node: NodeId; readonly at: number }[] = [];
+  readonly #paused = new Set<NodeId>();
+  readonly #disconnected = new Set<NodeId>();
+  readonly #instantFaultsUs = new Map<FaultScope, number>();
+  readonly #reads = new Map<
+    number,
+    { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedAt: number }
+  >();
+  readonly #finalPages = new Map<RoomId, Read>();
+  #isSettled = false;
+
+  constructor({ facts, cluster, hasLatencyLimit, onEvent, ...options }: RunHistoryOptions) {
+    const { nodes, rooms, deadlines, guarantees, observes } = facts;
+    this.#facts = facts;
+    this.#cluster = cluster;
+    this.#onEvent = onEvent;
+    this.#hasMembershipLog = observes.has('applied') && observes.has('memberJoined');
+    this.reportsConnections = cluster !== undefined && observes.has('connected') && observes.has('disconnected');
+    this.checker = new MessageChecker({
+      ...options,
+      guarantees,
+      checksLatency: hasLatencyLimit || this.reportsConnections,
+      reachableSinceUs: this.reportsConnections ? (node, room) => cluster!.reachableSinceUs(node, room) : undefined,
+      latencyLimitUs: deadlines.deliveryUs,
+      listsAllFaults: true,
+      lostPower: (node, { startAt, endAt }) =>
+        this.#powerLosses.some((loss) => loss.node === node && startAt < loss.at && loss.at <= endAt),
+      nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
+    });
+    const clients = nodes.filter((node) => node?.role === 'client');
+    for (const { name: room, members } of rooms) {
+      for (const number of members) {
+        const node = clients[number - 1]?.id;
+        if (node !== undefined) this.#record({ type: 'joined', node, room, at: this.#nextAt(), atUs: 0 });
+      }
+    }
+  }
+
+  add(fact: HistoryFact): void {
+    this.#record({ ...fact, at: this.#nextAt(), atUs: this.#facts.nowUs() });
+  }
+
+  /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
+  pendingFinding(): MessageFinding | undefined {
+    if (this.#pending?.length !== this.moments.nextAt)
+      this.#pending = { length: this.moments.nextAt, finding: this.checker.pending() };
+    return this.#pending.finding;
+  }
+
+  pending(): string | undefined {
+    return this.pendingFinding()?.description;
+  }
+
+  mutatedMessages(): readonly MessageId[] {
+    return this.#bytes.mutated();
+  }
+
+  closeRoom(room: RoomId): void {
+    for (const [id, request] of this.#membershipRequests)
+      if (request.room === room) this.#membershipRequests.delete(id);
+    for (const node of this.checker.rooms.get(room)?.receiverOf.keys() ?? []) {
+      this.add({ type: this.#facts.observes.has('applied') ? 'left' : 'leaving', node, room });
+    }
+  }
+
+  /** The simulator has counted a fault with this name. */
+  faultCounted(name: string): void {
+    const scope = instantFaults.get(name);
+    if (scope === undefined) return;
+    const nowUs = this.#facts.nowUs();
+    if (nowUs < (this.#instantFaultsUs.get(scope) ?? 0)) return;
+    this.#instantFaultsUs.set(scope, nowUs + instantFaultUs);
+    this.add({ type: 'fault', scope });
+    this.add({ type: 'recovered', scope });
+  }
+
+  requested(node: NodeId, operation: Operation): void {
+    switch (operation.kind) {
+      case 'broadcast':
+        this.add({
+          type: 'sent',
+          node,
+          room: operation.room,
+          isProbe: operation.isProbe,
+          ...this.#bytes.add(operation.message),
+        });
+        break;
+      case 'join':
+      case 'leave':
+        this.#requestMembership(node, operation);
+        break;
+      case 'read': {
+        const { read, room, limit } = operation;
+        this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedAt: this.moments.nextAt });
+        break;
+      }
+      case 'disconnect':
+        this.#beginFault(this.#disconnected, node);
+        break;
+      case 'connect':
+        this.#endFault(this.#disconnected, node);
+        break;
+    }
+  }
+
+  outcome(_node: NodeId, _room: RoomId, message: MessageId, outcome: Outcome): void {
+    this.add({ type: 'outcome', message, outcome });
+  }
+
+  /** Other replicas repeat the first one's report, which tells nothing new unless it has other content. */
+  applied(node: NodeId, room: RoomId, position: number, applied: Message): void {
+    const { message, content } = this.#bytes.identify(applied);
+    const record = this.checker.messages.get(message);
+    const isKnown =
+      this.#positions.get(message) === position && record?.content === content && record?.room.name === room;
+    if (isKnown && !this.#cluster?.mayHaveForgotten) return;
+    this.#positions.set(message, position);
+    this.add({ type: 'applied', node, room, message, content });
+  }
+
+  delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
+    const { message, content } = this.#bytes.identify(delivered);
+    const at = this.#nextAt();
+    // Not through `add`: spreading an object would double the cost of a delivery.
+    this.#record({
+      type: 'delivered',
+      node,
+      room,
+      message,
+      content,
+      position: position || undefined,
+      at,
+      atUs: this.#facts.nowUs(),
+    });
+  }
+
+  /** A client may crash between storing a message and reporting it. Its claim counts for the messages on its disk. */
+  resumed(node: NodeId, room: RoomId, cursor: number): void {
+    this.#durableClients.add(node);
+    this.add({ type: 'resumed', node, room });
+    const { disk } = this.#facts.nodes[node]!;
+    const deliveries = this.checker.rooms.get(room)?.receiverOf.get(node)?.deliveries;
+    for (const message of this.#logOf(room)?.messagesBetween(1, cursor).toReversed() ?? []) {
+      const record = this.checker.messages.get(message);
+      if (record !== undefined && deliveries?.has(record)) return;
+      if (disk === undefined || disk.slotOf(room, message) !== undefined) this.add({ type: 'exempt', node, message });
+    }
+  }
+
+  /** Counts only if retention may have removed the positions. */
+  truncated(node: NodeId, room: RoomId, from: number, to: number): void {
+    const log = this.#logOf(room);
+    if (log === undefined || to >= this.#cluster!.oldestRetained(log)) return;
+    for (const message of log.messagesBetween(from, to)) this.add({ type: 'exempt', node, message });
+  }
+
+  disconnected(node: NodeId): void {
+    if (!this.reportsConnections || !this.#cluster!.health.sessions.isConnected(node)) return;
+    this.add({ type: 'disconnected', node });
+  }
+
+  subscribed(node: NodeId, room: RoomId): void {
+    this.add({ type: 'subscribed', node, room });
+  }
+
+  unsubscribed(node: NodeId, room: RoomId): void {
+    this.add({ type: 'unsubscribed', node, room });
+  }
+
+  memberJoined(_replica: NodeId, room: RoomId, node: NodeId, id: MessageId): void {
+    const request = this.#takeRequest(id, node, room);
+    if (request === undefined) return;
+    if (!this.#hasMembershipLog) {
+      if (!request.isRevoked) this.subscribed(node, room);
+      return;
+    }
+    if (this.checker.rooms.get(room)?.receiverOf.get(node)?.state !== 'member')
+      this.add({ type: 'joined', node, room });
+    if (request.isRevoked) this.add({ type: 'leaving', node, room });
+  }
+
+  memberLeft(_replica: NodeId, room: RoomId, node: NodeId, id: MessageId): void {
+    if (this.#takeRequest(id, node, room) && this.#hasMembershipLog) this.add({ type: 'left', node, room });
+  }
+
+  readStarted(node: NodeId, read: number): void {
+    const request = this.#reads.get(read);
+    if (request?.node === node) request.startedAt = this.moments.nextAt;
+  }
+
+  readReturned(
+    node: NodeId,
+    read: number,
+    from: number,
+    messages: readonly Message[],
+    head: number,
+    oldest: number,
+  ): void {
+    const request = this.#reads.get(read);
+    if (request?.node !== node) return;
+    const { room, limit, startedAt } = request;
+    const log = this.#logOf(room);
+    const items = messages.map((message) => this.#bytes.identify(message));
+    const page = { type: 'read', node, room, startedAt, items } as const;
+    if (log?.isClosed) {
+      this.add({ ...page, extent: 'page' });
+      return;
+    }
+    const isLast = items.length === 0 || from + items.length > head;
+    // The final read ends with its last item, whatever its head says.
+    const end = request.isFinal && isLast ? Math.min(head, from + items.length - 1) : head;
+    const beyondHead = log && this.#beyondHead(log, end, items);
+    // Without a log, it is unknown which messages retention has removed.
+    if (!request.isFinal || (oldest > 1 && log === undefined)) {
+      this.add({
+        ...page,
+        beyondHead,
+        extent: isLast && items.length < limit && log === undefined ? 'newest' : 'page',
+      });
+      return;
+    }
+    const earlier = this.#finalPages.get(room);
+    // Pages overlap if positions have holes, or the oldest messages are gone.
+    const known = new Set(earlier?.items.map(({ message }) => message));
+    const all = [...(earlier?.items ?? []), ...items.filter(({ message }) => !known.has(message))];
+    const kept = log === undefined ? 1 : this.#cluster!.oldestRetained(log);
+    const baseline = kept > 1 ? log?.messagesBetween(kept, log.length) : undefined;
+    const whole = {
+      ...page,
+      extent: 'final',
+      startedAt: earlier?.startedAt ?? startedAt,
+      items: all,
+      baseline,
+      beyondHead,
+    } as const;
+    (isLast ? this.finalReads : this.#finalPages).set(room, whole);
+  }
+
+  settled(): void {
+    this.#isSettled = true;
+  }
+
+  /** A message that is still on a replica's disk is not lost, even if no client got it. */
+  ended(): void {
+    const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster!.isRetired(node.id));
+    for (const { id: message, room, orderIndex, firstReceiver } of this.checker.messages.values()) {
+      if (firstReceiver !== undefined || orderIndex < 0) continue;
+      const holder = replicas.find((node) => node?.disk?.slotOf(room.name, message));
+      if (holder !== undefined) this.add({ type: 'stored', node: holder.id, message });
+    }
+  }
+
+  booted(node: NodeId, incarnation: number): void {
+    if (incarnation > 1) this.add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'crash', node });
+  }
+
+  crashed(node: NodeId): void {
+    if (this.#isClient(node)) this.disconnected(node);
+    this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'crash', node });
+    this.#endFault(this.#paused, node);
+    this.#endFault(this.#disconnected, node);
+    if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#durableClients.has(node) });
+  }
+
+  lostPower(node: NodeId): void {
+    this.#powerLosses.push({ node, at: this.moments.nextAt });
+  }
+
+  retired(node: NodeId): void {
+    if (!this.#isClient(node)) return;
+    for (const request of this.#membershipRequests.values()) request.isRevoked ||= request.node === node;
+    for (const { name: room, receiverOf } of this.checker.rooms.values()) {
+      if (receiverOf.has(node)) this.add({ type: 'leaving', node, room });
+    }
+  }
+
+  paused(node: NodeId): void {
+    this.#beginFault(this.#paused, node);
+  }
+
+  unpaused(node: NodeId): void {
+    this.#endFault(this.#paused, node);
+  }
+
+  degraded(node: NodeId): void {
+    this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'server', node });
+  }
+
+  recovered(node: NodeId): void {
+    this.add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'server', node });
+  }
+
+  outageStarted(outage: LinkOutage): void {
+    this.#addOutage('fault', outage);
+  }
+
+  outageEnded(outage: LinkOutage): void {
+    this.#addOutage('recovered', outage);
+  }
+
+  #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {
+    if (this.#cluster?.log(room).isClosed) return;
+    for (const earlier of kind === 'leave' ? this.#membershipRequests.values() : []) {
+      earlier.isRevoked ||= earlier.node === node && earlier.room === room;
+    }
+    if (this.#facts.observes.has('memberJoined'))
+      this.#membershipRequests.set(request, { node, room, isRevoked: false });
+    if (kind === 'leave') this.add({ type: 'leaving', node, room });
+    else if (!this.#hasMembershipLog) this.add({ type: 'joining', node, room });
+  }
+
+  /** Each replica reports a request, and only the first report counts. */
+  #takeRequest(id: MessageId, node: NodeId, room: RoomId): MembershipRequest | undefined {
+    const request = this.#membershipRequests.get(id);
+    if (request?.node !== node || request.room !== room) return undefined;
+    this.#membershipRequests.delete(id);
+    return request;
+  }
+
+  /** If all messages up to the head are known, any other lies beyond it, even one that has no position yet. */
+  #beyondHead(log: RoomLog, head: number, items: readonly MessageCopy[]): readonly MessageId[] {
+    const upToHead = new Set([...log.messagesBetween(1, head), ...items.map(({ message }) => message)]);
+    if (upToHead.size < head) return log.messagesBetween(head + 1, log.length);
+    return this.checker.committed(log.name).filter((message) => !upToHead.has(message));
+  }
+
+  #logOf(room: RoomId): RoomLog | undefined {
+    return this.#facts.hasConsecutivePositions ? this.#cluster?.log(room) : undefined;
+  }
+
+  /** A client is affected if the other side of the outage has a server, or if neither side has one. */
+  #addOutage(type: 'fault' | 'recovered', { from, to }: LinkOutage): void {
+    const [fromServer, toServer] = [from, to].map((side) => [...side].some((node) => !this.#isClient(node)));
+    if (fromServer && toServer) this.add({ type, scope: 'server' });
+    for (const node of [...(toServer || !fromServer ? from : []), ...(fromServer || !toServer ? to : [])]) {
+      if (this.#isClient(node)) this.add({ type, scope: 'client', node });
+    }
+  }
+
+  #beginFault(affectedNodes: Set<NodeId>, node: NodeId): void {
+    if (!affectedNodes.has(node)) this.degraded(node);
+    affectedNodes.add(node);
+  }
+
+  #endFault(affectedNodes: Set<NodeId>, node: NodeId): void {
+    if (affectedNodes.delete(node)) this.recovered(node);
+  }
+
+  #isClient(node: NodeId): boolean {
+    return this.#facts.nodes[node]?.role === 'client';
+  }
+
+  #record(event: HistoryEvent): void {
+    this.checker.record(event);
+    this.#onEvent?.(event);
+  }
+
+  #nextAt(): number {
+    return this.moments.add(this.#facts.event(), this.#facts.nowUs());
+  }
+}

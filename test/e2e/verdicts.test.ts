@@ -1,0 +1,113 @@
+/** Inputs on which a verdict or a count was once wrong. */
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../src/api/index.ts';
+import { checkHistory } from '../../src/checker/logs/check.ts';
+import { Recording } from '../../src/checker/logs/recording.ts';
+import { runText } from '../../src/report/index.ts';
+import { lateCrash, oneSender, outcomeOf, runChat } from '../support/fixture-chat.ts';
+import { checkLogs } from '../support/history-shorthand.ts';
+
+describe('a protocol', () => {
+  it.each([500, 501])('has each anomaly counted with %i clients', (clients) => {
+    const { counts } = simulate({
+      protocol: 'newsfeed',
+      topology: { clients, rooms: ['general'] },
+      workload: { broadcasts: 6 },
+      network: { duplicate: '2%', loss: '2%' },
+    });
+    expect(counts.violated['not-delivered']).toBeGreaterThan(3);
+    expect(counts.violated['out-of-order']).toBeGreaterThan(0);
+  });
+
+  it.each(['delivery=at-least-once', 'delivery=at-most-once', 'order=none', 'to=connected', 'persisted=false'])(
+    'has its replicas checked under %s',
+    (guarantee) => {
+      const options = { mutant: 'keeps-uncommitted-tail', set: [`guarantees.${guarantee}`, 'sometimes=[]'] };
+      const checksOf = (seed: number) =>
+        simulate('scenarios/network/leader-isolated.yaml', { ...options, seed }).violations.map(({ check }) => check);
+      expect([1, 2, 3, 4, 5].some((seed) => checksOf(seed).includes('overwritten'))).toBe(true);
+    },
+  );
+});
+
+describe('a log', () => {
+  it('may have messages that are named like probes', () => {
+    const log = 'a broadcast probe-1 \n a delivered probe-1 \n b delivered probe-1';
+    expect(checkLogs([log])).toMatchObject({ verdict: 'held', counts: { sent: 1 } });
+    const broken = `a broadcast m \n b delivered m \n b delivered m \n a delivered m \n a broadcast probe-1 \n a delivered probe-1`;
+    expect(checkLogs([broken]).counts.violated).toEqual({ duplicated: 1, 'not-delivered': 1 });
+  });
+
+  it.each([
+    [{ delivery: 'at-least-once' }, { order: 'none' }, { delivery: 'at-least-once', order: 'none' }],
+    [{ delivery: 'at-least-once', order: 'total' }, { to: 'one' }, { delivery: 'at-least-once', order: 'none' }],
+    [{ order: 'none', persisted: true }, { to: 'connected' }, { order: 'none', persisted: false }],
+  ] as const)('with the guarantees %j keeps those that the options %j leave alone', (logged, guarantees, expected) => {
+    const recording = new Recording();
+    recording.read('log.jsonl', [JSON.stringify({ event: 'options', ...logged })]);
+    expect(checkHistory(recording, { guarantees }).guarantees).toMatchObject({ ...expected, ...guarantees });
+  });
+});
+
+describe('a durable subscription', () => {
+  const lateAndOffline = {
+    guarantees: { to: 'subscribed', persisted: false },
+    faults: [
+      { at: '0s', disconnect: 'c2', for: '350ms' },
+      { at: '5s', disconnect: 'c2', for: '1s' },
+    ],
+    workload: { broadcasts: 16, every: '500ms', senders: ['c1'] },
+    operations: [{ at: '100ms', client: 'c1', broadcast: 'general' }],
+  };
+
+  it('is not owed the messages from before it began', () => {
+    const run = runChat('session', lateAndOffline);
+    expect(outcomeOf(run)).toBe('held');
+    expect(run.counts.excused).toMatchObject([{ kind: 'not-delivered', reason: 'not-subscribed' }]);
+  });
+
+  it('is owed the messages that are sent while its client is offline', () => {
+    expect(outcomeOf(runChat('session live', lateAndOffline))).toBe('not-delivered');
+  });
+});
+
+describe('a subscriber that misses a message without a confirmation', () => {
+  const keys = {
+    workload: { broadcasts: 12, every: '100ms', senders: ['c2'] },
+    guarantees: { to: 'connected', order: 'per-sender' },
+    faults: [{ at: '250ms', pause: 'c1', for: '200ms' }],
+  };
+
+  it('is undecided if only the sender got it, and the report says how to decide', () => {
+    const run = runChat('live forget skip', keys);
+    expect(run.counts.excused).toEqual([{ kind: 'lost', reason: 'echo', count: 1 }]);
+    expect(runText(run)).toMatch(/undecided: 1 lost .*add a third client/);
+  });
+});
+
+describe('the text of a message', () => {
+  it('survives a server that trims it', () => {
+    const operations = [{ at: '50ms', client: 'c1', broadcast: 'general' }];
+    expect(outcomeOf(runChat('trim', { workload: { broadcasts: 60, every: '10ms' }, operations }))).toBe('held');
+  });
+
+  it('is shown where it first differs', () => {
+    const [altered] = runChat('truncate', { workload: { broadcasts: 1, size: '30B' } }).violations;
+    expect(altered?.difference).toMatchObject({ offset: 20, gotLength: 20, sentLength: 35 });
+    expect(altered?.description).toContain(`${JSON.stringify(altered?.difference?.got)} instead of "`);
+  });
+});
+
+describe('a run is vacuous', () => {
+  it('not because only the broker of a queue restarts', () => {
+    const run = runChat('queue', { guarantees: { to: 'one' }, ...lateCrash });
+    expect(run).toMatchObject({ verdict: 'held', persistence: 'not-exercised' });
+  });
+
+  it('if senders got only their own messages, and does not deny those deliveries', () => {
+    const run = runChat('silent echo', { ...oneSender, guarantees: { to: 'connected', order: 'none' } });
+    expect(run.deliveries).toBeGreaterThan(0);
+    expect(run.unmet.map(({ kind }) => kind)).toEqual(['echoes']);
+    expect(runText(run)).not.toContain('nothing was delivered');
+  });
+});

@@ -1,0 +1,142 @@
+/** Two laws of the checker, on random histories and on whole runs. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../src/api/inputs.ts';
+import type { HistoryEvent } from '../../src/checker/index.ts';
+import { invariants } from '../../src/checker/invariants/index.ts';
+import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
+import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
+import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { Choices } from './oracle/choices.ts';
+import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';
+import { System } from './oracle/messages/system.ts';
+import { runs } from './runs.ts';
+
+const choiceBytes = fc.uint8Array({ minLength: 300, maxLength: 600 });
+
+/** Systems that fail in many ways: the first by what clients see, the others mostly by their invariants. */
+const brokenSystems = [
+  { protocol: 'newsfeed', mutant: undefined },
+  { protocol: 'chat-server', mutant: 'ack-before-sync' },
+  ...['resume-from-newest', 'short-page-is-end', 'old-link-delivers', 'failover-forgets', 'applies-repeats'].map(
+    (mutant) => ({ protocol: 'rooms', mutant }),
+  ),
+];
+
+const brokenRuns = fc.record({ system: fc.constantFrom(...brokenSystems), seed: fc.integer({ min: 1, max: 1_000 }) });
+
+type BrokenRun = typeof brokenRuns extends fc.Arbitrary<infer Value> ? Value : never;
+
+function resultOf({ system: { protocol, mutant }, seed }: BrokenRun, guarantees = {}, extra: Partial<RunOptions> = {}) {
+  const prepared = prepareScenario({ protocol, chaos: 'everything' }, {});
+  const options = runOptionsOf({ ...prepared, mutant }, scheduleOfSeed(String(seed)));
+  const scenario = { ...options.scenario, guarantees: completeGuarantees(guarantees) };
+  return runWithDetails({ ...options, scenario, keepGoing: false, ...extra }, {}).result;
+}
+
+describe('findings and counts are the same with and without the compressed storage', () => {
+  it('in any history', () => {
+    const law = fc.property(
+      fc.constantFrom(...combinations),
+      choiceBytes,
+      fc.boolean(),
+      (guarantees, bytes, isFinished) => {
+        const choices = new Choices(bytes);
+        const events = withAnomalies(new System(guarantees, choices).run(), choices, choices.below(5));
+        const verdict = (isCompressed: boolean) => verdictOf(events, guarantees, { isFinished, isCompressed });
+        expect(verdict(true)).toEqual(verdict(false));
+      },
+    );
+    fc.assert(law, { numRuns: runs(10_000, 600), seed: 1 });
+  });
+
+  it('in any run', () => {
+    const law = fc.property(brokenRuns, (run) => {
+      expect(resultOf(run)).toEqual(resultOf(run, {}, { compressesDeliveries: false }));
+    });
+    fc.assert(law, { numRuns: runs(30, 6), seed: 1 });
+  });
+});
+
+interface Weakening {
+  readonly guarantees: StatedGuarantees;
+  /** The kinds of findings that it may excuse. */
+  readonly kinds: readonly FindingKind[];
+  /** The invariants that it may remove. */
+  readonly checks: readonly string[];
+}
+
+const missing: readonly FindingKind[] = ['lost', 'not-delivered'];
+const durability = ['applied-before-durable', 'delivered-before-durable', 'accepted-before-durable'];
+/** After a crash, replicas without persistence may have forgotten a part of the log. */
+const ofLog = ['overwritten', 'restored-unapplied', 'membership-twice', 'membership-out-of-place'];
+
+const weakenings: readonly Weakening[] = [
+  { guarantees: { delivery: 'at-least-once' }, kinds: ['duplicated'], checks: ['twice-in-log'] },
+  { guarantees: { delivery: 'at-most-once' }, kinds: [...missing, 'stuck'], checks: [...durability, ...ofLog] },
+  { guarantees: { order: 'per-sender' }, kinds: ['out-of-order'], checks: [] },
+  { guarantees: { order: 'none' }, kinds: ['out-of-order'], checks: [] },
+  { guarantees: { to: 'subscribed' }, kinds: missing, checks: [] },
+  { guarantees: { to: 'connected' }, kinds: [...missing, 'stuck'], checks: [...durability, ...ofLog] },
+  { guarantees: { persisted: false }, kinds: missing, checks: [...durability, ...ofLog] },
+];
+
+const atomicBroadcast = completeGuarantees({});
+
+describe.each(weakenings)('$guarantees removes only the checks that it names', ({ guarantees, kinds, checks }) => {
+  it('in any history, and counts what it excuses', () => {
+    const law = fc.property(choiceBytes, (bytes) => {
+      const choices = new Choices(bytes);
+      const events = withAnomalies(new System(atomicBroadcast, choices).run(), choices, 1);
+      const strong = verdictOf(events, atomicBroadcast);
+      const weak = verdictOf(events, completeGuarantees(guarantees));
+      if (strong.findings.length === 0) expect(weak.findings).toEqual([]);
+      for (const finding of strong.findings) {
+        if (weak.findings.some(({ kind }) => kind === finding.kind)) continue;
+        if (guarantees.order !== undefined && needsTotalOrder(finding, events)) continue;
+        expect(kinds).toContain(finding.kind);
+        // Systems that may miss messages need neither outcomes nor a history to read.
+        const isUnchecked = finding.kind === 'stuck' || events[finding.at ?? -1]?.type === 'read';
+        if (!isUnchecked) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
+      }
+    });
+    fc.assert(law, { numRuns: runs(2_000, 200), seed: 1 });
+  });
+
+  it('of the invariants of replicas', () => {
+    const isSafety = (check: string) =>
+      invariants.some(
+        ({ checks: { [check]: found } }) =>
+          found && !found.isSymptom && found.kind !== 'stuck' && found.kind !== 'late',
+      );
+    const law = fc.property(brokenRuns, (run) => {
+      const broken = resultOf(run).violations.find(({ check }) => isSafety(check));
+      // After the heal, the guarantees decide when probes are sent, so the runs may differ.
+      if (broken === undefined || checks.includes(broken.check) || broken.related?.startsWith('probe-')) return;
+      const { check, event, description } = broken;
+      expect(resultOf(run, guarantees).violations).toContainEqual(
+        expect.objectContaining({ check, event, description }),
+      );
+    });
+    fc.assert(law, { numRuns: runs(8, 2), seed: 1 });
+  });
+});
+
+/**
+ * Only a total order shows that a sender's own copy is no local echo, and that a client is owed a message from before
+ * its join or shortly before its leave. Client 4 is the one that joins and leaves.
+ */
+function needsTotalOrder(
+  { messageId, nodes }: { messageId: string; nodes: readonly number[] },
+  events: readonly HistoryEvent[],
+): boolean {
+  const sender = events.find((event) => event.type === 'sent' && event.message === messageId);
+  const others = events.filter(
+    (event) =>
+      event.type === 'delivered' &&
+      event.message === messageId &&
+      event.node !== (sender?.type === 'sent' && sender.node),
+  );
+  return nodes[0] === 4 || others.length === 0 || (sender?.type === 'sent' && sender.node === nodes[0]);
+}

@@ -1,0 +1,36 @@
+/** Random histories with planted anomalies, and the checker's verdict on them. */
+import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
+import { findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
+import type { Choices } from '../choices.ts';
+import { anomalies, type Delivery, plant } from './anomalies.ts';
+import { latencyLimitUs } from './system.ts';
+
+/** Every valid combination. */
+export const combinations: readonly Guarantees[] = guaranteeValues.delivery
+  .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
+  .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))
+  .flatMap((stated) => [true, false].map((persisted) => ({ ...stated, persisted })))
+  .filter((guarantees) => findContradiction(guarantees) === undefined);
+
+export function verdictOf(
+  events: readonly HistoryEvent[],
+  guarantees: Guarantees,
+  { isFinished = true, isCompressed = true } = {},
+) {
+  const options = { latencyLimitUs, checksLatency: true, listsAllFaults: true, nameOfNode: String };
+  const checker = new MessageChecker({ ...options, guarantees, isCompressed });
+  for (const event of events) checker.record(event);
+  return checker.verdict(isFinished);
+}
+
+export function deliveriesOf(events: readonly HistoryEvent[]): readonly Delivery[] {
+  return events.filter((event) => event.type === 'delivered');
+}
+
+export function withAnomalies(correct: readonly HistoryEvent[], choices: Choices, count: number) {
+  let events = correct;
+  for (let nth = 0; nth < count; nth++) {
+    events = plant(choices.pick(Object.keys(anomalies))!, events, choices.pick(deliveriesOf(events))!);
+  }
+  return events;
+}

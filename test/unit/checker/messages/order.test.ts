@@ -1,0 +1,58 @@
+import { accepts, checksOfKinds, describeHistories, rejects } from '../../../support/history-suite.ts';
+
+describeHistories('order', checksOfKinds('out-of-order'), [
+  rejects(
+    'sender-order',
+    'a client that delivers late what it had skipped',
+    'c1 broadcasts a b; s1 applies a b at 1; c2 delivers b at 2; c2 delivers a at 1',
+  ),
+  rejects(
+    'sender-order',
+    'a durable client that skips, and delivers that after its restart: late, not twice',
+    `c1 broadcasts a b c; s1 applies a b c at 1; c2 delivers a at 1; c2 delivers c at 3; c2 crashes; c2 boots
+       c2 resumes 3; c2 delivers b at 2`,
+  ),
+  rejects(
+    'total-order',
+    'two clients that disagree without `applied`',
+    'c1 broadcasts a; c2 broadcasts b; c1 delivers a b at 1; c2 delivers b a at 1',
+    { observes: [] },
+  ),
+  rejects(
+    'sender-order',
+    'two messages of one sender the other way round',
+    'c1 broadcasts a b; s1 applies b a at 1; c2 delivers b a at 1',
+  ),
+  rejects(
+    'sender-order',
+    'two messages of one sender the other way round, without `applied`',
+    'c1 broadcasts a b; c2 delivers b a at 1',
+    { observes: [] },
+  ),
+  rejects(
+    'real-time',
+    'a message before one that was confirmed before it was sent',
+    'c1 broadcasts a; c1 learns a accepted; c2 broadcasts b; s1 applies b a at 1; c3 delivers b a at 1',
+  ),
+  rejects(
+    'real-time',
+    'a message before the second of two that were confirmed before it was sent',
+    `c1 broadcasts a; c1 learns a accepted; c2 broadcasts b; c3 broadcasts d; c3 learns d accepted
+       c2 broadcasts e; s1 applies a b e d at 1; c3 delivers a b e d at 1`,
+  ),
+  rejects(
+    'sender-order',
+    'a read in the wrong order',
+    `c1 broadcasts a b; s1 s2 apply a b at 1; c1 c2 c3 deliver a b at 1; c2 reads 1 from 1
+       c2 returns 1 from 1 items b a head 2 oldest 1`,
+  ),
+
+  accepts(
+    'messages of two incarnations of a sender stand in any order',
+    'c1 broadcasts a; c1 crashes; c1 boots; c1 broadcasts b; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
+  ),
+  accepts(
+    'messages that were broadcast side by side stand in any order',
+    'c1 broadcasts a; c2 broadcasts b; c1 learns a accepted; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
+  ),
+]);
