@@ -137,7 +137,8 @@ export const user = {
   },
 
   /**
-   * The subscription has ended, for example with its connection.
+   * The subscription has ended. Under `to: connected`, call this when its connection ends. Under `to: subscribed`, a
+   * subscription outlives its connection.
    *
    * @example
    * redis.on('close', () => user.unsubscribed(room));
