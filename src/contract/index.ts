@@ -62,7 +62,6 @@ export {
   type MessageId,
   makeMessage,
   type NodeId,
-  nameOfRoom,
   type Operation,
   type OperationKind,
   type Role,

@@ -111,13 +111,16 @@ export interface CommandSpec {
 }
 
 /**
- * The values of an argument. `room`: a room of the topology. `next room`: the same room after it was deleted and
- * created again, `general~2`. `shard`: a number from 1. `replicas`: some replicas of the node's shard by their numbers,
- * `1 3 4`. A list: one of its values.
+ * The values of an argument. `room`: a room of the topology. `shard`: a number from 1. `replicas`: some replicas of the
+ * node's shard by their numbers, `1 3 4`. A list: one of its values. A function: the room that the command creates,
+ * named after a room of the topology.
  */
-export type CommandArgument = (typeof commandArgumentKinds)[number] | readonly (string | number | boolean)[];
+export type CommandArgument =
+  | (typeof commandArgumentKinds)[number]
+  | readonly (string | number | boolean)[]
+  | ((room: RoomId) => RoomId);
 
-export const commandArgumentKinds = ['room', 'next room', 'shard', 'replicas'] as const;
+export const commandArgumentKinds = ['room', 'shard', 'replicas'] as const;
 
 /**
  * The name of a command in either form.

@@ -18,21 +18,8 @@ export function storesMessages(role: Role | undefined): boolean {
   return role === 'replica' || role === 'server';
 }
 
-/**
- * A room is a stream of messages with members. Its id is its name. A room that is deleted and created again is a new
- * room, with a generation number: `general~2`.
- */
+/** The name of a room of the topology, or of a room that a command creates. */
 export type RoomId = string;
-
-/**
- * The name without the generation.
- *
- * @example
- * nameOfRoom('general~2'); // 'general'
- */
-export function nameOfRoom(room: RoomId): string {
-  return room.split('~', 1)[0] as string;
-}
 
 /** A room of a scenario, with the clients that are members before the first event. */
 export interface RoomSpec {

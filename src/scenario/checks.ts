@@ -1,5 +1,4 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
-import { nameOfRoom } from '../contract/index.ts';
 import { kindOf } from '../faults/kinds/index.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -179,18 +178,14 @@ class SectionChecker {
     this.#addError(path, message, remedy);
   }
 
+  /** A room outside the topology is known if a command names it, since the command may create it. */
   #checkRoom(room: string, path: Path): void {
-    const name = nameOfRoom(room);
-    if (!this.#rooms.includes(name)) {
-      const message = `there is no room "${name}"${didYouMean(name, this.#rooms)}`;
-      this.#addError(path, message, `rooms are ${joinShortened(this.#rooms)}`);
-    } else if (
-      room !== name &&
-      this.#scenario.operations.every((other) => other && other.operation.kind !== 'command')
-    ) {
-      const remedy = 'a room gets a second generation when a command deletes it: { at: 1s, node: s1, command: delete }';
-      this.#addError(path, `nothing creates "${room}"`, remedy);
-    }
+    if (this.#rooms.includes(room)) return;
+    const mayCreate = (other: PlannedOperation | undefined) =>
+      other?.operation.kind === 'command' && Object.values(other.operation.arguments).includes(room);
+    if (this.#scenario.operations.some(mayCreate)) return;
+    const message = `there is no room "${room}"${didYouMean(room, this.#rooms)}`;
+    this.#addError(path, message, `rooms are ${joinShortened(this.#rooms)}`);
   }
 
   #checkClient(client: number, path: Path): void {

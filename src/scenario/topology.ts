@@ -35,10 +35,9 @@ export function roomName() {
   return textMatching('a room name of the form [a-z][a-z0-9-]*', /^[a-z][a-z0-9-]{0,62}$/);
 }
 
-/** A room of the topology, or one that was deleted and created again under that name: `general~2`. */
+/** A room of the topology, or one that a command creates. The protocol decides the form of such a name. */
 export function anyRoomName() {
-  const form = /^[a-z][a-z0-9-]{0,62}(~([2-9]|[1-9]\d{1,5}))?$/;
-  return textMatching('a room name of the form [a-z][a-z0-9-]*, or general~2 for the second room of that name', form);
+  return textMatching('a room name', /^[!-~]{1,80}$/);
 }
 
 /** A client by its name, `c1`, `c2` …; as a number, from 1. */

@@ -118,5 +118,5 @@ function choicesOf(kind: CommandArgument, { topology, servers }: Cluster, self: 
   if (kind === 'room') return topology.rooms;
   if (kind === 'shard') return upTo(topology.shards);
   if (kind === 'replicas') return upTo(servers.filter(({ spec }) => spec.shard === self.spec.shard).length);
-  return kind === 'next room' ? undefined : kind.map(String);
+  return typeof kind === 'function' ? undefined : kind.map(String);
 }

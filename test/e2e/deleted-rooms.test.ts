@@ -21,7 +21,7 @@ operations:
   - { at: 400ms, client: c2, broadcast: general }
   - { at: 401ms, client: c1, join: general }
   - { at: 450ms, client: c3, broadcast: general~2 }
-  - { at: 500ms, node: s1, command: create, arguments: { room: general } }
+  - { at: 500ms, node: s1, command: create, arguments: { room: general~2 } }
   - { at: 510ms, client: c1, join: general~2 }
   - { at: 510ms, client: c2, join: general~2 }
   - { at: 550ms, client: c1, broadcast: general~2, text: "anyone here?" }

@@ -3,7 +3,7 @@
  * latencies, fewer clients, rooms and servers. Functions return undefined if the smaller scenario is invalid.
  */
 
-import { nameOfRoom, type RoomSpec } from '../../contract/index.ts';
+import type { RoomSpec } from '../../contract/index.ts';
 import { type LatencyPlan, type Range, rolePairs, type TopologyPlan, type WorkloadPlan } from '../../scenario/index.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
@@ -173,7 +173,7 @@ function topologyPlanOf(shrinker: Shrinker): TopologyPlan {
   return shrinker.failing.prepared.scenario.topology;
 }
 
-/** The clients and rooms of the operations, and the violation's room. A recreated room counts as the original. */
+/** The clients and rooms of the operations, and the violation's room. */
 function usedBy({ failing: { prepared, schedule, result } }: Shrinker) {
   const numbers = clientNumbersByName(prepared);
   const clients = new Set<number>();
@@ -181,11 +181,11 @@ function usedBy({ failing: { prepared, schedule, result } }: Shrinker) {
   for (const { node, operation } of schedule.operations ?? []) {
     const number = numbers.get(node);
     if (number !== undefined) clients.add(number);
-    if ('room' in operation) rooms.add(nameOfRoom(operation.room));
+    if ('room' in operation) rooms.add(operation.room);
     // An operator's command to a node may name rooms in its arguments.
     if (operation.kind === 'command') for (const value of Object.values(operation.arguments)) rooms.add(String(value));
   }
-  for (const { room } of result.violations) if (room !== undefined) rooms.add(nameOfRoom(room));
+  for (const { room } of result.violations) if (room !== undefined) rooms.add(room);
   return { clients, rooms };
 }
 

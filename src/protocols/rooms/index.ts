@@ -205,7 +205,8 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
         { name: 'serve' },
         { name: 'move', arguments: { room: 'room', to: 'shard' } },
         { name: 'delete', arguments: { room: 'room' }, followedBy: 'create' },
-        { name: 'create', arguments: { room: 'next room' } },
+        // A room that is created again is a new room, with a generation number.
+        { name: 'create', arguments: { room: (name) => `${name}~2` } },
       ],
       replica: [{ name: 'voters', arguments: { replicas: 'replicas' } }, { name: 'lead' }, { name: 'drain' }],
     },

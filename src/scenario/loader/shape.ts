@@ -20,7 +20,7 @@ const setting = bounds
 const commandValues = z.array(z.union([z.string(), z.number(), z.boolean()])).min(1);
 const command = z.object({
   name: name.regex(/^[a-z]/),
-  arguments: z.record(z.string(), z.enum(commandArgumentKinds).or(commandValues)).optional(),
+  arguments: z.record(z.string(), z.enum(commandArgumentKinds).or(commandValues).or(callable)).optional(),
   followedBy: name.optional(),
 });
 const commands = z.array(line.or(command)).refine((all) => {
@@ -57,7 +57,7 @@ const protocolSchema = z.object({
   ),
   commands: optional(
     z.partialRecord(z.enum(roles), commands),
-    `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values or one of ${commandArgumentKinds.join(', ')}`,
+    `lists by role (${roles.join(', ')}) of names or { name, arguments?, followedBy? }, where an argument is a list of values, a function or one of ${commandArgumentKinds.join(', ')}`,
   ),
   positions: optional(z.enum(['consecutive', 'sparse']), 'consecutive or sparse'),
   heartbeats: optional(lines, 'a list of kinds of packets'),

@@ -260,9 +260,9 @@ it.each([
   expect(scenario(`operations: [ { at: 20ms, ${told} } ]`).operations).toEqual([{ atUs: 20_000, node, operation }]);
 });
 
-it('accepts the names of rooms that a command creates again', () => {
-  const told = '{ at: 1s, client: c1, join: general~2 }, { at: 1s, node: s1, command: create }';
-  expect(scenario(`operations: [ ${told} ]`).operations[0]?.operation).toEqual({ kind: 'join', room: 'general~2' });
+it('accepts a room outside the topology that a command names', () => {
+  const told = '{ at: 1s, client: c1, join: attic }, { at: 1s, node: s1, command: create, arguments: { room: attic } }';
+  expect(scenario(`operations: [ ${told} ]`).operations[0]?.operation).toEqual({ kind: 'join', room: 'attic' });
 });
 
 describe('a fault of its own kind', () => {

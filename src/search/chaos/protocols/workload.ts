@@ -120,8 +120,7 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
     const kind = spec.arguments?.[name] as CommandArgument;
     // By name, so that the following command gets the same value.
     values[name] = drawArgument(kind, { ...context, random: random.fork(name) });
-    // A `next room` is a room that is created again after its deletion, such as `general~2`.
-    if (kind !== 'next room' || profile.scenario.topology.clients === 0) continue;
+    if (typeof kind !== 'function' || profile.scenario.topology.clients === 0) continue;
     uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
     uses.push([atUs + 2 * profile.failoverUs, { client: 'c1', broadcast: values[name] }]);
   }
@@ -131,11 +130,10 @@ function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): Ti
 function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
   const { random, profile } = context;
   const { rooms, shards } = profile.scenario.topology;
+  if (typeof kind === 'function') return kind(random.oneOf(rooms).name);
   switch (kind) {
     case 'room':
       return random.oneOf(rooms).name;
-    case 'next room':
-      return `${random.oneOf(rooms).name}~2`;
     case 'shard':
       return random.integer(1, shards);
     case 'replicas':
