@@ -16,7 +16,7 @@ import {
   type ScenarioInput,
 } from '../scenario/loader/prepare.ts';
 import { registry } from '../scenario/loader/registry.ts';
-import { ProtocolFileError, validateProtocol } from '../scenario/loader/shape.ts';
+import { validateProtocol } from '../scenario/loader/shape.ts';
 import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
 
@@ -96,7 +96,7 @@ export function loadProtocol(file: string | URL): ChosenProtocol {
 export function resolveProtocol(protocol: ProtocolSource): ChosenProtocol {
   if (typeof protocol === 'string' || protocol instanceof URL) return loadProtocol(protocol);
   if (typeof protocol === 'object' && protocol !== null && 'protocolSpecifier' in protocol) return protocol;
-  const { name } = requireProtocol(protocol);
+  const { name } = validateProtocol(protocol, 'protocol');
   const isBuiltIn = registry.get(name) === protocol;
   // An object has no source file to hash, so its `fingerprint` is empty.
   return { protocolSpecifier: name, protocol, contractViolations: [], ...(!isBuiltIn && { fingerprint: '' }) };
@@ -146,17 +146,6 @@ export function readText(file: string | URL): Pick<ScenarioInput, 'file' | 'text
     return { file: path, text: readFile(path) };
   } catch (error) {
     throw error instanceof FileError ? InputError.of(path, error.description) : error;
-  }
-}
-
-/** For callers without a type checker. @throws InputError for a value that is no protocol. */
-function requireProtocol(value: Protocol): Protocol {
-  try {
-    return validateProtocol(value, 'protocol');
-  } catch (error) {
-    if (!(error instanceof ProtocolFileError)) throw error;
-    const { location, message, remedy } = error;
-    throw InputError.of(location, message.slice(`${location}: `.length), remedy);
   }
 }
 

@@ -137,7 +137,7 @@ export class Checker implements Events {
 
   contractBroken(node: NodeId, violation: ContractViolation): void {
     const { description, where } = violation;
-    const location = where === undefined || description.includes(where) ? '' : ` (${where})`;
+    const location = where === undefined ? '' : ` (${where})`;
     // Node 0 stands for protocol code outside any node, such as the top level of its module.
     const nodes = node === 0 ? [] : [node];
     this.#report({ ...violation, property: 'contract', description: description + location, nodes }, 'own');

@@ -117,10 +117,10 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   ];
   const { protocols, scenarios } = coverage;
   const reached = sumCounts(protocols.map((one) => one.reached));
-  const never = protocols.flatMap((one) =>
-    one.never.length === 0 ? [] : [`${one.protocol}: ${someNames(one.never)}`],
-  );
-  const missingNames = scenarios.map((one) => `${testCases[one.testCase]?.name} expects ${someNames(one.never)}`);
+  const never = [
+    ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
+    ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
+  ];
   const linesOfRun = ({ testCase, seed, why, output = [] }: RunWithoutResult) => [
     `${testCases[testCase]?.name} seed ${seed}: ${why}`,
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
@@ -139,11 +139,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ),
     ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
-    ...section(
-      'never',
-      [...never, ...missingNames].flatMap((text) => wrapItems(text.split(', '))),
-      colors.warn,
-    ),
+    ...section('never', never, colors.warn),
     ...section('self-check', selfCheckSummary(batches), colors.strong),
     ...section('mutant', mutationCheckLines(exploration), colors.strong),
     ...section(
@@ -171,9 +167,9 @@ function latencyLines({ slowestRuns, batches }: ExplorationSummary): string[] {
   return wrapItems(items.map((item, nth) => (nth === 0 ? `up to ${item}` : item)));
 }
 
-function someNames(all: readonly string[]): string {
-  const shown = all.slice(0, maxNames);
-  return [...shown, ...(all.length > maxNames ? [`and ${all.length - maxNames} more`] : [])].join(', ');
+function neverLines(prefix: string, names: readonly string[]): string[] {
+  const rest = names.length > maxNames ? [`and ${names.length - maxNames} more`] : [];
+  return wrapItems([...names.slice(0, maxNames), ...rest].map((name, nth) => (nth === 0 ? `${prefix} ${name}` : name)));
 }
 
 function describeSeedsPerScenario(seeds: number | undefined, shard: ExplorationSummary['results']['shard']): string {

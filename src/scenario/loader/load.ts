@@ -10,14 +10,13 @@ import * as bytes from '../../contract/bytes/index.ts';
 import type { ContractViolation, Protocol } from '../../contract/index.ts';
 import * as contract from '../../contract/index.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { callSite, describeThrown, displayPath, translatePositions } from '../../simulator/sandbox/stack-trace.ts';
+import { callLocation, describeThrown, displayPath, translatePositions } from '../../simulator/sandbox/stack-trace.ts';
 import { runUserCode } from '../../simulator/sandbox/user-code.ts';
+import { errorAt, InputError } from '../errors.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import { fingerprintOf } from './fingerprint.ts';
-import { ProtocolFileError, validateProtocol } from './shape.ts';
-
-export { ProtocolFileError } from './shape.ts';
+import { validateProtocol } from './shape.ts';
 
 /** A protocol file after its module has run. */
 export interface EvaluatedProtocol {
@@ -39,7 +38,7 @@ const defaultTimeLimitMs = 10_000;
 /**
  * Loads the protocol in a file. The path is relative to the current folder.
  *
- * @throws ProtocolFileError if the file exports no valid protocol. If banned calls are the reason, they are
+ * @throws InputError if the file exports no valid protocol. If banned calls are the reason, they are
  * returned instead.
  */
 export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimitMs): EvaluatedProtocol {
@@ -51,7 +50,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   const reloadProtocol = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
   const { ended, value, thrown, contractViolations } = runUserCode(reloadProtocol, timeLimitMs);
   if (ended === 'timed-out') {
-    throw new ProtocolFileError(
+    throw InputError.of(
       fileName,
       `loading this file takes longer than ${timeLimitMs} ms`,
       'move long computations out of the module code, into handlers or timers',
@@ -75,21 +74,13 @@ const tuttiModules = {
 
 function readSource(path: string, displayPath: string): string {
   if (!/^\.[cm]?[jt]s$/.test(extname(path))) {
-    throw new ProtocolFileError(
-      displayPath,
-      'is not a TypeScript or JavaScript file',
-      'give a .ts, .mts, .js or .mjs file',
-    );
+    throw InputError.of(displayPath, 'is not a TypeScript or JavaScript file', 'give a .ts, .mts, .js or .mjs file');
   }
   try {
     return readText(path);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new ProtocolFileError(
-      displayPath,
-      error.description,
-      'give the path of a file, relative to the current folder',
-    );
+    throw InputError.of(displayPath, error.description, 'give the path of a file, relative to the current folder');
   }
 }
 
@@ -97,18 +88,18 @@ function readSource(path: string, displayPath: string): string {
 function defaultExport(exports: ModuleExports, displayPath: string): unknown {
   if ('default' in exports) return exports.default;
   if (!Object.hasOwn(exports, '__esModule') && Object.keys(exports).length > 0) return exports;
-  throw new ProtocolFileError(displayPath, 'has no default export', 'write `export default protocol`');
+  throw InputError.of(displayPath, 'has no default export', 'write `export default protocol`');
 }
 
-function loadError(thrown: unknown, path: string): ProtocolFileError {
-  if (thrown instanceof ProtocolFileError) return thrown;
+function loadError(thrown: unknown, path: string): InputError {
+  if (thrown instanceof InputError) return thrown;
   const description = describeThrown(thrown);
-  const location = callSite(thrown) ?? displayPath(path);
+  const location = callLocation(thrown) ?? { file: displayPath(path), line: 0, column: 0 };
   if (isNotFound(thrown)) {
     const message = description.replace(/^Error: C/, 'c');
-    return new ProtocolFileError(location, message, 'correct the import, or install the package');
+    return new InputError([errorAt(location, message, 'correct the import, or install the package')]);
   }
-  return new ProtocolFileError(location, `throws while it is loaded: ${description}`, 'correct the module code');
+  return new InputError([errorAt(location, `throws while it is loaded: ${description}`, 'correct the module code')]);
 }
 
 function isNotFound(thrown: unknown): boolean {
@@ -146,7 +137,7 @@ interface ModuleEvaluator {
 }
 
 /**
- * A syntax error shows as a `ProtocolFileError` when the module is evaluated. Unchanged sources are compiled once.
+ * A syntax error shows as an `InputError` when the module is evaluated. Unchanged sources are compiled once.
  */
 function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
   const { createJiti } = loadCompiler();
@@ -193,11 +184,8 @@ function registerSourceMap(file: string, encodedMap: string): void {
   });
 }
 
-function syntaxError(file: string, details: string): ProtocolFileError {
+function syntaxError(file: string, details: string): InputError {
   const { line, column, message } = JSON.parse(details) as { line: number; column: number; message: string };
-  return new ProtocolFileError(
-    `${displayPath(file)}:${line}:${column + 1}`,
-    `syntax error: ${message.trim()}`,
-    'correct the syntax',
-  );
+  const location = { file: displayPath(file), line, column: column + 1 };
+  return new InputError([errorAt(location, `syntax error: ${message.trim()}`, 'correct the syntax')]);
 }

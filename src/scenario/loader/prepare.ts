@@ -28,7 +28,6 @@ import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from '.
 import { loadProtocol } from './load.ts';
 import { missingPartOf } from './program-files.ts';
 import { registry } from './registry.ts';
-import { ProtocolFileError } from './shape.ts';
 
 /** A protocol that replaces the one that the scenario names. */
 export interface ChosenProtocol {
@@ -86,18 +85,10 @@ export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
   const known = registry.get(protocolSpecifier);
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
-  try {
-    const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
-    return protocol === undefined
-      ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
-      : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
-  } catch (error) {
-    if (!(error instanceof ProtocolFileError)) throw error;
-    const { location, message, remedy } = error;
-    const [, file = location, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(location) ?? [];
-    const position = { file, line: Number(line), column: Number(column) };
-    throw new InputError([errorAt(position, message.slice(location.length + 2), remedy)]);
-  }
+  const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+  return protocol === undefined
+    ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
+    : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
 }
 
 /** Whether a protocol is given by its file, not by its name. */

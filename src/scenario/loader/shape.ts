@@ -1,6 +1,7 @@
 /** Checks, member by member, that a value is a protocol. Its list of nodes is checked when `layout` is called. */
 import { z } from 'zod';
 import { commandArgumentKinds, observationNames, type Protocol, roles } from '../../contract/index.ts';
+import { InputError } from '../errors.ts';
 
 const topologyParts = ['shards', 'replicas', 'gateways', 'retention'];
 
@@ -74,14 +75,14 @@ function optional(schema: z.ZodType, requirement: string): z.ZodType {
   return schema.optional().describe(requirement);
 }
 
-/** @throws ProtocolFileError for the first wrong member. */
+/** @throws InputError for the first wrong member. */
 export function validateProtocol(value: unknown, file: string): Protocol {
   const [issue] = protocolSchema.safeParse(value, { jitless: true }).error?.issues ?? [];
   // Not zod's copy: methods of the protocol may need their own `this`.
   if (issue === undefined) return value as Protocol;
   const member = issue.path[0] as keyof Protocol | undefined;
   if (member === undefined) {
-    throw new ProtocolFileError(
+    throw InputError.of(
       file,
       `the default export must be a protocol, but is ${describeValue(value)}`,
       'write `export default protocol`, with an object that has name, summary and layout',
@@ -89,7 +90,7 @@ export function validateProtocol(value: unknown, file: string): Protocol {
   }
   const found = (value as Protocol)[member];
   const description = found === undefined ? 'missing' : describeValue(found);
-  throw new ProtocolFileError(
+  throw InputError.of(
     file,
     `the protocol's \`${member}\` must be ${protocolSchema.shape[member].description}, but is ${description}`,
     `correct \`${member}\`; the type Protocol of 'tutti/contract' says what each member means`,
@@ -102,19 +103,4 @@ function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null) return 'an object';
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
-}
-
-/** A mistake in a user's protocol file. */
-export class ProtocolFileError extends Error {
-  override readonly name = 'ProtocolFileError';
-  /** `file`, `file:line` or `file:line:column`. */
-  readonly location: string;
-  /** How to fix the mistake. */
-  readonly remedy: string;
-
-  constructor(where: string, description: string, remedy: string) {
-    super(`${where}: ${description}`);
-    this.location = where;
-    this.remedy = remedy;
-  }
 }

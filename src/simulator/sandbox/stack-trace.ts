@@ -29,13 +29,18 @@ export function translatePositions(file: string, toSource: PositionTranslator): 
   translations.set(file, toSource);
 }
 
-/**
- * The first location in user code on an error's stack, as `file:line:column`; undefined if there is none. The user's
- * own files are preferred to packages that they call.
- */
-export function callSite(error: unknown): string | undefined {
+/** The first location in user code on an error's stack. The user's own files are preferred to packages. */
+export function callLocation(error: unknown): Frame | undefined {
   const frame = firstUserFrame(parseStack(error));
-  return frame && formatFrame(frame);
+  if (frame === undefined) return undefined;
+  const { line, column } = translations.get(frame.file)?.(frame.line, frame.column) ?? frame;
+  return { file: displayPath(frame.file), line, column };
+}
+
+/** The `callLocation` as `file:line:column`. */
+export function callSite(error: unknown): string | undefined {
+  const location = callLocation(error);
+  return location && `${location.file}:${location.line}:${location.column}`;
 }
 
 /**
@@ -75,11 +80,6 @@ function formatThrown(value: unknown): string {
     return message === '' ? String(name) : `${name}: ${message}`;
   }
   return JSON.stringify(value) ?? 'an object';
-}
-
-function formatFrame(frame: Frame): string {
-  const { line, column } = translations.get(frame.file)?.(frame.line, frame.column) ?? frame;
-  return `${displayPath(frame.file)}:${line}:${column}`;
 }
 
 /** User frames are contiguous, above the frames of this package that called them. */

@@ -66,13 +66,13 @@ describe('Checker', () => {
     );
   });
 
-  it('names the place of a contract violation once', () => {
+  it('names the place of a contract violation', () => {
     const checker = checkScript('s1 breaks banned');
-    checker.contractBroken(0, { check: 'threw', description: 'layout throws at chat.ts:1:1', where: 'chat.ts:1:1' });
+    checker.contractBroken(0, { check: 'threw', description: 'layout throws', where: 'chat.ts:1:1' });
     checker.contractBroken(1, { check: 'limit-exceeded', description: 'c1 runs without end' });
     expect(checker.violations.map(({ description, nodes }) => [description, nodes])).toEqual([
       ['s1 banned (chat.ts:7:3)', [7]],
-      ['layout throws at chat.ts:1:1', []],
+      ['layout throws (chat.ts:1:1)', []],
       ['c1 runs without end', [1]],
     ]);
   });

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { InvalidTopologyError, type Topology } from '../../../../src/contract/index.ts';
-import { loadProtocol, ProtocolFileError } from '../../../../src/scenario/loader/load.ts';
+import { InputError } from '../../../../src/scenario/errors.ts';
+import { loadProtocol } from '../../../../src/scenario/loader/load.ts';
 import { guard } from '../../../../src/simulator/sandbox/guard.ts';
 import { callSite } from '../../../../src/simulator/sandbox/stack-trace.ts';
 
@@ -23,14 +24,14 @@ const topology: Topology = { shards: 1, replicas: 1, gateways: 0, clients: 2, ro
 const sound = "export default { name: 'a', summary: 'b', layout: () => [] };";
 
 /** What loading a file fails with. */
-function failure(file: string): ProtocolFileError {
+function failure(file: string): InputError {
   try {
     loadProtocol(file, 5_000);
   } catch (error) {
-    if (error instanceof ProtocolFileError) return error;
+    if (error instanceof InputError) return error;
     throw error;
   }
-  throw new Error(`loading ${file} should fail with a ProtocolFileError`);
+  throw new Error(`loading ${file} should fail with an InputError`);
 }
 
 describe('a valid protocol file', () => {
@@ -180,10 +181,7 @@ describe('an invalid protocol file', () => {
         "TypeError: Cannot read properties of undefined (reading 'value')",
     ],
   ])('%s', (file, message) => {
-    const error = failure(file);
-    expect(error.message).toBe(message);
-    expect(error.remedy).not.toBe('');
-    expect(message).toContain(error.location);
+    expect(failure(file).message.split('\n')).toEqual([message, expect.stringMatching(/^ {2}\w/)]);
   });
 
   it('is refused if its module code does not return', () => {
@@ -211,7 +209,7 @@ describe('an invalid protocol file', () => {
   it('names the place in a module that it imports', () => {
     const imported = write('parts/broken.ts', 'export const a: = 1;');
     const file = write('imports-broken.ts', "import { a } from './parts/broken.ts';", 'a;', sound);
-    expect(failure(file).message).toBe(`${imported}:1:17: syntax error: Unexpected token`);
+    expect(failure(file).message).toBe(`${imported}:1:17: syntax error: Unexpected token\n  correct the syntax`);
   });
 });
 

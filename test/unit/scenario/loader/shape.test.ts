@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ProtocolFileError, validateProtocol } from '../../../../src/scenario/loader/shape.ts';
+import { InputError } from '../../../../src/scenario/errors.ts';
+import { validateProtocol } from '../../../../src/scenario/loader/shape.ts';
 
 const least = { name: 'a-1', summary: 'b', layout: () => [] };
 const property = { name: 'p', summary: 's', checks: {}, create: () => ({}) };
@@ -64,7 +65,7 @@ describe('protocolOf', () => {
     ['mutants', [mutant], 'a list'],
   ])('names a wrong %s: %j', (member, value, told) => {
     const check = () => validateProtocol({ ...least, [member]: value }, 'a.ts');
-    expect(check).toThrow(ProtocolFileError);
+    expect(check).toThrow(InputError);
     expect(check).toThrow(`a.ts: the protocol's \`${member}\` must be `);
     expect(check).toThrow(`, but is ${told}`);
   });
