@@ -4,7 +4,6 @@
  */
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
-export type { RunFindings } from './findings.ts';
 export type * from './messages/events.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { type MessageRecord, nameOfMessage, type Receiver, type Room } from './messages/records.ts';

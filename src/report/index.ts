@@ -19,7 +19,7 @@ export {
   passText,
   runText,
 } from './run-text.ts';
-export { type ChangesSinceRecording, changesSinceRecordingSection, checkedText } from './sections.ts';
+export { changesSinceRecordingSection, checkedText } from './sections.ts';
 export { survivalText } from './survival.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
 export { failureTitle, timelineLines, violationLines } from './violation.ts';

@@ -5,15 +5,13 @@ export { describeAtNode, describeEvent, type NameOf } from './describe.ts';
 export {
   type Batch,
   type BatchDimension,
-  type BatchOptions,
-  type BatchProblem,
   evaluateBatch,
   isFailure,
   violatedPropertiesOf,
 } from './evaluate-expectations.ts';
 export type { Execution, Progress, RunOptions } from './execution.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
-export { materialize, materializeExecution } from './materialize.ts';
+export { materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
 export { protocolSystem } from './protocol-system.ts';
 export {
@@ -27,8 +25,7 @@ export {
   signatureOf,
   type TimelineStep,
   type UnmetExpectation,
-  type Verdict,
   withViolationKindFirst,
 } from './result.ts';
-export { recordedDecisions, run, runWithDetails } from './run.ts';
+export { run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';

@@ -1,6 +1,6 @@
 /** Turns the run of a seed into a schedule that lists its faults, operations and decisions, and so can be edited. */
 import { type Decision, idOf, type Schedule, type ScheduledOperation } from '../simulator/random/index.ts';
-import { type Execution, execute, type RunOptions } from './execution.ts';
+import type { Execution } from './execution.ts';
 
 /**
  * Decisions about when faults happen, and about the workload. A schedule that lists faults and operations does not need
@@ -14,13 +14,8 @@ function isReplaced(decision: Decision): boolean {
 
 /**
  * A schedule for the same run that needs no seed. It lists every fault and operation with its time, and every other
- * decision that differs from its default.
+ * decision that differs from its default. The execution must have recorded its decisions.
  */
-export function materialize(options: RunOptions): Schedule {
-  return materializeExecution(execute(options, { recordDecisions: true }));
-}
-
-/** Like `materialize`, for an execution that has recorded its decisions. */
 export function materializeExecution({ simulator, nemesis, operations, chaosEndUs }: Execution): Schedule {
   // `determined`: choices that followed from the state of the run, such as which node "crash the leader" hit.
   const { recorded = [], determined = [] } = simulator.decisions;

@@ -3,7 +3,7 @@
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import { formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
-import { describeSeed, type RecordedDecision } from '../simulator/random/index.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
@@ -32,11 +32,6 @@ export function runWithDetails(
 ): { readonly result: RunResult; readonly execution: Execution } {
   const execution = execute(options, executionOptions);
   return { result: resultOf(options, execution), execution };
-}
-
-/** The decisions of a run that differ from their defaults, in order. */
-export function recordedDecisions(options: RunOptions): readonly RecordedDecision[] {
-  return execute({ ...options, keepGoing: true }, { recordDecisions: true }).simulator.decisions.recorded ?? [];
 }
 
 function resultOf(options: RunOptions, execution: Execution): RunResult {

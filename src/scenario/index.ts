@@ -2,13 +2,12 @@
 
 export { faultClasses } from '../faults/kinds/index.ts';
 export { allowedClasses } from './chaos.ts';
-export type { KnownNames, ParseOptions, ProtocolNames, SettingBounds } from './check-names.ts';
+export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
 export { perLinkKeys, rolePairs } from './environment.ts';
 export { formatError, type ScenarioError, type SourceLocation } from './errors.ts';
 export { type InvalidScenario, type ParsedScenario, parseScenario } from './parse.ts';
 export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
-export type { Path } from './source.ts';
 export type * from './types.ts';
 export { formatDuration, formatFraction } from './values/units.ts';
 export { nearest } from './values/wording.ts';

@@ -12,7 +12,7 @@ export {
   type Symptom,
 } from './diagnosis.ts';
 export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDivergence } from './digest/digest.ts';
-export type { DiskDamage, DurableChangeListener } from './disk/context.ts';
+export type { DiskDamage } from './disk/context.ts';
 export type { PowerLossDecisions } from './disk/disk.ts';
 export type { DiskFaults } from './disk/operations.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';
@@ -34,7 +34,7 @@ export {
   type TraceEntry,
   type Tracer,
 } from './engine/trace.ts';
-export type { Clog, Cut, GreyLink, GreyStrength, LinkFault } from './network/link-faults.ts';
+export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { Machine, MachineHost } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
@@ -44,7 +44,6 @@ export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';
 export {
   type EndReason,
-  type Limits,
   Simulator,
   type SimulatorOptions,
 } from './simulator.ts';

@@ -4,10 +4,11 @@
  */
 import { expect, it } from 'vitest';
 import { catalogue, usageOf } from '../../src/faults/index.ts';
-import { protocolSystem, recordedDecisions } from '../../src/run/index.ts';
+import { protocolSystem } from '../../src/run/index.ts';
 import { scenarioKeys } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { recordedDecisions } from '../support/schedules.ts';
 import { shipped } from '../support/shipped.ts';
 
 const decisionOf: ReadonlyMap<string, RegExp> = new Map([

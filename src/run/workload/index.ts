@@ -1,3 +1,3 @@
 /** The workload: the operations that simulated users perform. */
 export { messageBody } from './body.ts';
-export { planWorkload, type WorkloadOptions } from './plan.ts';
+export { planWorkload } from './plan.ts';

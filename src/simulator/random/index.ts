@@ -12,7 +12,6 @@ export {
   idOf,
   isOfFault,
   isPattern,
-  type NodeNameLookup,
   type OperationId,
   type PacketDecision,
   type PacketId,

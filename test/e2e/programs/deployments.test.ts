@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { materialize } from '../../../src/run/materialize.ts';
 import { runOptionsOf, runPrepared } from '../../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { outputOf } from '../../support/trace.ts';
 

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InputError, loadProtocol, loadScenario, replay, shrink, simulate } from '../../../src/api/index.ts';
 import { protocolTemplate, scenarioTemplate } from '../../../src/cli/commands/init.ts';
-import { materialize, protocolSystem, run } from '../../../src/run/index.ts';
+import { protocolSystem, run } from '../../../src/run/index.ts';
 import { registry } from '../../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import relay from '../../fixtures/protocols/sound-relay.ts';
 import { faultOf } from '../../support/decisions.ts';
 import { ackBeforeSync, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
+import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const small = { set: ['workload.broadcasts=3'] };

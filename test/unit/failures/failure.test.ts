@@ -8,10 +8,10 @@ import {
   firstDifference,
 } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
-import { materialize } from '../../../src/run/index.ts';
 import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { failing, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
+import { materialize } from '../../support/schedules.ts';
 
 describe('a failure', () => {
   it('has the violation with names of nodes, and no absolute paths', () => {

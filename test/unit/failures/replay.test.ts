@@ -2,11 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { AnyPacket, Protocol } from '../../../src/contract/index.ts';
 import { type Failure, failureOf } from '../../../src/failures/failure.ts';
 import { replay, replayOptionsOf } from '../../../src/failures/replay.ts';
-import { materialize, protocolSystem, recordedDecisions } from '../../../src/run/index.ts';
+import { protocolSystem } from '../../../src/run/index.ts';
 import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { prepare } from '../../../src/scenario/loader/prepare.ts';
 import { faultOf, overrideOf } from '../../support/decisions.ts';
 import { ackBeforeSync, failing, mutantAsProtocol, powerLoss, preparedOf, twoPeople } from '../../support/failures.ts';
+import { materialize, recordedDecisions } from '../../support/schedules.ts';
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const { failure } = found;

@@ -6,13 +6,13 @@ import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { materialize } from '../../../../src/run/index.ts';
 import { formatError } from '../../../../src/scenario/index.ts';
 import { idOf } from '../../../../src/simulator/random/index.ts';
 import soundRelay from '../../../fixtures/protocols/sound-relay.ts';
 import { overrideOf } from '../../../support/decisions.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
+import { materialize } from '../../../support/schedules.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const found = failing(powerLoss, '1', { protocol: 'chat-server', ...ackBeforeSync });
