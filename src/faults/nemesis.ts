@@ -15,7 +15,6 @@ import {
   type ScheduledFault,
 } from '../simulator/random/index.ts';
 import { type EventNames, Triggers } from './events.ts';
-import { disconnectedClients } from './kinds/client.ts';
 import { FaultContext, type FaultContextOptions } from './kinds/context.ts';
 import type { SimulatorControl } from './kinds/control.ts';
 import { FaultDecisions } from './kinds/decisions.ts';
@@ -101,11 +100,6 @@ export class Nemesis {
   /** The names of the rules, as used in decision IDs. */
   get labels(): readonly string[] {
     return this.#ruleIds.map(ruleName);
-  }
-
-  /** Clients that a fault has disconnected. `Simulator.heal` does not reconnect them. */
-  get disconnected(): readonly NodeId[] {
-    return disconnectedClients(this.#context);
   }
 
   /**

@@ -208,5 +208,4 @@ export interface ProtocolNames {
 export interface SettingBounds {
   readonly min: number;
   readonly max: number;
-  readonly default: number;
 }

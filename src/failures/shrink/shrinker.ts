@@ -2,7 +2,7 @@
 
 import { execute } from '../../run/execution.ts';
 import type { Execution } from '../../run/index.ts';
-import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
+import { runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { Simulator, TraceEntry } from '../../simulator/index.ts';
 import type { Schedule } from '../../simulator/random/index.ts';
 import { countFaultsAndOperations, elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
@@ -55,8 +55,8 @@ export class Shrinker {
   }
 
   /** Like `tryCandidate` without a limit on events, which costs more. */
-  tryWithoutEventLimit(schedule: Schedule, prepared: PreparedScenario = this.failing.prepared): boolean {
-    return this.#adopt(this.#trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY));
+  tryWithoutEventLimit(schedule: Schedule): boolean {
+    return this.#adopt(this.#trials.reproduce({ prepared: this.failing.prepared, schedule }, Number.POSITIVE_INFINITY));
   }
 
   /** Removes the elements together, if the run still fails without them. */

@@ -1,5 +1,4 @@
 /** Faults of clients. A client that restarts while it is disconnected reconnects by itself, and is left alone. */
-import type { NodeId } from '../../contract/index.ts';
 import { count, flag, quantity } from '../../scenario/values/fields.ts';
 import { fraction } from '../../scenario/values/units.ts';
 import { bernoulli } from '../../simulator/random/index.ts';
@@ -96,12 +95,6 @@ export const clientFaults = [
     },
   }),
 ];
-
-/** The clients that a fault has disconnected, and that have not restarted since. */
-export function disconnectedClients(context: FaultContext): readonly NodeId[] {
-  const { nodes } = context.simulator;
-  return [...context.affectedBy('disconnect').keys()].filter((id) => isDisconnected(nodes[id]!, context));
-}
 
 function isDisconnected({ id, incarnation }: FaultTarget, context: FaultContext): boolean {
   return context.affectedBy('disconnect').get(id) === incarnation;

@@ -103,22 +103,12 @@ export class Membership {
     else members.delete(client);
   }
 
-  /** The initial rooms first, then new ones in order of their first join. */
-  get rooms(): readonly RoomId[] {
-    return [...this.#members.keys()];
-  }
-
   isMember(room: RoomId, client: number): boolean {
     return this.#members.get(room)?.has(client) ?? false;
   }
 
   size(room: RoomId): number {
     return this.#members.get(room)?.size ?? 0;
-  }
-
-  /** In ascending order. */
-  members(room: RoomId): readonly number[] {
-    return [...(this.#members.get(room) ?? [])].sort((a, b) => a - b);
   }
 
   /**

@@ -20,8 +20,6 @@ import { validateProtocol } from './shape.ts';
 
 /** A protocol file after its module has run. */
 export interface EvaluatedProtocol {
-  /** For messages: relative to the current folder if inside it. */
-  readonly file: string;
   /** Undefined if the module threw after a banned call. `contractViolations` then has at least one item. */
   readonly protocol: Protocol | undefined;
   /** Evaluates the modules again, which resets the state in their variables. */
@@ -58,7 +56,7 @@ export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimi
   }
   if (ended === 'threw' && contractViolations.length === 0) throw loadError(thrown, path);
   const fingerprint = fingerprintOf([...sources()].map(([file, text]) => [relative(dirname(path), file), text]));
-  return { file: fileName, protocol: value, reloadProtocol, fingerprint, contractViolations };
+  return { protocol: value, reloadProtocol, fingerprint, contractViolations };
 }
 
 const requireModule = createRequire(import.meta.url);

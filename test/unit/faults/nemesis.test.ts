@@ -90,7 +90,6 @@ describe('the time of a fault', () => {
     world.runUntil(500);
     made.freeze();
     expect(world.runUntil(90_000)).toEqual(['100 crash s1', '100 disconnect c1']);
-    expect(made.disconnected).toEqual([4]);
     expect(made.faultCounts).toEqual([1, 1, 0]);
   });
 });
@@ -216,9 +215,7 @@ describe('undoing a fault', () => {
       once(200, { verb: 'pause', target: named('c2'), for: exactly(5000) }),
     ]);
     expect(world.runUntil(250).slice(0, 3)).toEqual(['100 disconnect c1', '100 disconnect c2', '100 disconnect c3']);
-    expect(made.disconnected).toEqual([2, 3]);
     expect(world.runUntil(20_000).slice(6)).toEqual(['600 connect c3', '5200 resume c2', '10600 connect c2']);
-    expect(made.disconnected).toEqual([]);
     expect(made.faultCounts).toEqual([1, 0, 1, 1]);
     expect(world.counters.of('disconnect')).toBe(3);
   });

@@ -9,10 +9,9 @@ describe('requested membership', () => {
     membership.apply(13, { kind: 'join', room: 'general', request: 'c3-join-1' });
     membership.apply(12, { kind: 'leave', room: 'general', request: 'c2-leave-2' });
     membership.apply(99, { kind: 'join', room: 'general', request: 'not-a-client' });
-    expect(membership.members('general')).toEqual([3, 5]);
     expect(membership.size('general')).toBe(2);
     expect([1, 2, 3, 4, 5].filter((client) => membership.isMember('general', client))).toEqual([3, 5]);
-    expect(membership.members('nowhere')).toEqual([]);
+    expect(membership.size('nowhere')).toBe(0);
   });
 
   it('finds the next member upwards, wrapping around', () => {

@@ -36,8 +36,7 @@ function failure(file: string): InputError {
 
 describe('a valid protocol file', () => {
   it('gives its protocol, without contract violations', () => {
-    const { file, protocol, contractViolations } = loadProtocol(fixture('relay'));
-    expect(file).toBe('test/fixtures/protocols/relay.ts');
+    const { protocol, contractViolations } = loadProtocol(fixture('relay'));
     expect(contractViolations).toEqual([]);
     expect(protocol?.layout(topology).map(({ name }) => name)).toEqual(['s1', 'c1', 'c2']);
   });
@@ -124,7 +123,6 @@ describe('a valid protocol file', () => {
 describe('a banned call by module code', () => {
   it('is a contract violation, even if the module throws', () => {
     expect(loadProtocol(fixture('date-at-load'))).toEqual({
-      file: fixture('date-at-load'),
       protocol: undefined,
       reloadProtocol: expect.any(Function),
       fingerprint: expect.stringMatching(/^[0-9a-f]{16}$/),
