@@ -126,7 +126,7 @@ export const user = {
 
   /**
    * The service has confirmed that this client gets the room's messages from now on.
-   * Needed if the scenario's guarantees say `to: connected` (pub/sub).
+   * Needed if the scenario's guarantees say `to: subscribed` or `to: connected`.
    *
    * @example
    * await redis.subscribe(room);

@@ -45,6 +45,8 @@ export class Checker implements Events {
   readonly #facts: RunFacts;
   readonly #violations = new ViolationLog();
   readonly #listeners: Property[] = [];
+  /** One for each forwarded event. Most listeners ignore most events, so each event keeps its own list. */
+  readonly #subscriptions: ((listener: Property) => void)[] = [];
   #deliveryListeners: readonly Property[] = [];
   /** Names the deadline for recovery, once it has expired. Findings about what is still missing end with this text. */
   #expiredDeadline = '';
@@ -80,6 +82,7 @@ export class Checker implements Events {
   /** An observer gets the same events as the properties, after them. */
   addObserver(observer: Property): void {
     this.#listeners.push(observer);
+    for (const subscribe of this.#subscriptions) subscribe(observer);
     this.#deliveryListeners = this.#listeners.filter((listener) => listener.delivered !== undefined);
   }
 
@@ -185,11 +188,13 @@ export class Checker implements Events {
   readonly settled = this.#forward('settled');
 
   #forward<Name extends keyof Events>(name: Name): (...values: Parameters<Events[Name]>) => void {
+    const handlers: ((...values: Parameters<Events[Name]>) => void)[] = [];
+    this.#subscriptions.push((listener) => {
+      const method = listener[name];
+      if (method !== undefined) handlers.push((...values) => Reflect.apply(method, listener, values));
+    });
     return (...values) => {
-      for (const listener of this.#listeners) {
-        const method = listener[name];
-        if (method !== undefined) Reflect.apply(method, listener, values);
-      }
+      for (const handler of handlers) handler(...values);
     };
   }
 

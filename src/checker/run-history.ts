@@ -108,8 +108,9 @@ export class RunHistory implements Property {
     }
   }
 
+  /** Takes over the object. */
   add(fact: HistoryFact): void {
-    this.#record({ ...fact, at: this.#nextAt(), atUs: this.#facts.nowUs() });
+    this.#record(Object.assign(fact, { at: this.#nextAt(), atUs: this.#facts.nowUs() }));
   }
 
   /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
@@ -193,7 +194,7 @@ export class RunHistory implements Property {
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
     const { message, content } = this.#bytes.identify(delivered);
     const at = this.#nextAt();
-    // Not through `add`: spreading an object would double the cost of a delivery.
+    // Not through `add`: adding fields to an object would double the cost of a delivery.
     this.#record({
       type: 'delivered',
       node,

@@ -39,12 +39,17 @@ export function findingHeadline(finding: ReportedFinding, colors: Colors): strin
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
 /** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, and then a line for each excuse. */
-export function countsLines({ sent, confirmed, violated, excused }: Counts): string[] {
+export function countsLines({ sent, confirmed, violated, excused, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
   const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
   const kinds = findingKinds.filter((kind) => violated[kind] || (alwaysCounted.includes(kind) && !isExcused(kind)));
+  const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
-  return [`${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`, ...excusedLines(excused)];
+  return [
+    `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`,
+    ...excusedLines(excused),
+    ...limit,
+  ];
 }
 
 /** One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. */

@@ -195,6 +195,7 @@ const runSchema = z.strictObject({
       )
       .readonly()
       .describe('anomalies that are no findings, with the reason'),
+    isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.

@@ -49,7 +49,7 @@ it.each([
     `✗ not delivered to ${last}  ${last} never got m5000, which n1 got   (all-or-nothing)`,
     `✗ out of order  ${last} got m6000 after m6001, but n1 sent m6000 first   (ordered)`,
     `✗ duplicated  ${last} got m7000 twice   (exactly-once)`,
-    `✗ altered  ${last} got m8000 with other content than was sent   (exactly-once)`,
+    `✗ altered  ${last} got m8000 as "no text" instead of "text 8000" (7 characters instead of 9; the first difference is at 1)   (exactly-once)`,
   ]);
   expect(Number(/peak (\d+)/.exec(err)?.[1])).toBeLessThan(512 * 1024);
 });
@@ -69,5 +69,7 @@ it.each([
   ['subscribed', 'unsubscribed', { to: 'connected' }, 'held'],
   ['subscribed', 'unsubscribed', {}, 'violated'],
 ] as const)('judges 30,000 sessions from %s to %s by %j', (begin, end, guarantees, verdict) => {
-  expect(checkLogs([shortSessions(begin, end)], { guarantees }).verdict).toBe(verdict);
+  const checked = checkLogs([shortSessions(begin, end)], { guarantees });
+  expect(checked.verdict).toBe(verdict);
+  expect(checked.counts.isLowerBound).toBe(begin === 'joined' ? undefined : true);
 });

@@ -31,6 +31,8 @@ const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
 };
 
 export class Anomalies {
+  /** Whether counting has stopped before the end. */
+  isLowerBound = false;
   readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
   readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
 

@@ -109,6 +109,8 @@ export interface MessageCounts {
   readonly confirmed: number;
   readonly violated: AnomalyCounts;
   readonly excused: readonly ExcusedCount[];
+  /** Set if a room had so many missing deliveries that counting them stopped. */
+  readonly isLowerBound?: true;
 }
 
 /**

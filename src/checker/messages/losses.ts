@@ -18,10 +18,7 @@ import {
 } from './records.ts';
 import { findHiddenGap } from './segments.ts';
 
-/**
- * A room can have as many gaps as clients times messages. After this many, the excused ones that a subscription rules
- * out are no longer counted, and each message is judged only until it has a violation.
- */
+/** A room can have as many gaps as clients times messages. After this many, only the verdict is completed. */
 const maxCountedGaps = 1_000_000;
 
 /** A search for something pending ends this many receivers after its first find. */
@@ -92,18 +89,14 @@ export class LossCheck {
   #checkReceivers(room: Room, stage: Stage, anomalies: Anomalies): void {
     const finder = new GapFinder(room, this.#options);
     let gapCount = 0;
-    const violated = new Set<MessageRecord>();
     for (const receiver of room.receivers) {
       const isCounting = gapCount < maxCountedGaps;
-      for (const [message, laterMessage] of finder.of(
-        receiver,
-        isCounting ? undefined : this.#mayBeOwed(room, receiver),
-      )) {
-        gapCount++;
-        if (!isCounting && violated.has(message)) continue;
-        if (this.#checkMissing([this.#missOf(receiver, message, laterMessage)], stage, anomalies))
-          violated.add(message);
-      }
+      anomalies.isLowerBound ||= !isCounting;
+      if (!isCounting && anomalies.hasViolation) return;
+      const gaps = finder.of(receiver, isCounting ? undefined : this.#mayBeOwed(room, receiver));
+      gapCount += gaps.length;
+      for (const [message, later] of gaps)
+        this.#checkMissing([this.#missOf(receiver, message, later)], stage, anomalies);
     }
   }
 

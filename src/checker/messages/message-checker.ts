@@ -152,6 +152,7 @@ export class MessageChecker {
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
         violated: Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, affectedMessageIds.length])),
         excused: anomalies.excused,
+        ...(anomalies.isLowerBound && { isLowerBound: true }),
       },
       persistence: this.persistence,
       hasDelivered: messages.some(({ firstReceiver }) => firstReceiver !== undefined),

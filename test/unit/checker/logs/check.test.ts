@@ -38,7 +38,7 @@ describe('a recorded history', () => {
     [
       'an altered message',
       ['1', '2=too', '3'],
-      ['altered: b got 2 as "too" instead of "two" (3 characters, and 3 were sent; the first 1 are equal)'],
+      ['altered: b got 2 as "too" instead of "two" (3 characters instead of 3; the first difference is at 2)'],
     ],
     ['an invented message', ['1', '2', '3', '4'], ['not-delivered: a never got 4, which b got']],
   ])('shows %s', (_, messages, violations) => {
