@@ -30,7 +30,8 @@ it('Deliveries answers like a Map', () => {
       expect(deliveries.size).toBe(model.size);
       expect(messages.map((each) => deliveries.has(each))).toEqual(messages.map((each) => model.has(each)));
       expect(messages.map((each) => deliveries.get(each))).toEqual(messages.map((each) => model.get(each)));
-      expect(deliveries.entries().map(([{ id }, at]) => [id, at])).toEqual([...model].map(([{ id }, at]) => [id, at]));
+      expect(deliveries.messages().map(({ id }) => id)).toEqual([...model.keys()].map(({ id }) => id));
+      deliveries.forEach((message, at) => void expect(at).toBe(model.get(message)));
     }),
     { numRuns: runs(2000) },
   );

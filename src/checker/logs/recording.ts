@@ -81,7 +81,7 @@ export class Recording {
   readonly #rooms = integers();
   readonly #messages = integers();
   readonly #lines = integers();
-  readonly #bodyTexts = new Names();
+  readonly #bodyTexts: string[] = [];
   readonly #bodies = integers();
   readonly #probes = new Set<number>();
   readonly #timesUs = doubles();
@@ -163,11 +163,11 @@ export class Recording {
   }
 
   bodyOf(event: number): string | undefined {
-    return this.#bodyTexts.texts[this.#bodies.get(event)];
+    return this.#bodyTexts[this.#bodies.get(event)];
   }
 
   originalBodyOf(message: number): string | undefined {
-    return this.#bodyTexts.texts[this.#originalBodies.get(message)];
+    return this.#bodyTexts[this.#originalBodies.get(message)];
   }
 
   isProbe(event: number): boolean {
@@ -187,8 +187,8 @@ export class Recording {
 
   /** Whether the message has another body here than where it was broadcast, or first delivered. */
   isAltered(event: number): boolean {
-    const body = this.#bodies.get(event);
-    return body !== none && body !== this.#originalBodies.get(this.messageOf(event));
+    const body = this.bodyOf(event);
+    return body !== undefined && body !== this.originalBodyOf(this.messageOf(event));
   }
 
   /** The event that broadcasts the message. */
@@ -233,7 +233,7 @@ export class Recording {
       this.#broadcasts.set(message, event);
       if (parsed.probe) this.#probes.add(event);
     }
-    const body = 'body' in parsed && parsed.body !== undefined ? this.#bodyTexts.numberOf(parsed.body) : none;
+    const body = 'body' in parsed && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
     if (body !== none) {
       this.hasBodies = true;
       if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)
@@ -255,6 +255,11 @@ export class Recording {
     this.#addOptionalFields(parsed, event);
     this.length++;
     return undefined;
+  }
+
+  /** Copies of the message's original body are not stored. */
+  #addBody(message: number, text: string): number {
+    return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
   }
 
   #addOptionalFields(parsed: HistoryLine, event: number): void {

@@ -87,20 +87,27 @@ export class Deliveries<Message extends Ordered> {
   }
 
   /** In order of delivery. */
-  entries(): readonly (readonly [message: Message, at: number])[] {
+  forEach(visit: (message: Message, at: number) => void): void {
     const slab = this.#slab;
-    const entries: (readonly [Message, number])[] = [];
+    const others = [...(this.#others ?? [])].reverse();
     for (let run = this.#start; run < this.#end; run += runFields) {
       for (let nth = 0; nth < slab[run + 1]!; nth++) {
-        entries.push([this.#store!.order[slab[run]! + nth]!, slab[run + 2]! + nth]);
+        const at = slab[run + 2]! + nth;
+        while (others.length > 0 && others.at(-1)![1] < at) visit(...others.pop()!);
+        visit(this.#store!.order[slab[run]! + nth]!, at);
       }
     }
-    return this.#others === undefined ? entries : [...entries, ...this.#others].sort(([, a], [, b]) => a - b);
+    for (const other of others.reverse()) visit(...other);
   }
 
   /** In order of delivery. */
   messages(): readonly Message[] {
-    return this.entries().map(([message]) => message);
+    const messages = new Array<Message>(this.size);
+    let count = 0;
+    this.forEach((message) => {
+      messages[count++] = message;
+    });
+    return messages;
   }
 
   #addToRuns(index: number, at: number): void {

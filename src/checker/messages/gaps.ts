@@ -110,11 +110,11 @@ function addSkips(
 ): void {
   const waiting = [...gaps.keys()].filter((message) => message[earlier] !== never);
   waiting.sort((a, b) => b[earlier] - a[earlier]);
-  for (const [delivered, at] of deliveries.entries()) {
+  deliveries.forEach((delivered, at) => {
     while (delivered[later] !== never && (waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
       const skipped = waiting.pop()!;
       const known = gaps.get(skipped);
       if (known === undefined || at < deliveries.get(known)!) gaps.set(skipped, delivered);
     }
-  }
+  });
 }

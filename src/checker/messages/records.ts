@@ -62,13 +62,13 @@ export class MessageRecord {
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
   /** When it was first confirmed or delivered. */
-  committedAt = never;
+  committedAt: number;
   committedUs: number | undefined;
   /** When it was confirmed. Until then its sender may retry it. */
-  confirmedAt = never;
+  confirmedAt: number;
   /** When replicas put it into the room's log. They may do so again if duplicates or losses are allowed. */
-  appliedAt = never;
-  lastAppliedAt = never;
+  appliedAt: number;
+  lastAppliedAt: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
   /** A local echo does not count. */
@@ -87,6 +87,11 @@ export class MessageRecord {
     this.id = id;
     this.room = room;
     this.index = room.messages.push(this) - 1;
+    // With initializers V8 would give each of these fields a boxed double of its own: 64 bytes for each message.
+    this.committedAt = never;
+    this.confirmedAt = never;
+    this.appliedAt = never;
+    this.lastAppliedAt = never;
   }
 }
 
