@@ -121,7 +121,10 @@ export const excuseReasons = {
   stuck: { status: 'undecided', text: 'the client is stuck' },
   unfinished: { status: 'undecided', text: 'the history ends while it may be under way' },
   'no-common-clock': { status: 'undecided', text: 'it may precede the subscription; write all lines to one file' },
-  'faults-unknown': { status: 'undecided', text: 'a fault may explain it; log all faults, and use --complete' },
+  'faults-unknown': {
+    status: 'undecided',
+    text: 'a fault may explain it; log all joins and faults, and use --complete',
+  },
 } as const;
 
 export type ExcuseReason = keyof typeof excuseReasons;

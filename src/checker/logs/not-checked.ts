@@ -21,7 +21,8 @@ export function findNotChecked(
   const lacksFaults = !isComplete || hasSeveralFiles;
   // The guarantees allow a loss during a fault, and the log does not show when there was none.
   const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
-  const isPubSub = recipients === 'connected' && !excusesEveryLoss;
+  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !excusesEveryLoss;
+  const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
   const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
   const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
   const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
@@ -38,10 +39,10 @@ export function findNotChecked(
     [
       excusesEveryLoss,
       'messages are lost without a fault',
-      hasSeveralFiles ? noOrder : 'log all faults, and use --complete',
+      hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
     ],
     [
-      isPubSub && (hasSeveralFiles || (lacksFaults && recording.countOf('subscribed') === 0)),
+      isPubSub && (hasSeveralFiles || (recipients === 'connected' && lacksSubscriptions)),
       'subscribers get every message',
       hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
     ],

@@ -34,6 +34,6 @@ export function findRemedy(recording: Recording, finding: MessageFinding): strin
   }
   if (kind !== 'lost' && kind !== 'not-delivered') return undefined;
   if (related === undefined) return 'if the log ends while messages are under way, use --unfinished';
-  if (hasEarlier('joined') || hasEarlier('delivered')) return undefined;
+  if (hasEarlier('joined') || hasEarlier('subscribed') || hasEarlier('delivered')) return undefined;
   return `if ${name} came after the first message, log \`joined\` when it came`;
 }

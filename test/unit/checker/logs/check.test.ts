@@ -202,8 +202,17 @@ describe('a recorded history', () => {
     const guarantees = { delivery: 'at-most-once' } as const;
     const { verdict, counts, skippedChecks } = checkLogs(log, { guarantees });
     expect([verdict, counts.excused]).toEqual(['held', [{ kind: 'lost', reason: 'faults-unknown', count: 1 }]]);
-    expect(skippedChecks).toContain('whether messages are lost without a fault: log all faults, and use --complete');
+    expect(skippedChecks).toContain(
+      'whether messages are lost without a fault: log all joins and faults, and use --complete',
+    );
     expect(checkLogs(log, { guarantees, isComplete: true }).counts.violated).toEqual({ lost: 1 });
+  });
+
+  it.each(['connected', 'subscribed'] as const)('says that several files cannot show losses under to: %s', (to) => {
+    const logs = ['a broadcast 1\na broadcast 2\na broadcast 3', 'b subscribed\nb delivered 1\nb delivered 3'];
+    expect(checkLogs(logs, { guarantees: { to } }).skippedChecks).toContain(
+      'whether subscribers get every message: several files have no common order',
+    );
   });
 
   it('owes a subscriber only the messages of its subscriptions', () => {
