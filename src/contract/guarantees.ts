@@ -110,7 +110,7 @@ export const excuseReasons = {
   'not-subscribed': { status: 'tolerated', text: 'the client was not subscribed' },
   'not-connected': { status: 'tolerated', text: 'the client was offline, or a fault hit the path' },
   unconfirmed: { status: 'tolerated', text: 'never confirmed, and a fault may have hit it' },
-  left: { status: 'tolerated', text: 'the client left first' },
+  left: { status: 'tolerated', text: 'the client left or unsubscribed first' },
   exempt: { status: 'tolerated', text: 'removed by retention, or stored by the client before a crash' },
   delayed: { status: 'tolerated', text: 'a fault or a backlog delayed it' },
   'beyond-budget': { status: 'tolerated', text: 'damage beyond the fault budget' },

@@ -202,7 +202,9 @@ export class LossCheck {
     const { guarantees, listsAllFaults, happensBefore } = this.#options;
     const { message, receiver, skippedAt = never } = miss;
     if (guarantees.to === 'subscribed' && happensBefore !== undefined) return 'no-common-clock';
-    if (guarantees.to === 'subscribed' && !wasSubscribed(miss)) return 'not-subscribed';
+    if (guarantees.to === 'subscribed' && !receiver.wasSubscribed(message.sentAt, skippedAt)) {
+      return receiver.wasSubscribed(message.sentAt, message.sentAt) ? 'left' : 'not-subscribed';
+    }
     if (guarantees.to === 'connected') {
       if (!listsAllFaults && receiver.subscriptions.length === 0) return 'faults-unknown';
       if (!this.#wasConnected(miss)) return 'not-connected';
@@ -212,7 +214,8 @@ export class LossCheck {
     if (guarantees.delivery !== 'at-most-once') return undefined;
     if (!listsAllFaults) return 'faults-unknown';
     // A client may also miss a message while it is not subscribed, even if no fault happened.
-    if (receiver.subscriptions.length > 0 && !wasSubscribed(miss)) return 'not-subscribed';
+    if (receiver.subscriptions.length > 0 && !receiver.wasSubscribed(message.sentAt, skippedAt))
+      return 'not-subscribed';
     return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt) ? 'at-most-once' : undefined;
   }
 
@@ -290,15 +293,6 @@ export class LossCheck {
     const lack = guarantees.to === 'one' ? 'no consumer ever got it' : `${nameOfNode(node)} never got it`;
     return { description: `${name} is stored ${where}, but ${lack}`, nodes: [...receivers, server] };
   }
-}
-
-/**
- * Whether one subscription lasted from before the sending until the skip, or else for good. A client that reports no
- * subscriptions counts from its first delivery.
- */
-function wasSubscribed({ message: { sentAt }, receiver, skippedAt = never }: Miss): boolean {
-  if (receiver.subscriptions.length === 0) return receiver.firstArrivalAt < sentAt;
-  return (receiver.subscriptionBefore(sentAt)?.endAt ?? -1) >= skippedAt;
 }
 
 const maxNamedReceivers = 4;

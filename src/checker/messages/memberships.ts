@@ -10,6 +10,9 @@ type MemberEvent = EventOf<
 export function changeMembership(room: Room, event: MemberEvent, options: MessageCheckerOptions): void {
   const { type, node, at, atUs } = event;
   const current = room.receiverOf.get(node);
+  // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
+  const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endAt === never;
+  if (isDurable && (type === 'joined' || type === 'joining' || type === 'subscribed')) return;
   if (type === 'joined' || type === 'joining') {
     const receiver = new Receiver(node, room.newDeliveries());
     receiver.previous = current;
@@ -22,7 +25,7 @@ export function changeMembership(room: Room, event: MemberEvent, options: Messag
     return;
   }
   if (current === undefined) return;
-  if (type === 'subscribed') subscribe(current, event, options);
+  if (type === 'subscribed') subscribe(current, event);
   else if (type === 'unsubscribed') endSubscription(current, event);
   else if (type === 'resumed') resume(current);
   else leave(current, type, event);
@@ -45,10 +48,8 @@ export function receiverOf(node: NodeId, message: MessageRecord): Receiver | und
   return receiver !== undefined && message.appliedAt < receiver.leftAt ? receiver : undefined;
 }
 
-function subscribe(receiver: Receiver, moment: Moment, { guarantees }: MessageCheckerOptions): void {
+function subscribe(receiver: Receiver, moment: Moment): void {
   const { at, atUs } = moment;
-  // A durable subscription that is confirmed again, as after a reconnect, goes on.
-  if (guarantees.to === 'subscribed' && receiver.subscriptions.at(-1)?.endAt === never) return;
   endSubscription(receiver, moment);
   receiver.subscriptions = [...receiver.subscriptions, { startAt: at, startUs: atUs, endAt: never, endUs: undefined }];
   receiver.joinedAt = Math.min(receiver.joinedAt, at);

@@ -271,7 +271,7 @@ export class MessageChecker {
     if (!isFirst) return;
     if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     // A new incarnation may replay old messages that were never owed to the earlier ones.
-    if (incarnation !== undefined && this.#mayBeReplayed(message, receiver))
+    if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, at))
       this.#order.addUnordered(receiver, message, at);
     else this.#order.append(receiver, message, at, position);
   }
@@ -284,12 +284,11 @@ export class MessageChecker {
     }
   }
 
-  #mayBeReplayed(message: MessageRecord, receiver: Receiver): boolean {
+  #mayBeReplayed(message: MessageRecord, receiver: Receiver, at: number): boolean {
     const { guarantees } = this.#options;
-    const sinceAt = guarantees.to === 'subscribed' ? (receiver.subscriptions[0]?.startAt ?? never) : receiver.joinedAt;
-    return (
-      message.sentAt < sinceAt || allowsMissedMessages(guarantees) || this.#losses.isExempt(message, receiver.node)
-    );
+    const { sentAt } = message;
+    const isOwed = guarantees.to === 'subscribed' ? receiver.wasSubscribed(sentAt, at) : receiver.joinedAt <= sentAt;
+    return !isOwed || allowsMissedMessages(guarantees) || this.#losses.isExempt(message, receiver.node);
   }
 
   #countProgress({ isProbe }: MessageRecord, receiver: Receiver, isFirst: boolean): void {

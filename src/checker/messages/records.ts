@@ -149,6 +149,12 @@ export class Receiver extends Sequence {
   mayEcho = false;
   subscriptions: readonly Interval[] = none;
 
+  /** Whether one subscription spans both events. A client that reports none counts from its first delivery. */
+  wasSubscribed(fromAt: number, untilAt: number): boolean {
+    if (this.subscriptions.length === 0) return this.firstArrivalAt < fromAt;
+    return (this.subscriptionBefore(fromAt)?.endAt ?? -1) >= untilAt;
+  }
+
   /** The latest subscription that started before this event. */
   subscriptionBefore(at: number): Interval | undefined {
     return this.subscriptions[partitionPoint(this.subscriptions, ({ startAt }) => startAt < at) - 1];

@@ -99,18 +99,17 @@ function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message)
  * Times of first deliveries: of the read, of each incarnation, and of the messages that a member must get in any
  * incarnation.
  */
-function sequencesOf({
-  guarantees,
-  sessions,
-  messages,
-  allowsMissedMessages,
-  read = [],
-}: View): readonly ReadonlyMap<string, number>[] {
-  const lists = sessions.flatMap(({ got, incarnations, joinedAt, subscriptions }) => {
-    const sinceAt = guarantees.to === 'subscribed' ? (subscriptions[0]?.from ?? end).at : joinedAt;
-    const isOwed = (id: string) =>
-      !allowsMissedMessages && messages.some((each) => each.id === id && each.at > sinceAt);
-    return [...incarnations, got.filter((each) => incarnations[0]!.includes(each) || isOwed(each.message))];
+function sequencesOf(view: View): readonly ReadonlyMap<string, number>[] {
+  const { guarantees, sessions, messages, allowsMissedMessages, read = [] } = view;
+  const lists = sessions.flatMap((session) => {
+    const { got, incarnations, joinedAt } = session;
+    const isOwed = ({ message: id, at }: Session['got'][number]) => {
+      const message = messages.find((each) => each.id === id)!;
+      return guarantees.to === 'subscribed' ? isSubscriber(view, message, session, at) : message.at > joinedAt;
+    };
+    const isOrdered = (each: Session['got'][number]) =>
+      incarnations[0]!.includes(each) || (!allowsMissedMessages && isOwed(each));
+    return [...incarnations, got.filter(isOrdered)];
   });
   const lastOfAll = read.map((message, nth) => ({ message, at: 1e9 + nth }));
   return [lastOfAll, ...lists].map((got) => new Map(got.map(({ message, at }) => [message, at] as const).reverse()));
@@ -165,17 +164,20 @@ function isUncertain(view: View, message: Message, session: Session): boolean {
 function isAllowed(view: View, message: Message, session: Session, skippedAt: number): boolean {
   const { delivery, to } = view.guarantees;
   const earlier = faultsOnPath(view, message, session).filter(({ from }) => from.at < skippedAt);
-  const { subscriptions } = session;
-  const isSubscribed = subscriptions.some(({ from, until }) => from.at < message.at && until.at >= skippedAt);
-  const isKnownSubscriber = subscriptions.length > 0 ? isSubscribed : passedBefore(view, message, session).length > 0;
-  if (to === 'subscribed' && !isKnownSubscriber) return true;
+  const isSubscribed = isSubscriber(view, message, session, skippedAt);
+  if (to === 'subscribed' && !isSubscribed) return true;
   if (
     to === 'connected'
       ? !isConnected(view, message, session, earlier, skippedAt)
       : isForgotten(view, message, skippedAt)
   )
     return true;
-  return delivery === 'at-most-once' && (earlier.length > 0 || (subscriptions.length > 0 && !isSubscribed));
+  return delivery === 'at-most-once' && (earlier.length > 0 || (session.subscriptions.length > 0 && !isSubscribed));
+}
+
+function isSubscriber(view: View, message: Message, session: Session, untilAt: number): boolean {
+  if (session.subscriptions.length === 0) return passedBefore(view, message, session).length > 0;
+  return session.subscriptions.some(({ from, until }) => from.at < message.at && until.at >= untilAt);
 }
 
 function isForgotten({ guarantees, faults }: View, message: Message, skippedAt: number): boolean {

@@ -215,6 +215,34 @@ describe('a recorded history', () => {
     );
   });
 
+  describe('under to: subscribed', () => {
+    const check = (...lines: string[]) => checkLogs([lines.join('\n')], { guarantees: { to: 'subscribed' } }).counts;
+    const send = (message: number) => `a broadcast ${message}\n${message} accepted`;
+    const get = (...messages: number[]) => messages.map((message) => `b delivered ${message}`).join('\n');
+
+    it('lets a restarted client replay what was sent between its subscriptions', () => {
+      const before = ['b subscribed', send(1), get(1), 'b unsubscribed', send(2), 'b subscribed', send(3), get(3)];
+      expect(check(...before, 'b restarted', get(1, 2, 3)).violated).toEqual({});
+    });
+
+    it('checks the order across the restart of a client that reports no subscription', () => {
+      const counts = check('b joined', send(1), get(1), send(2), send(3), get(3), 'b restarted', get(2));
+      expect(counts.violated).toEqual({ 'out-of-order': 1 });
+    });
+
+    it('keeps the subscription of a client that joins again without a leave', () => {
+      const counts = check('b subscribed', 'b restarted', send(1), 'b joined', 'b subscribed', send(2), get(2));
+      expect(counts.violated).toEqual({ lost: 1 });
+    });
+
+    it('tells a subscription that ended from one that had not begun', () => {
+      expect(check('b joined', send(1), 'b subscribed', send(2), 'b unsubscribed').excused).toEqual([
+        { kind: 'lost', reason: 'not-subscribed', count: 1 },
+        { kind: 'lost', reason: 'left', count: 1 },
+      ]);
+    });
+  });
+
   it('owes a subscriber only the messages of its subscriptions', () => {
     const verdictOf = (...lines: string[]) =>
       checkLogs([lines.join('\n')], { guarantees: { to: 'connected' } }).verdict;
