@@ -131,7 +131,7 @@ export class RunHistory implements Property {
   closeRoom(room: RoomId): void {
     for (const [id, request] of this.#membershipRequests)
       if (request.room === room) this.#membershipRequests.delete(id);
-    for (const node of this.checker.rooms.get(room)?.receiverOf.keys() ?? []) {
+    for (const node of this.checker.rooms.get(room)?.clients ?? []) {
       this.add({ type: this.#facts.observes.has('applied') ? 'left' : 'leaving', node, room });
     }
   }
@@ -212,7 +212,7 @@ export class RunHistory implements Property {
     this.#durableClients.add(node);
     this.add({ type: 'resumed', node, room });
     const { disk } = this.#facts.nodes[node]!;
-    const deliveries = this.checker.rooms.get(room)?.receiverOf.get(node)?.deliveries;
+    const deliveries = this.checker.rooms.get(room)?.receiverOf(node)?.deliveries;
     for (const message of this.#logOf(room)?.messagesBetween(1, cursor).toReversed() ?? []) {
       const record = this.checker.messages.get(message);
       if (record !== undefined && deliveries?.has(record)) return;
@@ -247,8 +247,7 @@ export class RunHistory implements Property {
       if (!request.isRevoked) this.subscribed(node, room);
       return;
     }
-    if (this.checker.rooms.get(room)?.receiverOf.get(node)?.state !== 'member')
-      this.add({ type: 'joined', node, room });
+    if (this.checker.rooms.get(room)?.receiverOf(node)?.state !== 'member') this.add({ type: 'joined', node, room });
     if (request.isRevoked) this.add({ type: 'leaving', node, room });
   }
 
@@ -342,8 +341,8 @@ export class RunHistory implements Property {
   retired(node: NodeId): void {
     if (!this.#isClient(node)) return;
     for (const request of this.#membershipRequests.values()) request.isRevoked ||= request.node === node;
-    for (const { name: room, receiverOf } of this.checker.rooms.values()) {
-      if (receiverOf.has(node)) this.add({ type: 'leaving', node, room });
+    for (const room of this.checker.rooms.values()) {
+      if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });
     }
   }
 

@@ -161,19 +161,19 @@ export class FinalRead implements Property {
   }
 
   /** If the drawn client cannot read the room, the member with the next higher number does. */
-  #drawMember({ name: room, receiverOf }: Readonly<Room>, stuckNodes: readonly NodeId[]) {
+  #drawMember(room: Readonly<Room>, stuckNodes: readonly NodeId[]) {
     const { simulator, clients } = this.#context;
     const canRead = (node: NodeId) =>
-      receiverOf.get(node)?.state === 'member' && !stuckNodes.includes(node) && simulator.node(node).handles('read');
-    const readers = [...receiverOf.keys()].filter(canRead).sort((a, b) => a - b);
+      room.receiverOf(node)?.state === 'member' && !stuckNodes.includes(node) && simulator.node(node).handles('read');
+    const readers = room.clients.filter(canRead).sort((a, b) => a - b);
     if (readers.length === 0) return undefined;
     const drawn = simulator.decisions.decide(
-      { about: 'read-back', room },
+      { about: 'read-back', room: room.name },
       1,
       (word) => 1 + uniformBelow(word, clients.length),
     );
     const wanted = clients[wrapOneBased(drawn, clients.length) - 1]!;
-    return { node: readers.find((node) => node >= wanted) ?? readers[0]!, room };
+    return { node: readers.find((node) => node >= wanted) ?? readers[0]!, room: room.name };
   }
 
   #forget(matches: (read: { readonly node: NodeId; readonly room: RoomId }) => boolean): void {

@@ -96,9 +96,9 @@ export class Probes {
   #plan(room: Readonly<Room>): ProbedRoom {
     const { simulator, checker } = this.#context;
     // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
-    const members = [...room.receiverOf.values()].filter(
-      ({ state, joinedAt }) => state === 'member' && (joinedAt !== never || !checker.messages.hasFaults),
-    );
+    const members = room.clients
+      .map((node) => room.receiverOf(node)!)
+      .filter(({ state, joinedAt }) => state === 'member' && (joinedAt !== never || !checker.messages.hasFaults));
     const senderIds = new Set(room.messages.map(({ sender }) => sender));
     const senders = members.filter(({ node }) => senderIds.has(node));
     const canSend = ({ node }: Receiver) => simulator.node(node).handles('broadcast');
@@ -147,8 +147,10 @@ export class Probes {
     const { members, senders, probes } = probed;
     // In a queue, one consumer that gets a probe is enough.
     if (to === 'one') return probes.some(({ firstReceiver }) => firstReceiver !== undefined) ? [] : members;
-    const hasGot = ({ node, deliveries }: Receiver, isOwn: boolean) =>
-      probes.some((probe) => (probe.sender === node) === isOwn && deliveries.has(probe));
+    const hasGot = ({ node, deliveries }: Receiver, isOwn: boolean) => {
+      for (const probe of probes) if ((probe.sender === node) === isOwn && deliveries.has(probe)) return true;
+      return false;
+    };
     const isAway = (member: Receiver) => to === 'connected' && isUnsubscribed(member);
     // A connection may end at any time, so under `to: connected` nobody is done for good.
     if (to !== 'connected') probed.candidates = probed.candidates.filter((member) => !hasGot(member, false));
@@ -157,7 +159,7 @@ export class Probes {
       if (senders.has(member) && (sendersOnlyPublish || (to === 'subscribed' && !isReceiver(member)))) return false;
       if (to === 'subscribed' && isUnsubscribed(member)) return false;
       if (isAway(member)) return true;
-      const hasWorkingPeer = working.some((prober) => prober !== member);
+      const hasWorkingPeer = working.length > (working.includes(member) ? 1 : 0);
       return !hasGot(member, false) && (hasWorkingPeer || !hasGot(member, true));
     });
   }

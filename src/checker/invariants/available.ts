@@ -138,7 +138,7 @@ class Available implements Property {
       (each) => each.kind !== 'broadcast' && each.client === client && each.room === room,
     );
     if (latest !== undefined) return latest.kind === 'join';
-    const receiver = this.#context.messages.rooms.get(room)?.receiverOf.get(client);
+    const receiver = this.#context.messages.rooms.get(room)?.receiverOf(client);
     return receiver !== undefined && receiver.state !== 'left';
   }
 

@@ -59,7 +59,7 @@ class Requests implements Property {
 
   resumed(node: NodeId, room: RoomId): void {
     const { messages, nameOf, report } = this.#context;
-    if (!messages.rooms.get(room)?.receiverOf.get(node)?.hasDeliveredSinceBoot) return;
+    if (!messages.rooms.get(room)?.receiverOf(node)?.hasDeliveredSinceBoot) return;
     const description = `${nameOf(node)} resumed ${room} after it had delivered something since its boot`;
     report('resumed-late', { description, nodes: [node], room });
   }

@@ -47,6 +47,8 @@ export class Deliveries<Message extends Ordered> {
   #start = 0;
   #end = 0;
   #capacity = 0;
+  /** The event that would continue the last run. */
+  #runEndAt: number | undefined;
   #others: Map<Message, number> | undefined;
 
   /** Without a store, nothing is compressed. */
@@ -111,9 +113,10 @@ export class Deliveries<Message extends Ordered> {
   }
 
   #addToRuns(index: number, at: number): void {
-    const last = this.#end - runFields;
-    if (last >= this.#start && index === this.cursor + 1 && at === this.#slab[last + 2]! + this.#slab[last + 1]!) {
-      this.#slab[last + 1]!++;
+    const continuesRun = index === this.cursor + 1 && at === this.#runEndAt;
+    this.#runEndAt = at + 1;
+    if (continuesRun) {
+      this.#slab[this.#end - runFields + 1]!++;
       return;
     }
     if (this.#end - this.#start === this.#capacity) this.#grow();

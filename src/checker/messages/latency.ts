@@ -18,9 +18,15 @@ export class LatencyCheck {
 
   /** The receiver gets the message at this moment, or has waited for it until then. */
   check(message: MessageRecord, receiver: Receiver, { at, atUs = 0 }: Moment): void {
-    const { checksLatency, latencyLimitUs, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#options;
-    const { sentUs = never, room } = message;
-    if (!checksLatency || atUs - sentUs <= latencyLimitUs) return;
+    const { checksLatency, latencyLimitUs } = this.#options;
+    const { sentUs = never } = message;
+    if (checksLatency && atUs - sentUs > latencyLimitUs) this.#checkSlow(message, receiver, at, atUs);
+  }
+
+  /** A method of its own, because V8 allocates the variables of a closure on each call. */
+  #checkSlow(message: MessageRecord, receiver: Receiver, at: number, atUs: number): void {
+    const { latencyLimitUs, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#options;
+    const { room } = message;
     const wait = reachableSinceUs
       ? this.#waitSinceDue(message, receiver, atUs)
       : this.#waitSinceSent(message, receiver, atUs);
@@ -59,7 +65,7 @@ export class LatencyCheck {
     const { appliedUs = never, committedUs = never, room } = message;
     const dueUs = Math.min(appliedUs, committedUs);
     if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
-    const backlogUs = Math.max(dueUs, room.receiverOf.get(node)!.lastDeliveryUs);
+    const backlogUs = Math.max(dueUs, room.receiverOf(node)!.lastDeliveryUs);
     if (atUs - backlogUs <= latencyLimitUs) return 'delayed';
     const us = atUs - Math.max(backlogUs, reachableSinceUs!(node, room.name));
     return us <= latencyLimitUs

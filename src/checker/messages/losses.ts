@@ -248,7 +248,7 @@ export class LossCheck {
     const { guarantees, nameOfNode, isBeyondBudget } = this.#options;
     if (allowsMissedMessages(guarantees)) return;
     for (const [sender, last] of room.lastSent) {
-      if (room.receiverOf.get(sender)?.state !== 'member') continue;
+      if (room.receiverOf(sender)?.state !== 'member') continue;
       const sent = [last];
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
       const needsOutcome = this.#faults.count === 0 && sent.some(({ outcome }) => outcome === 'accepted');

@@ -1,7 +1,14 @@
 /** Follows the memberships and subscriptions of clients through joins, leaves and restarts. Nothing is checked here. */
 import type { NodeId } from '../../contract/index.ts';
 import type { EventOf, Moment } from './events.ts';
-import { type MessageCheckerOptions, type MessageRecord, never, Receiver, type Room, Sequence } from './records.ts';
+import {
+  type MessageCheckerOptions,
+  type MessageRecord,
+  never,
+  type Receiver,
+  type Room,
+  Sequence,
+} from './records.ts';
 
 type MemberEvent = EventOf<
   'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
@@ -9,19 +16,16 @@ type MemberEvent = EventOf<
 
 export function changeMembership(room: Room, event: MemberEvent, options: MessageCheckerOptions): void {
   const { type, node, at, atUs } = event;
-  const current = room.receiverOf.get(node);
+  const current = room.receiverOf(node);
   // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
   const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endAt === never;
   if (isDurable && (type === 'joined' || type === 'joining' || type === 'subscribed')) return;
   if (type === 'joined' || type === 'joining') {
-    const receiver = new Receiver(node, room.newDeliveries());
-    receiver.previous = current;
+    const receiver = room.addReceiver(node);
     if (type === 'joined') receiver.joinedAt = at;
     // An earlier leave may still be on its way.
     else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;
     if (current !== undefined) leave(current, 'left', event);
-    room.receivers.push(receiver);
-    room.receiverOf.set(node, receiver);
     return;
   }
   if (current === undefined) return;
@@ -33,7 +37,7 @@ export function changeMembership(room: Room, event: MemberEvent, options: Messag
 
 export function restartClient(room: Room, event: EventOf<'restarted'>, { guarantees }: MessageCheckerOptions): void {
   room.lastSent.delete(event.node);
-  for (let receiver = room.receiverOf.get(event.node); receiver !== undefined; receiver = receiver.previous) {
+  for (let receiver = room.receiverOf(event.node); receiver !== undefined; receiver = receiver.previous) {
     receiver.hasDeliveredSinceBoot = false;
     if (guarantees.to !== 'subscribed') endSubscription(receiver, event);
     if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node, room.newDeliveries());
@@ -42,7 +46,7 @@ export function restartClient(room: Room, event: EventOf<'restarted'>, { guarant
 
 /** The membership in which the client may get the message; undefined if there is none. */
 export function receiverOf(node: NodeId, message: MessageRecord): Receiver | undefined {
-  let receiver = message.room.receiverOf.get(node);
+  let receiver = message.room.receiverOf(node);
   if (receiver?.isPlacedByLog(message) !== true) return receiver?.state === 'left' ? undefined : receiver;
   while (receiver !== undefined && message.lastAppliedAt < receiver.joinedAt) receiver = receiver.previous;
   return receiver !== undefined && message.appliedAt < receiver.leftAt ? receiver : undefined;

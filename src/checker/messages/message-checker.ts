@@ -264,7 +264,7 @@ export class MessageChecker {
       message.hasLateEcho ||= event.atUs === undefined || event.atUs !== message.sentUs;
     }
     receiver.hasDeliveredSinceBoot = true;
-    (receiver.leftAt === never ? receiver : message.room.receiverOf.get(node)!).lastDeliveryUs = atUs;
+    (receiver.leftAt === never ? receiver : message.room.receiverOf(node)!).lastDeliveryUs = atUs;
     if (isRepeat) return;
     if (incarnation !== undefined) this.#order.append(incarnation, message, at, position);
     this.#countProgress(message, receiver, isFirst);
@@ -278,7 +278,7 @@ export class MessageChecker {
 
   #checkOverdue(event: EventOf<'disconnected'>): void {
     for (const room of this.#rooms.values()) {
-      const receiver = room.receiverOf.get(event.node);
+      const receiver = room.receiverOf(event.node);
       const message = receiver && this.#losses.nextOwed(room, receiver);
       if (message !== undefined) this.#latency.check(message, receiver!, event);
     }
@@ -303,7 +303,7 @@ export class MessageChecker {
   #isLocalEcho({ sender, sentUs, room }: MessageRecord, { node, atUs }: Receipt): boolean {
     const { order, to } = this.#options.guarantees;
     if (node !== sender || to === 'one') return false;
-    return (atUs !== undefined && atUs === sentUs) || (order !== 'total' && room.receiverOf.size > 1);
+    return (atUs !== undefined && atUs === sentUs) || (order !== 'total' && room.clients.length > 1);
   }
 
   /** The message came through the system. */

@@ -29,9 +29,10 @@ export class PersistenceEvidence {
     // The sender may have retried an unconfirmed message.
     const storedAt = this.hasConfirmations ? message.confirmedAt : message.committedAt;
     if (this.#isTested || storedAt > this.#lastCrashAt) return;
-    this.#isTested = this.#faults.crashes.some(
-      (crash) => storedAt < crash.startAt && crash.endAt < at && this.#wasFetchedAfter(crash, message, receiver),
-    );
+    for (const crash of this.#faults.crashes) {
+      if (storedAt < crash.startAt && crash.endAt < at)
+        this.#isTested ||= this.#wasFetchedAfter(crash, message, receiver);
+    }
   }
 
   /** A final read must return the messages from before a crash. With a `baseline`, only those are required. */

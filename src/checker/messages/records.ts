@@ -5,7 +5,10 @@
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
 
-/** The time or event number of something that has not happened. */
+/**
+ * The time or event number of something that has not happened. Assign it in constructors: as the initializer of a field,
+ * it makes V8 box a double for that field in every object.
+ */
 export const never = Number.POSITIVE_INFINITY;
 
 /** The rank of a message before its first delivery. A small integer, so that V8 does not box the field. */
@@ -87,7 +90,6 @@ export class MessageRecord {
     this.id = id;
     this.room = room;
     this.index = room.messages.push(this) - 1;
-    // With initializers V8 would give each of these fields a boxed double of its own: 64 bytes for each message.
     this.committedAt = never;
     this.confirmedAt = never;
     this.appliedAt = never;
@@ -125,7 +127,7 @@ export interface Interval {
 /** One membership of a client in a room, over all incarnations of the client. */
 export class Receiver extends Sequence {
   /** The client's earlier membership. */
-  previous: Receiver | undefined;
+  readonly previous: Receiver | undefined;
   /** The deliveries since the latest restart that made the client forget the earlier ones; undefined without one. */
   incarnation: Sequence | undefined;
   /** The most deliveries that one such incarnation had. */
@@ -133,7 +135,7 @@ export class Receiver extends Sequence {
   hasDeliveredSinceBoot = false;
   lastDeliveryUs = 0;
   /** Messages that are applied, or else sent, after this event are owed. */
-  joinedAt = never;
+  joinedAt: number;
   /**
    * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
    * sent from then on proves the membership.
@@ -141,13 +143,22 @@ export class Receiver extends Sequence {
   unconfirmedJoinUs: number | undefined;
   state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
   /** When the state ceased to be `member`, and when it became `left`. */
-  leavingAt = never;
-  leftAt = never;
+  leavingAt: number;
+  leftAt: number;
   /** The first delivery that was no local echo. */
-  firstArrivalAt = never;
+  firstArrivalAt: number;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
   mayEcho = false;
   subscriptions: readonly Interval[] = none;
+
+  constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
+    super(node, deliveries);
+    this.previous = previous;
+    this.joinedAt = never;
+    this.leavingAt = never;
+    this.leftAt = never;
+    this.firstArrivalAt = never;
+  }
 
   /** Whether one subscription spans both events. A client that reports none counts from its first delivery. */
   wasSubscribed(fromAt: number, untilAt: number): boolean {
@@ -175,13 +186,15 @@ export class Room {
   /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */
   readonly order: MessageRecord[] = [];
   readonly receivers: Receiver[] = [];
-  /** The latest membership of each client. */
-  readonly receiverOf = new Map<NodeId, Receiver>();
+  /** All that ever joined, in order of their first joins. */
+  readonly clients: NodeId[] = [];
   /** The latest message of each sender's current incarnation. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;
   /** If true, the order graph may have wrong edges, and cannot prove that a receiver skipped a message. */
   isOrderViolated = false;
+  /** By node. A `Map` costs a room of 100,000 a second in cache misses. */
+  readonly #latestReceivers: (Receiver | undefined)[] = [];
   readonly #runStore: RunStore<MessageRecord> | undefined;
   /** By `firstOfSender`, the highest `sentAt` in `order`. */
   readonly #newestInOrder = new Map<MessageRecord, number>();
@@ -189,6 +202,19 @@ export class Room {
   constructor(name: RoomId, isCompressed: boolean) {
     this.name = name;
     this.#runStore = isCompressed ? new RunStore(this.order) : undefined;
+  }
+
+  /** The client's latest membership. */
+  receiverOf(node: NodeId): Receiver | undefined {
+    return this.#latestReceivers[node];
+  }
+
+  addReceiver(node: NodeId): Receiver {
+    const receiver = new Receiver(node, this.newDeliveries(), this.receiverOf(node));
+    if (receiver.previous === undefined) this.clients.push(node);
+    this.receivers.push(receiver);
+    this.#latestReceivers[node] = receiver;
+    return receiver;
   }
 
   newDeliveries(): Deliveries<MessageRecord> {
