@@ -1,7 +1,7 @@
-import type { NodeId } from '../../contract/index.ts';
+import type { Message, NodeId, RoomId } from '../../contract/index.ts';
 import { eventKindOf } from '../engine/events.ts';
 import { mix32 } from '../random/index.ts';
-import { DigestTag, hashAppend, hashNumber } from './value-hash.ts';
+import { DigestTag, hashAppend, hashMessage, hashNumber, hashString, sealedHashOf } from './value-hash.ts';
 
 /** The digest after an event, as its 32-bit halves `a` and `b`; events count from 1. */
 export interface Checkpoint {
@@ -31,6 +31,8 @@ export interface CheckpointOptions {
 
 const MAX_CHECKPOINTS = 4096;
 
+const CACHED_ENTRIES = 128;
+
 /**
  * The digest covers the time, kind, nodes, content and details of each event. A random packet loss and a loss that a
  * replay forces hash the same. Checkpoints show where two runs diverge without storing either run. Not cryptographic.
@@ -45,6 +47,8 @@ export class RunDigest {
   readonly #until: number;
   /** `a` and `b` of each checkpoint, flattened. As objects they took 1% of an exploration's time. */
   readonly #words: number[] = [];
+  /** A direct-mapped cache, by position. */
+  readonly #entries = new Array<(Message & { room: RoomId; hash: number }) | undefined>(CACHED_ENTRIES);
 
   /**
    * The default is a checkpoint every 4,096 events. Past 4,096 checkpoints every second one is dropped, and
@@ -85,6 +89,17 @@ export class RunDigest {
    */
   addDetail(tag: number, node: number, number: number, contentHash: number): void {
     this.#mix(0, 0, tag, node, number, contentHash);
+  }
+
+  /** The content hash of a message in a room. The members of a room deliver the same sealed bytes, so it is cached. */
+  hashOfEntry(room: RoomId, position: number, message: Message): number {
+    const { id, bytes } = message;
+    const index = position & (CACHED_ENTRIES - 1);
+    const cached = this.#entries[index];
+    if (cached?.bytes === bytes && cached.id === id && cached.room === room) return cached.hash;
+    const hash = hashAppend(hashString(room), hashMessage(message));
+    if (sealedHashOf(bytes) !== undefined) this.#entries[index] = { id, bytes, room, hash };
+    return hash;
   }
 
   /** A process read a clock. Other events determine the result, so only `ProcessHistories` records it. */

@@ -16,7 +16,7 @@ import {
   type RoomId,
 } from '../../contract/index.ts';
 import type { RunDigest } from '../digest/digest.ts';
-import { hashAppend, hashMessage, hashMessages, hashString } from '../digest/value-hash.ts';
+import { hashAppend, hashMessages, hashString } from '../digest/value-hash.ts';
 import type { EventLog, RunObserver } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { Transport } from '../network/transport.ts';
@@ -148,7 +148,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
       this.#mayReportDelivered &&
       (isValidDelivery(room, position, message) || this.#parts.validator.isSparseDelivery(room, position, message));
     if (!this.#acceptsMessage('delivered', isValid, room, position, message)) return;
-    const contentHash = hashAppend(hashString(room), hashMessage(message));
+    const contentHash = this.#digest.hashOfEntry(room, position, message);
     this.#digest.addDetail(observations.delivered.tag, this.id, position, contentHash);
     this.#observer.delivered(this.id, room, position, message);
   };
@@ -205,7 +205,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   readonly applied = (room: RoomId, position: number, message: Message): void => {
     const isValid = this.#mayReportApplied && isValidDelivery(room, position, message);
     if (!this.#acceptsMessage('applied', isValid, room, position, message)) return;
-    const contentHash = hashAppend(hashString(room), hashMessage(message));
+    const contentHash = this.#digest.hashOfEntry(room, position, message);
     this.#digest.addDetail(observations.applied.tag, this.id, position, contentHash);
     this.#observer.applied(this.id, room, position, message);
   };
