@@ -95,7 +95,8 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
       for (const finding of strong.findings) {
         if (weak.findings.some(({ kind }) => kind === finding.kind)) continue;
         if (guarantees.order !== undefined && needsTotalOrder(finding, events)) continue;
-        expect(kinds).toContain(finding.kind);
+        const mayBeHit = guarantees.order !== undefined && sentSinceFault(finding.nodes[0], events);
+        expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
         const isUnchecked = finding.kind === 'stuck' || events[finding.at ?? -1]?.type === 'read';
         if (!isUnchecked) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
@@ -122,6 +123,12 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
     fc.assert(law, { numRuns: runs(8, 2), seed: 1 });
   });
 });
+
+/** Without a total order, the client's own message may be a local echo, which does not show that the fault is over. */
+function sentSinceFault(node: number | undefined, events: readonly HistoryEvent[]): boolean {
+  const faultAt = events.findIndex(({ type }) => type === 'fault');
+  return faultAt >= 0 && events.slice(faultAt).some((event) => event.type === 'sent' && event.node === node);
+}
 
 /**
  * Only a total order shows that a sender's own copy is no local echo, and that a client is owed a message from before
