@@ -120,7 +120,7 @@ export function recordFailure(
   // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
   const prepared = withPreferredViolationKind(scenarioForSchedule(given, schedule), first);
   const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
-  const ran = runWithCausalTrace(options, first ?? {}, { checkpoints: { every: 1 } });
+  const ran = runWithCausalTrace(options, { checkpoints: { every: 1 } });
   const failure = failureOfRun(prepared, schedule, toolVersion, ran);
   return failure && { failure, report: failureReportOf(ran.result) };
 }

@@ -59,8 +59,6 @@ export interface RunOptions {
   readonly leadingKind?: FindingKind | undefined;
   /** Called at the end with checkpoints of the digest, to compare this run with a later one. */
   readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
-  /** Milliseconds of processor time for protocol code that sets up a run. Default: the limit for handlers. */
-  readonly setupMs?: number | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;
 }
@@ -253,7 +251,7 @@ function createSimulator(
   const { plan, checking, tracer, keepGoing } = parts;
   const { system, scenario, layout } = plan;
   const { checker, diskReaders, replicas } = checking;
-  const { onProgress, setupMs = options.scenario.limits.handlerMs } = options;
+  const { onProgress } = options;
   const create = () =>
     new Simulator({
       layout: layout.nodes,
@@ -285,7 +283,7 @@ function createSimulator(
       keepGoing,
     });
   try {
-    return callUserCodeOrThrow(create, setupMs);
+    return callUserCodeOrThrow(create, options.scenario.limits.handlerMs);
   } catch (error) {
     if (!(error instanceof UserCodeError)) throw error;
     throw SetupError.of(`a disk reader of ${system.name} fails on the initial files`, error);

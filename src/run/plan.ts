@@ -37,7 +37,6 @@ interface PlanOptions extends InstanceOptions {
   readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
-  readonly setupMs?: number | undefined;
 }
 
 interface DecisionOptions {
@@ -51,7 +50,7 @@ export function planRun(
   options: PlanOptions,
   { nowUs, recordDecisions: record = false, translateAt }: DecisionOptions,
 ): RunPlan {
-  const { scenario, schedule, setupMs = scenario.limits.handlerMs } = options;
+  const { scenario, schedule } = options;
   // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
   if (scenario.chaos !== undefined) {
     throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
@@ -60,7 +59,7 @@ export function planRun(
   }
   const system = options.system.instantiate(options);
   const topology = topologyOf(scenario, system);
-  const layout = buildNodeLayout(system, topology, setupMs);
+  const layout = buildNodeLayout(system, topology, scenario.limits.handlerMs);
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
