@@ -24,8 +24,12 @@ const growthBytes = 2 ** 31;
 /** A program may wait this long for something outside the simulation. */
 const maxBlockedMs = 20_000;
 
-/** The first stack sample is taken after this much CPU time. The threshold then doubles. */
-const firstReportMs = 100;
+/**
+ * A thread that has run out of memory has no stack, so samples are taken earlier: after this much CPU time or growth.
+ * Both thresholds then double. A sample is expensive, so both lie above what loading a large library takes.
+ */
+const firstReportMs = 2_000;
+const firstReportBytes = 2 ** 27;
 
 /** The tries for one stack sample. A report taken between two microtasks has no stack. */
 const maxReports = 10;
@@ -48,6 +52,7 @@ export class Watchdog {
   #usedMs = 0;
   #idleMs = 0;
   #nextReportMs = firstReportMs;
+  #nextReportBytes = firstReportBytes;
   #stack = '';
 
   /** Without a valid `linuxThreadId`, the clock counts the whole process; `overcountFactor` scales that down. */
@@ -66,12 +71,14 @@ export class Watchdog {
     const usedMs = (this.#readMs() - this.#startMs) / this.#processor.overcountFactor;
     this.#idleMs = usedMs - this.#usedMs < 1 ? this.#idleMs + passedMs : 0;
     this.#usedMs = usedMs;
-    if (usedMs > Math.min(this.#nextReportMs, this.#limitMs)) {
+    const grownBytes = process.memoryUsage.rss() - this.#startBytes;
+    if (usedMs > Math.min(this.#nextReportMs, this.#limitMs) || grownBytes > this.#nextReportBytes) {
       this.#nextReportMs *= 2;
+      this.#nextReportBytes *= 2;
       this.#sampleStack(usedMs > this.#limitMs ? maxReportsAtLimit : maxReports);
     }
     if (usedMs > this.#limitMs) this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time`);
-    if (process.memoryUsage.rss() - this.#startBytes > growthBytes) this.#end('takes more and more memory');
+    if (grownBytes > growthBytes) this.#end('takes more and more memory');
     if (this.#idleMs > maxBlockedMs) this.#end('waits for something that is not simulated');
   }
 
