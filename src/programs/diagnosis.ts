@@ -1,6 +1,6 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
 import type { NodeId } from '../contract/index.ts';
-import type { Diagnosis, NodeOutput, Remarks, RootCause, Symptom } from '../simulator/index.ts';
+import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import type { Diagnostics } from './machine/diagnostics.ts';
 import { withoutRoutine } from './routine-output.ts';
 
@@ -103,6 +103,11 @@ export class ProgramDiagnosis implements Diagnosis {
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
       clientPrograms: clients.some(({ program }) => program !== clients[0]?.program) ? clients : [],
     };
+  }
+
+  usage(): readonly ProgramUsage[] {
+    const usages = new Map(this.#nodes.map(({ status }) => [status.name, status.usage]));
+    return Array.from(usages, ([program, usage]) => usage.summary(program));
   }
 
   #findCause({ cause, nodes }: Symptom): Cause | undefined {

@@ -12,6 +12,7 @@ import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, codec, Hosts, type Packet } from './machine/network/index.ts';
+import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { locate, type ProgramPaths } from './project.ts';
@@ -54,8 +55,9 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
       const copies = copiesOf(programs, clients);
       const names = copies.map(({ name }) => name);
       const hosts = new Hosts(names, programs);
+      const usages = new Map(programs.map((program) => [program, new Usage()]));
       const nodes = copies.map(({ id, name, program }) => {
-        const status = new Diagnostics(program.name, () => hosts.isListening(id));
+        const status = new Diagnostics(program.name, () => hosts.isListening(id), usages.get(program));
         return { id, name, isClient: program.role === 'client', status };
       });
       const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);

@@ -11,6 +11,7 @@ import { type Colors, formatCount, pluralize, shortDuration } from './format.ts'
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
 import { crashesSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
+import { slownessLines } from './slowness.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
 export interface ExplorationTextOptions {
@@ -121,8 +122,9 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
     ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
   ];
-  const linesOfRun = ({ testCase, seed, why, output = [] }: RunWithoutResult) => [
+  const linesOfRun = ({ testCase, seed, why, output = [], spent }: RunWithoutResult) => [
     `${testCases[testCase]?.name} seed ${seed}: ${why}`,
+    ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
   ];
   return [
@@ -137,6 +139,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
       runs.map(({ result }) => result),
       colors,
     ),
+    ...section('slow', slownessLines(runs.map(({ result }) => result)), colors.warn),
     ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
     ...section('never', never, colors.warn),

@@ -39,7 +39,16 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Internal fields: the check that a stuck run left undecided, unmet expectations, and whether a violation ended it.
-  const { violations, crashes, clientPrograms, undecidedCheck: _, unmet: __, endedEarly: ___, ...run } = result;
+  const {
+    violations,
+    crashes,
+    clientPrograms,
+    undecidedCheck: _,
+    unmet: __,
+    endedEarly: ___,
+    usage: ____,
+    ...run
+  } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,

@@ -8,6 +8,7 @@ import type { Percentiles, RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { excusedLines, guaranteesText, persistenceText } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
+import { slownessLines } from './slowness.ts';
 
 /** The longest line of a section, without its label. */
 const maxColumns = 88;
@@ -54,6 +55,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
+    ...section('slow', slownessLines(runs), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
   ];
 }

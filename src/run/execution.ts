@@ -39,6 +39,7 @@ export interface Progress {
   readonly deliveries: number;
   /** The last lines that the programs have printed. */
   readonly lastOutput?: () => Stuck['output'];
+  readonly usage?: Diagnosis['usage'];
 }
 
 export interface RunOptions {
@@ -228,6 +229,7 @@ function progressOf(simulator: Simulator, { messages }: Checker, diagnosis: Diag
     events: simulator.events,
     deliveries: messages.deliveryCount,
     lastOutput: () => printableOutput(diagnosis.lastOutput()),
+    usage: () => diagnosis.usage(),
   };
 }
 

@@ -21,6 +21,7 @@ export {
   failureReportOf,
   type Percentiles,
   type RunResult,
+  type RunUsage,
   type Stuck,
   signatureOf,
   type TimelineStep,

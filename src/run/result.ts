@@ -1,7 +1,7 @@
 /** The result of a run as plain data. */
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import type { NodeOutput, RootCause } from '../simulator/index.ts';
+import type { NodeOutput, ProgramUsage, RootCause } from '../simulator/index.ts';
 
 /** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
@@ -136,7 +136,7 @@ export interface Stuck {
   readonly output: readonly NodeOutput[];
 }
 
-/** The result of one run. Everything except `wallMs` is a function of code, scenario and seed. */
+/** The result of one run. Everything except each `wallMs` is a function of code, scenario and seed. */
 export interface RunResult {
   readonly scenario: string;
   readonly protocol: string;
@@ -173,6 +173,8 @@ export interface RunResult {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
+  /** What each program has cost. Empty for a protocol. */
+  readonly usage: readonly ProgramUsage[];
   /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
   readonly deliveries: number;
@@ -207,6 +209,9 @@ export interface RunResult {
   /** Only for a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
 }
+
+/** The figures that show why a run is slow. An unfinished run has them too. */
+export type RunUsage = Pick<RunResult, 'wallMs' | 'events' | 'usage'>;
 
 /** Zeros if nothing was measured. */
 export interface Percentiles {

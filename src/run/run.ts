@@ -82,6 +82,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     events: simulator.events,
     virtualUs: simulator.nowUs,
     wallMs: 0,
+    usage: execution.diagnosis.usage(),
     broadcasts,
     deliveries,
     outcomes,

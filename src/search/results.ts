@@ -3,7 +3,7 @@
 import type { Failure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
-import type { FailureReport, RunResult, SelfCheck, Stuck } from '../run/index.ts';
+import type { FailureReport, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, FaultClass, ScenarioError } from '../scenario/index.ts';
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { RunCost } from '../simulator/index.ts';
@@ -92,6 +92,8 @@ export interface RunWithoutResult {
   readonly why: string;
   /** The last lines that its programs printed. */
   readonly output?: Stuck['output'];
+  /** Unknown if its worker died. */
+  readonly spent?: RunUsage;
 }
 
 export interface RecordedFailure {

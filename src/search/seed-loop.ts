@@ -202,13 +202,13 @@ export class SeedLoop {
 
   #addTimedOut(
     { testCase, seedIndex, seed }: RunRequest,
-    { wallMs, virtualUs, output }: Extract<SeedReply, { kind: 'timed-out' }>,
+    { wallMs, virtualUs, events, usage, output }: Extract<SeedReply, { kind: 'timed-out' }>,
     timeoutMs = Number.POSITIVE_INFINITY,
   ): void {
     const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
-    const run = { testCase, seedIndex, seed, why };
+    const run = { testCase, seedIndex, seed, why, spent: { wallMs, events, usage } };
     const finished = this.#runs.filter((ran) => ran.testCase === testCase);
     const slowestMs = finished.reduce((slowest, { result }) => Math.max(slowest, result.wallMs), 0);
     if (wallMs >= timeoutMs) {

@@ -37,6 +37,17 @@ export interface Diagnosis {
     isListedSender: boolean,
   ): { readonly message: string; readonly path: readonly string[] } | undefined;
   remarks(): Remarks;
+  usage(): readonly ProgramUsage[];
+}
+
+/** What all copies of a program have cost so far. Each `wallMs` is real time, which differs between executions. */
+export interface ProgramUsage {
+  readonly program: string;
+  /** Includes its boots and its system calls. */
+  readonly wallMs: number;
+  readonly boots: { readonly count: number; readonly wallMs: number };
+  /** The events in which a timer or timeout woke it, and the `file:line:column` that has set many of these. */
+  readonly timers: { readonly events: number; readonly place: string | undefined };
 }
 
 /** Facts for the report of a run, whatever its verdict is. */
@@ -58,5 +69,6 @@ export const noDiagnosis: Diagnosis = {
   lastOutput: () => [],
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
+  usage: () => [],
   remarks: () => ({ warnings: [], crashes: [], clientPrograms: [] }),
 };

@@ -7,6 +7,7 @@ export {
   type Diagnosis,
   type NodeOutput,
   noDiagnosis,
+  type ProgramUsage,
   type Remarks,
   type RootCause,
   type Symptom,

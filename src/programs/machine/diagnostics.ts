@@ -2,7 +2,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
-import type { Exit } from './guest-process.ts';
+import type { Exit } from './guest.ts';
+import { Usage } from './usage.ts';
 
 const maxOutputLines = 5;
 const maxLineLength = 200;
@@ -28,6 +29,8 @@ export interface OpenConnection {
 
 export class Diagnostics implements ProgramStatus {
   readonly name: string;
+  /** All copies of the program share it. */
+  readonly usage: Usage;
   /** The kinds of requests that the program has added a listener for, such as `broadcast` or `join`. */
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
@@ -60,8 +63,9 @@ export class Diagnostics implements ProgramStatus {
   /** The output up to the last line that names an error. */
   #error: { readonly output: readonly string[]; readonly atUs: number } | undefined;
 
-  constructor(name: string, isListening: () => boolean) {
+  constructor(name: string, isListening: () => boolean, usage = new Usage()) {
     this.name = name;
+    this.usage = usage;
     this.#isListening = isListening;
   }
 
@@ -71,6 +75,7 @@ export class Diagnostics implements ProgramStatus {
   }
 
   started(): void {
+    this.usage.started();
     this.isRunning = true;
     this.outputSinceStart = [];
     this.#error = undefined;

@@ -1,8 +1,7 @@
 /** Drives one process: queues events for its guest, wakes it at its deadline, and reports its exit. */
 import type { MachineHost } from '../../simulator/index.ts';
-import type { Guest, GuestState, MachineEvent } from './guest.ts';
-
-export type Exit = Extract<GuestState, { type: 'exited' }>;
+import type { Diagnostics } from './diagnostics.ts';
+import type { Exit, Guest, MachineEvent } from './guest.ts';
 
 /** The name of the timer in traces. */
 const deadlineTimer = 'program';
@@ -10,13 +9,17 @@ const deadlineTimer = 'program';
 export class GuestProcess {
   readonly #host: Omit<MachineHost, 'send'>;
   readonly #guest: Guest;
+  readonly #diagnostics: Diagnostics;
   readonly #onExit: (exit: Exit) => void;
   #deadlineUs: number | undefined;
   #isKilled = false;
+  /** A boot ends when the process listens on a port, or gets its first request or socket event. */
+  #isBooting = true;
 
-  constructor(host: Omit<MachineHost, 'send'>, guest: Guest, onExit: (exit: Exit) => void) {
+  constructor(host: Omit<MachineHost, 'send'>, guest: Guest, diagnostics: Diagnostics, onExit: (exit: Exit) => void) {
     this.#host = host;
     this.#guest = guest;
+    this.#diagnostics = diagnostics;
     this.#onExit = onExit;
   }
 
@@ -33,9 +36,14 @@ export class GuestProcess {
 
   #step(event: MachineEvent): void {
     if (this.#isKilled) return;
-    if (event.type === 'deadline') this.#deadlineUs = undefined;
+    const { usage } = this.#diagnostics;
+    if (event.type === 'deadline') {
+      this.#deadlineUs = undefined;
+      usage.wokenByTimer();
+    }
+    this.#isBooting &&= event.type !== 'socket' && event.type !== 'request' && !this.#diagnostics.isReady;
     const clocks = { monotonicUs: this.#host.monotonicUs(), wallUs: this.#host.wallClockUs() };
-    const state = this.#guest.step(event, clocks);
+    const state = usage.measure(() => this.#guest.step(event, clocks), this.#isBooting);
     this.#setDeadline(state.type === 'waiting' ? state.deadlineUs : undefined);
     if (state.type === 'exited') this.#onExit(state);
   }

@@ -37,6 +37,8 @@ export interface ProcessCalls {
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */
   recordTimeoutDuration(durationUs: number): void;
+  /** Timers that were set at the top frame of `stack` have fired about `count` more times. */
+  recordTimerFirings(stack: string, count: number): void;
   /** `signal` has ended a child process. `isLoop`: so many have crashed in a row that the next start is delayed. */
   recordChildCrash(signal: string, isLoop: boolean): void;
   /** The program uses something that may differ between runs. Reports show each warning once. */
@@ -70,6 +72,8 @@ export type GuestState =
   | { readonly type: 'waiting'; readonly deadlineUs: number | undefined }
   /** `error` is an uncaught exception, `signal` an unhandled signal. */
   | { readonly type: 'exited'; readonly code: number; readonly signal?: string; readonly error?: ThrownError };
+
+export type Exit = Extract<GuestState, { type: 'exited' }>;
 
 export interface Guest {
   /** Never called during a system call. A guest that waits for the disk queues other events itself. */

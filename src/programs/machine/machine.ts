@@ -4,12 +4,13 @@
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
-import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
+import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
+import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
-import type { Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessSpec, ThrownError } from './guest.ts';
-import { type Exit, GuestProcess } from './guest-process.ts';
+import type { Exit, Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessSpec, ThrownError } from './guest.ts';
+import { GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { UserAdapter } from './user-adapter.ts';
@@ -78,7 +79,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#disconnection = undefined;
     this.#signals.clear();
     diagnostics.started();
-    this.#process = new GuestProcess(host, guest, (exit) => this.#onExit(exit));
+    this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
     this.#process.notify({ type: 'start' });
   }
 
@@ -159,6 +160,10 @@ export class ProgramMachine implements Machine<Packet> {
         if (report.type === 'listens') this.#requests.onListener(report.kind);
       },
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
+      recordTimerFirings: (stack, count) => {
+        const place = runUnguarded(() => callSite(this.#withRealPaths({ stack })));
+        if (place !== undefined) diagnostics.usage.timersFired(place, count);
+      },
       recordChildCrash: (signal, isLoop) => diagnostics.childCrashed(signal, isLoop, this.#host.nowUs()),
       warn: (description) => void diagnostics.warnings.add(description),
       reportViolation: (kind, description, error) =>
@@ -204,7 +209,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   /** Rewrites the paths in a stack trace to the real paths, for reports. */
-  #withRealPaths(error: ThrownError): ThrownError {
+  #withRealPaths<Thrown extends Pick<ThrownError, 'stack'>>(error: Thrown): Thrown {
     const { mountPoint, sourceRoot } = this.#options.processSpec;
     const mounted = new RegExp(`(?<=^|[\\s(])(?:file://)?${mountPoint}(?=/)`, 'g');
     return { ...error, stack: error.stack.replace(mounted, () => sourceRoot) };

@@ -66,6 +66,9 @@ interface RecordTask extends Omit<RunRequest, 'seed'> {
 
 export type SeedTask = RunTask | RecordTask;
 
+/** The state of a run that was ended early. */
+type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly output: Stuck['output'] };
+
 export type SeedReply =
   | {
       readonly kind: 'ran';
@@ -82,12 +85,7 @@ export type SeedReply =
       readonly report?: FailureReport | undefined;
     }
   /** The time of the deadline has come. */
-  | {
-      readonly kind: 'timed-out';
-      readonly wallMs: number;
-      readonly virtualUs: number;
-      readonly output: Stuck['output'];
-    }
+  | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
   /** The deadline was interrupted. */
   | { readonly kind: 'given-up' }
   /** The worker thread died. */
@@ -115,11 +113,12 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   const { syncPoint } = task;
   const seed = task.kind === 'run' ? task.seed : task.found.seed;
   const testCase = syncPoint === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, { seed, syncPoint }) };
-  let reached: { virtualUs: number; output: Stuck['output'] } = { virtualUs: 0, output: [] };
+  let reached: Reached = { virtualUs: 0, events: 0, usage: [], output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
     if (!deadline.hasPassed) return;
-    reached = { virtualUs: progress.virtualUs, output: progress.lastOutput?.() ?? [] };
+    const { virtualUs, events, usage, lastOutput } = progress;
+    reached = { virtualUs, events, usage: usage?.() ?? [], output: lastOutput?.() ?? [] };
     deadline.abortIfPassed();
   };
   const limited = { ...hooks, onProgress };

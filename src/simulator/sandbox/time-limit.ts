@@ -28,7 +28,7 @@ let isLimitShared = false;
 let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
-const nowMs = performance.now.bind(performance);
+export const realNowMs = performance.now.bind(performance);
 const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
@@ -118,11 +118,11 @@ export function runWithTimeLimit(
   enforcesOwnLimit = false,
 ): 'done' | 'timed-out' {
   lastLimitMs = ms;
-  const endMs = nowMs() + batchMs;
+  const endMs = realNowMs() + batchMs;
   const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
   const cpuStartMs = cpuClock.read();
   let events = 0;
-  const isOver = () => ++events % clockInterval === 0 && nowMs() >= endMs;
+  const isOver = () => ++events % clockInterval === 0 && realNowMs() >= endMs;
   const isDone = runInScript(() => batch(isOver), enforcesOwnLimit ? longestMs : allowedMs * timeoutFactor);
   if (isDone) return 'done';
   const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;

@@ -217,6 +217,9 @@ describe('an exploration', () => {
 
 describe('a run that does not finish', () => {
   const output = [{ node: 'db', lines: ['PANIC: no space left'] }];
+  const usage = [
+    { program: 'db', wallMs: 900, boots: { count: 1, wallMs: 9 }, timers: { events: 0, place: undefined } },
+  ];
 
   /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
   async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {
@@ -225,7 +228,7 @@ describe('a run that does not finish', () => {
       if (task.kind !== 'run') return undefined;
       if (task.seed !== '2') return held(task.seed);
       advance(240_000);
-      return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, output };
+      return { kind: 'timed-out', wallMs, virtualUs: 302_824_475, events: 900, usage, output };
     };
     const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
     const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
@@ -236,7 +239,9 @@ describe('a run that does not finish', () => {
     const { text, asExpected } = await reportAfter(113_000);
     expect(asExpected).toEqual([false, true]);
     expect(text).toMatch(/^✗ {2}unfinished /);
-    expect(text).toMatch(/no result +a seed 2: unfinished after 113s.*\n +last output of db:\n +PANIC: no space left/);
+    expect(text).toMatch(
+      /no result +a seed 2: unfinished after 113s.*\n.* db .*\n +last output of db:\n +PANIC: no space left/,
+    );
     expect(text).toContain('3 runs were not started');
   });
 

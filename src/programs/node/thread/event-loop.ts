@@ -8,6 +8,7 @@ import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
 import { binding, errorOf, exit, internal, replace, simulator, simulatorOneWay } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
+import { sampleDueTimer } from './timer-places.ts';
 
 type Task = () => void;
 
@@ -142,6 +143,7 @@ function scheduleTimer(delayMs: number): void {
 
 function runTimers(): void {
   if (monotonicUs() < timersDueUs) return;
+  sampleDueTimer();
   const nowMs = loopTimeMs();
   const runDue = () => {
     // The sign says whether a timer is referenced; 0 means that none is left.

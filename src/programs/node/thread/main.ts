@@ -15,6 +15,7 @@ import { emitBeforeExit, exitNaturally, installProcess } from './process.ts';
 import { receiveProcessSpec } from './system.ts';
 import { installThreadPool } from './thread-pool.ts';
 import { startTime } from './time.ts';
+import { installTimerPlaces } from './timer-places.ts';
 import { installUserApi } from './user.ts';
 
 function start(): void {
@@ -30,6 +31,7 @@ function start(): void {
   installUserApi();
   const runProgram = installModules();
   installIsolation();
+  installTimerPlaces();
   runProgram();
 }
 
