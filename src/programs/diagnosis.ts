@@ -95,13 +95,9 @@ export class ProgramDiagnosis implements Diagnosis {
     const crashes = programs.flatMap(({ status }) =>
       Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
     );
-    const clients = this.#nodes
-      .filter(({ isClient }) => isClient)
-      .map(({ id, name, status }) => ({ node: id, client: name, program: status.name }));
     return {
       warnings: [...unknownHostsOf(programs), ...new Set(warnings)],
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
-      clientPrograms: clients.some(({ program }) => program !== clients[0]?.program) ? clients : [],
     };
   }
 

@@ -80,8 +80,8 @@ function copiesOf(programs: readonly Program[], clientCount: number): readonly C
   const servers = all.filter(({ program }) => program.role === 'server');
   const clients = all.filter(({ program }) => program.role === 'client');
   const active = clients.slice(0, clientCount);
-  const finalReaders = [...new Set(active.map(({ program }) => program))].map((program, index) => ({
-    name: `c${clients.length + index + 1}`,
+  const finalReaders = [...new Set(active.map(({ program }) => program))].map((program) => ({
+    name: program.finalReader!,
     program,
     isFinalReader: true,
   }));

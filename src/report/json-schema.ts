@@ -240,10 +240,6 @@ const runSchema = z.strictObject({
     .array(z.strictObject({ program: z.string(), reason: z.string() }))
     .optional()
     .describe('the errors with which programs crashed by themselves, and were restarted'),
-  clientPrograms: z
-    .array(z.strictObject({ client: z.string(), program: z.string() }))
-    .optional()
-    .describe('for a failed run with several client programs: the program that each client runs'),
   stuck: z
     .strictObject({
       cause: z.string(),

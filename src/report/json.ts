@@ -39,23 +39,11 @@ export function runLine(result: RunResult): string {
 
 function runJson(result: RunResult): Report['runs'][number] {
   // Internal fields: the check that a stuck run left undecided, unmet expectations, and whether a violation ended it.
-  const {
-    violations,
-    crashes,
-    clientPrograms,
-    undecidedCheck: _,
-    unmet: __,
-    endedEarly: ___,
-    usage: ____,
-    ...run
-  } = result;
+  const { violations, crashes, undecidedCheck: _, unmet: __, endedEarly: ___, usage: ____, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,
     ...(crashes.length > 0 && { crashes: [...crashes] }),
-    ...(clientPrograms.length > 0 && {
-      clientPrograms: clientPrograms.map(({ client, program }) => ({ client, program })),
-    }),
     violation,
     otherViolations,
     timeline: result.timeline.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),

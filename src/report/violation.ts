@@ -19,21 +19,8 @@ export function violationLines(run: FailureReport, colors: Colors): string[] {
     ...copiesBeforeLossLines(run, colors),
     ...otherViolationLines(others, colors),
     '',
-    ...clientLegend(run, colors),
     ...countsLines(run.counts).map((line) => `  ${line}`),
   ];
-}
-
-/** `c1 and c2 run the program client; c4 runs the program worker`, for the clients that the report names. */
-function clientLegend({ clientPrograms, violations, timeline, stuck }: FailureReport, colors: Colors): string[] {
-  const ids = new Set([...violations, ...timeline].flatMap(({ nodes = [] }) => nodes));
-  const names = new Set([...(stuck?.nodes ?? []), ...(stuck?.output ?? []).map(({ node }) => node)]);
-  const named = clientPrograms.filter(({ node, client }) => ids.has(node) || names.has(client));
-  const parts = [...new Set(named.map(({ program }) => program))].map((name) => {
-    const clients = named.filter(({ program }) => program === name).map(({ client }) => client);
-    return `${joinWords(clients)} ${clients.length === 1 ? 'runs' : 'run'} the program ${name}`;
-  });
-  return parts.length === 0 ? [] : [`  ${colors.faint(parts.join('; '))}`];
 }
 
 /** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */

@@ -76,13 +76,7 @@ export function buildNodeLayout(system: SystemUnderTest, topology: Topology, tim
   for (const [index, node] of layout.nodes.entries()) {
     if (ids.has(node.name)) throw new SetupError(`${system.name} lays out two nodes named "${node.name}"`);
     ids.set(node.name, index + 1);
-    if (node.role !== 'client' || layout.finalReaders.includes(index + 1)) continue;
-    clients.push(index + 1);
-    if (node.name !== `c${clients.length}`) {
-      throw new SetupError(
-        `${system.name} calls client ${clients.length} "${node.name}"; it must be "c${clients.length}"`,
-      );
-    }
+    if (node.role === 'client' && !layout.finalReaders.includes(index + 1)) clients.push(index + 1);
   }
   if (clients.length !== topology.clients) {
     throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);

@@ -79,6 +79,7 @@ export function planRun(
           plan: scenario.workload,
           operations: scenario.operations,
           nodeId: layout.nodeId,
+          nameOf,
           retention: topology.retention,
         })
       : resolveOperations(schedule.operations, layout);

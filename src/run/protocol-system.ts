@@ -64,6 +64,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
 /** Protocols written in JavaScript are not type-checked. */
 function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
   if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
+  let clients = 0;
   for (const node of nodes) {
     if (typeof node?.name !== 'string' || !/^[A-Za-z][A-Za-z0-9-]*$/.test(node.name)) {
       throw new SetupError(`names a node ${JSON.stringify(node?.name)}; names are letters, digits and -`);
@@ -74,6 +75,8 @@ function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
       );
     }
     if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);
+    if (node.role === 'client' && node.name !== `c${++clients}`)
+      throw new SetupError(`calls client ${clients} "${node.name}"; it must be "c${clients}"`);
   }
   return nodes;
 }

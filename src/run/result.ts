@@ -85,16 +85,7 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  | 'verdict'
-  | 'reason'
-  | 'stuck'
-  | 'violations'
-  | 'timeline'
-  | 'copiesBeforeLoss'
-  | 'counts'
-  | 'guarantees'
-  | 'clientPrograms'
-  | 'faults'
+  'verdict' | 'reason' | 'stuck' | 'violations' | 'timeline' | 'copiesBeforeLoss' | 'counts' | 'guarantees' | 'faults'
 >;
 
 /** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
@@ -107,9 +98,8 @@ export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
 }
 
 export function failureReportOf(result: RunResult): FailureReport {
-  const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, clientPrograms, faults } =
-    result;
-  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, clientPrograms, faults };
+  const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
+  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
 }
 
 export type StuckCause =
@@ -160,8 +150,6 @@ export interface RunResult {
    * The distinct errors with which programs crashed by themselves. `restart` started them again, so the run may hold.
    */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
-  /** The program that each client runs. Empty unless the run has failed and has several client programs. */
-  readonly clientPrograms: readonly { readonly node: NodeId; readonly client: string; readonly program: string }[];
   /** The guarantee (`property`) and its check that a stuck run left undecided. Counts as not met. */
   readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */

@@ -1,7 +1,7 @@
 /** Runs a scenario with a system, and makes its result. */
 
 import { nameOfReceiver } from '../contract/guarantees.ts';
-import { formatDuration, type Scenario } from '../scenario/index.ts';
+import { clientNumber, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
@@ -57,7 +57,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
-  const { warnings, crashes, clientPrograms } = execution.diagnosis.remarks();
+  const { warnings, crashes } = execution.diagnosis.remarks();
   return {
     scenario: scenario.name,
     protocol: options.system.name,
@@ -71,7 +71,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
     warnings,
     crashes,
-    clientPrograms: decided.verdict === 'violated' || decided.verdict === 'stuck' ? clientPrograms : [],
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
       each.kind === 'not-delivered'
@@ -114,7 +113,7 @@ function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosi
   const followsViolation = violations.some(({ event }) => event < violation.event);
   if (followsViolation || simulator.counters.firstFaultEvent <= violation.event) return;
   const { senders } = scenario.workload;
-  const isListed = typeof senders !== 'string' && senders.some((client) => `c${client}` === node.name);
+  const isListed = typeof senders !== 'string' && senders.includes(clientNumber(node.name, scenario.programs));
   const mistake = diagnosis.explainMisuse(node.id, violation.description, isListed);
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path);
 }

@@ -6,7 +6,6 @@ import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { ProgramPlan, Scenario, Target } from './types.ts';
 import { joinShortened } from './values/fields.ts';
-import { clientPattern } from './values/targets.ts';
 import { didYouMean, nearest } from './values/wording.ts';
 
 /** A scenario has either programs or a protocol. `keys` are those that a scenario may have. */
@@ -100,7 +99,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
 function targetProblem(target: Target, programs: Programs): string | undefined {
   if (target.kind === 'named') {
     const nodes = programs.flatMap((program) => [program.name, ...program.nodes]);
-    const unknown = target.names.find((name) => !clientPattern.test(name) && !nodes.includes(name));
+    const unknown = target.names.find((name) => !nodes.includes(name));
     return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
@@ -112,10 +111,10 @@ function targetProblem(target: Target, programs: Programs): string | undefined {
 const roleWords = ['server', 'servers', 'client', 'clients', 'node', 'nodes'];
 
 function validTargetWords(programs: Programs): readonly string[] {
-  const names = programs.flatMap(({ name, nodes, role }) => (role === 'client' ? [name] : [name, ...nodes]));
+  const names = programs.flatMap(({ name, nodes }) => [name, ...nodes]);
   return [...new Set([...names, ...roleWords])];
 }
 
 function targetRemedy(programs: Programs): string {
-  return `a fault hits ${joinShortened(validTargetWords(programs))}, or clients by name: c1`;
+  return `a fault hits ${joinShortened(validTargetWords(programs))}`;
 }

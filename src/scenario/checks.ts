@@ -1,14 +1,15 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
 import { kindOf } from '../faults/kinds/index.ts';
+import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
-import { clientNumbersOf } from './programs.ts';
+import { copiesOf } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
-import { unknownClient } from './topology.ts';
-import type { FaultRule, NetworkPlan, PlannedOperation, ProgramPlan, Scenario, Target, TopologyPlan } from './types.ts';
+import type { StatedTopology } from './topology.ts';
+import type { FaultRule, NetworkPlan, PlannedOperation, ProgramPlan, Scenario, Target } from './types.ts';
 import { joinShortened } from './values/fields.ts';
-import { clientPattern, targetKeywords, targetRemedy } from './values/targets.ts';
+import { targetKeywords, targetRemedy } from './values/targets.ts';
 import { formatDuration } from './values/units.ts';
 import { didYouMean, nearest } from './values/wording.ts';
 import type { StatedWorkload } from './workload.ts';
@@ -16,7 +17,7 @@ import type { StatedWorkload } from './workload.ts';
 /** The valid sections. Invalid entries of lists are undefined. */
 export interface UncheckedScenario {
   readonly programs: readonly ProgramPlan[] | undefined;
-  readonly topology: TopologyPlan | undefined;
+  readonly topology: StatedTopology | undefined;
   readonly workload: StatedWorkload | undefined;
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
@@ -28,6 +29,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   // Without a topology nothing can be checked.
   if (unchecked.topology === undefined) return [];
   const check = new SectionChecker(unchecked, unchecked.topology, source);
+  check.checkMembers();
   check.checkWorkload();
   check.checkNetwork();
   for (const [index, planned] of unchecked.operations.entries()) {
@@ -42,15 +44,22 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
 class SectionChecker {
   readonly errors: ScenarioError[] = [];
   readonly #scenario: UncheckedScenario;
-  readonly #topology: TopologyPlan;
+  readonly #topology: StatedTopology;
   readonly #source: SourceDocument;
   readonly #rooms: readonly string[];
 
-  constructor(unchecked: UncheckedScenario, topology: TopologyPlan, source: SourceDocument) {
+  constructor(unchecked: UncheckedScenario, topology: StatedTopology, source: SourceDocument) {
     this.#scenario = unchecked;
     this.#topology = topology;
     this.#source = source;
     this.#rooms = topology.rooms.map((room) => room.name);
+  }
+
+  checkMembers(): void {
+    for (const { members, path } of this.#topology.rooms) {
+      if (typeof members !== 'object') continue;
+      for (const name of members) this.#checkClient(name, ['topology', ...path, 'members']);
+    }
   }
 
   checkWorkload(): void {
@@ -73,20 +82,9 @@ class SectionChecker {
       }
     }
     if (typeof workload.senders === 'string') return;
-    for (const [index, sender] of workload.senders.entries()) this.#checkSender(sender, ['workload', 'senders', index]);
-  }
-
-  #checkSender(sender: number | string, path: Path): void {
-    const { programs } = this.#scenario;
-    const [client] = typeof sender === 'number' ? [sender] : clientNumbersOf(sender, programs ?? []);
-    if (client !== undefined) this.#checkClient(client, path);
-    else if (!this.#source.has(['programs'])) {
-      this.#addError(path, `expected a client, found "${sender}"`, 'clients are named c1, c2, c3 and so on');
-    } else if (programs !== undefined) {
-      const names = programs.filter(({ role }) => role === 'client').map(({ name }) => name);
-      const message = `there is no client program "${sender}"${didYouMean(String(sender), names)}`;
-      this.#addError(path, message, 'a sender is a program with role: client, or one of its copies: c1');
-    }
+    const clientPrograms = this.#scenario.programs?.filter(({ role }) => role === 'client');
+    for (const [index, sender] of workload.senders.entries())
+      this.#checkClient(copiesOf(sender, clientPrograms)[0]!, ['workload', 'senders', index]);
   }
 
   /** `straggle-delay` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */
@@ -115,7 +113,7 @@ class SectionChecker {
       this.#checkTime(planned.atUs + (operation.count - 1) * operation.everyUs, [...path, 'every']);
     }
     const key = this.#source.has([...path, 'client']) ? 'client' : operation.kind;
-    this.#checkClient(Number(planned.node.slice(1)), [...path, key]);
+    this.#checkClient(planned.node, [...path, key]);
     if ('room' in operation) this.#checkRoom(operation.room, [...path, operation.kind]);
   }
 
@@ -143,7 +141,7 @@ class SectionChecker {
     if (target.kind === 'named') {
       for (const [index, name] of target.names.entries()) {
         // Other names can be checked only later, when the protocol has listed its nodes.
-        if (clientPattern.test(name)) this.#checkClient(Number(name.slice(1)), [...path, index]);
+        if (this.#isClient(name)) this.#checkClient(name, [...path, index]);
       }
       const [name = '', another] = target.names;
       // Only a single name can be a misspelled keyword, such as `leader`: a list holds only node names.
@@ -188,9 +186,16 @@ class SectionChecker {
     this.#addError(path, message, `rooms are ${joinShortened(this.#rooms)}`);
   }
 
-  #checkClient(client: number, path: Path): void {
-    if (client <= this.#topology.clients) return;
-    const { problem, remedy } = unknownClient(client, this.#topology.clients);
+  #isClient(name: string): boolean {
+    return Number.isFinite(clientNumber(name, this.#scenario.programs));
+  }
+
+  /** Skipped if the programs are invalid. */
+  #checkClient(name: string, path: Path): void {
+    const { programs } = this.#scenario;
+    const { clients } = this.#topology;
+    if (clientNumber(name, programs) <= clients || (programs === undefined && this.#source.has(['programs']))) return;
+    const { problem, remedy } = unknownClient(name, clients, programs);
     this.#addError(path, problem, remedy);
   }
 

@@ -1,4 +1,5 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
+import { basename, dirname, resolve, win32 } from 'node:path';
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
 import { faultSchema } from '../faults/kinds/index.ts';
@@ -11,6 +12,7 @@ import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTar
 import { fileSchema, sections } from './schema.ts';
 import { describeIssues } from './schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from './source.ts';
+import { resolveMembers } from './topology.ts';
 import type { Scenario } from './types.ts';
 import { completeWorkload, operationSchema, resolveSenders } from './workload.ts';
 
@@ -71,7 +73,8 @@ export function parseScenario(
   const { programs = [], summary = '' } = stated;
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = expandProgramsInRegions(whole.data.network, programs);
-  const workload = resolveSenders(whole.data.workload, programs, whole.data.topology.clients);
+  const topology = resolveMembers(stated.topology, stated.programs);
+  const workload = resolveSenders(whole.data.workload, stated.programs, topology.clients);
   const hasDeliveryDeadline = source.has(['deadlines', 'delivery']);
   const deadlines = { ...whole.data.deadlines, ...(hasDeliveryDeadline && { hasDeliveryDeadline: true as const }) };
   return {
@@ -81,6 +84,7 @@ export function parseScenario(
       eventOrder,
       deadlines,
       network,
+      topology,
       workload,
       faults,
       name,
@@ -137,12 +141,10 @@ function removeEmptySections(source: SourceDocument): void {
   }
 }
 
-/** `scenarios/Leader crash.yaml` → `leader-crash`. */
+/** `scenarios/Leader crash.yaml` → `leader-crash`, and `chat/tutti.yaml` → `chat`. */
 function nameFromFile(file: string): string {
-  const base = file
-    .split(/[\\/]/)
-    .at(-1)!
-    .replace(/\.ya?ml$/i, '');
+  const stem = win32.basename(file).replace(/\.ya?ml$/i, '');
+  const base = stem === 'tutti' ? basename(dirname(resolve(file))) : stem;
   const name = base
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')

@@ -15,7 +15,7 @@ export const programsProtocol = 'programs';
 
 const maxCopies = 100;
 
-export const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
+const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
 
 const programSchema = mapping({
   run: text()
@@ -36,7 +36,7 @@ const programSchema = mapping({
   role: keyword(['server', 'client'])
     .prefault('server')
     .describe(
-      'client: it sends or receives messages, and reports through tutti/user. Clients are c1, c2 and so on, in alphabetical order of their programs.',
+      'client: it sends or receives messages, and reports through tutti/user. Its copies are always numbered: worker1, worker2. The name client is shortened: c1, c2.',
     ),
   cwd: text()
     .optional()
@@ -68,8 +68,10 @@ type StatedProgram = z.output<typeof programSchema>;
 export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'files' | 'restart' | 'reliable'>> {
   /** Its host name. */
   readonly name: string;
-  /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients are `c1`, `c2`, … over all programs. */
+  /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients always have a number. */
   readonly nodes: readonly string[];
+  /** For a client, the name of one more copy. */
+  readonly finalReader: string | undefined;
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];
   readonly restartUs: number | undefined;
@@ -80,19 +82,21 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
   .refine((programs) => Object.keys(programs).length > 0, 'expected at least one program, found none')
   .transform((programs, context) => {
     const taken = new Set<string>();
-    let clients = 0;
     return sortedKeys(programs).map((name): ProgramPlan => {
       const { restart, env, files, role, count, reliable, ...program } = programs[name]!;
       const isClient = role === 'client';
-      const copies = Array.from({ length: count }, (_, nth) => `${name}${nth + 1}`);
-      const nodes = isClient ? copies.map(() => `c${++clients}`) : count === 1 ? [name] : copies;
-      const problem = nameProblem(name, isClient ? name : nodes[0]!, taken) ?? commandProblem(program);
+      const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
+      const nodes = count === 1 && !isClient ? [name] : Array.from({ length: count }, (_, nth) => nameOfCopy(nth + 1));
+      const finalReader = isClient ? nameOfCopy(count + 1) : undefined;
+      const hostNames = [name, ...nodes, ...(finalReader === undefined ? [] : [finalReader])];
+      const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program);
       if (problem !== undefined) addIssue(context, { problem }, [name], true);
-      for (const node of nodes) taken.add(node);
+      for (const hostName of hostNames) taken.add(hostName);
       return {
         ...program,
         name,
         nodes,
+        finalReader,
         role,
         env: Object.fromEntries(sortedKeys(env).map((key) => [key, env[key] ?? ''])),
         files: sortedKeys(files).map((path) => [path, files[path] ?? ''] as const),
@@ -108,11 +112,11 @@ function commandProblem({ run, exec, setup }: Pick<ProgramPlan, 'run' | 'exec' |
   return setup === undefined ? undefined : `setup needs exec; write exec: node ${run}`;
 }
 
-function nameProblem(name: string, firstNode: string, taken: ReadonlySet<string>): string | undefined {
-  if (taken.has(name)) return `"${name}" is the name of a copy of another program`;
+function nameProblem(name: string, hostNames: readonly string[], taken: ReadonlySet<string>): string | undefined {
+  const shared = hostNames.find((hostName) => taken.has(hostName));
+  if (shared !== undefined) return `"${shared}" is the name of a copy of another program`;
   if (!programPattern.test(name)) return `expected a host name of the form [a-z][a-z0-9-]*, found "${name}"`;
-  if (name === 'it') return 'in faults, "it" means the node of an event, so a program needs another name';
-  return /^c\d+$/.test(firstNode) ? `"${firstNode}" is the name of a client` : undefined;
+  return name === 'it' ? 'in faults, "it" means the node of an event, so a program needs another name' : undefined;
 }
 
 /** Programs notice a broken connection by heartbeats of many seconds, so they need longer than protocols to recover. */
@@ -168,19 +172,17 @@ export function wordOf(target: Target): string | undefined {
   }
 }
 
-/** 1 for `c1`. Empty unless a client program has this name. */
-export function clientNumbersOf(name: string, programs: readonly ProgramPlan[]): readonly number[] {
-  const program = programs.find((each) => each.name === name && each.role === 'client');
-  return program?.nodes.map((node) => Number(node.slice(1))) ?? [];
+/** The nodes of the program with this name. Any other name stands for itself. */
+export function copiesOf(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
+  return programs.find((program) => program.name === name)?.nodes ?? [name];
 }
 
 /** In regions, the name of a program means all its copies. */
 export function expandProgramsInRegions(network: NetworkPlan, programs: readonly ProgramPlan[]): NetworkPlan {
-  const nodesOf = (name: string) => programs.find((program) => program.name === name)?.nodes ?? [name];
   const regions = network.regions.map((region) => ({
     ...region,
     members: region.members.map((member) =>
-      member.kind === 'named' ? { ...member, names: member.names.flatMap(nodesOf) } : member,
+      member.kind === 'named' ? { ...member, names: member.names.flatMap((name) => copiesOf(name, programs)) } : member,
     ),
   }));
   return { ...network, regions };

@@ -67,7 +67,7 @@ const healSchema = mapping({
 export const sections = {
   name: textMatching('a name of the form [a-z0-9-]+', /^[a-z0-9-]{1,64}$/)
     .optional()
-    .describe("Name of the scenario, [a-z0-9-]+. Default: the file's name."),
+    .describe("Name of the scenario, [a-z0-9-]+. Default: the file's name; for tutti.yaml, its folder's."),
   seed: textMatching(seedForm.noun, seedForm.pattern)
     .prefault('1')
     .describe('Seed of all random decisions. Read as text.')

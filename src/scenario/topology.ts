@@ -1,6 +1,8 @@
 /** The `topology:` section: numbers of nodes, rooms and their initial members. */
 import { z } from 'zod';
 import type { RoomSpec } from '../contract/index.ts';
+import { clientNumber, clientSchema, unknownClient } from './clients.ts';
+import type { ProgramPlan } from './programs.ts';
 import {
   addIssue,
   count,
@@ -29,7 +31,7 @@ export interface RoomInput {
 }
 
 /** All, none, the first few, or these clients. `skewed`: 1/n of all clients in the nth room. */
-type MembersInput = 'all' | 'none' | 'skewed' | number | readonly number[];
+type MembersInput = 'all' | 'none' | 'skewed' | number | readonly string[];
 
 export function roomName() {
   return textMatching('a room name of the form [a-z][a-z0-9-]*', /^[a-z][a-z0-9-]{0,62}$/);
@@ -40,23 +42,9 @@ export function anyRoomName() {
   return textMatching('a room name', /^[!-~]{1,80}$/);
 }
 
-/** A client by its name, `c1`, `c2` …; as a number, from 1. */
-export function clientNumber() {
-  return scalar<number>(
-    (value) =>
-      typeof value === 'string' && /^c[1-9]\d{0,6}$/.test(value)
-        ? { value: Number(value.slice(1)) }
-        : {
-            problem: `expected a client, found ${quoteValue(value)}`,
-            remedy: 'clients are named c1, c2, c3 and so on',
-          },
-    { type: 'string', pattern: '^c[1-9][0-9]*$' },
-  );
-}
-
 const membersWord: z.ZodType<MembersInput> = keyword<'all' | 'none' | 'skewed'>(['all', 'none', 'skewed']);
 const membersCount: z.ZodType<MembersInput> = count(0, maxClients);
-const membersList: z.ZodType<MembersInput> = list('clients', clientNumber());
+const membersList: z.ZodType<MembersInput> = list('clients', clientSchema());
 
 const members = oneOf([membersWord, membersCount, membersList], (value) => {
   if (Array.isArray(value)) return membersList;
@@ -116,14 +104,13 @@ const retention = scalar<number>(
   { anyOf: [{ const: 'all' }, { type: 'integer', minimum: 1 }] },
 );
 
-/** `topology:` with every member resolved to a client number. */
 export const topologySchema = mapping({
   shards: count(1, 64).prefault(1).describe('Number of shards. Each room belongs to one.'),
   replicas: replicas.prefault(3).describe('Replicas per shard.'),
   gateways: count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
   clients: count(0, maxClients)
     .prefault(12)
-    .describe('Number of clients, named c1, c2, … With programs the default is all copies of the client programs.'),
+    .describe('Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies of the clients.'),
   rooms: rooms
     .prefault(3)
     .describe(
@@ -145,45 +132,40 @@ export const topologySchema = mapping({
     addIssue(context, { problem }, ['rooms']);
     return z.NEVER;
   }
-  const allClients = firstNumbers(input.clients);
   const seen = new Set<string>();
-  const resolved: readonly RoomSpec[] = input.rooms.map(({ name, members = defaultMembers, path }, nth): RoomSpec => {
+  const rooms = input.rooms.map(({ name, members = defaultMembers, path }) => {
     const at = ['rooms', ...path];
     if (seen.has(name)) addIssue(context, { problem: `the room "${name}" is listed twice` }, at);
     seen.add(name);
-    if (typeof members === 'object') checkMembers(name, members, input.clients, context, [...at, 'members']);
-    else if (typeof members === 'number' && members > input.clients) {
-      addIssue(context, unknownClient(members, input.clients), [...at, 'members']);
-    }
-    const numbers = members === 'skewed' ? everyNth(nth + 1, allClients) : numbersOf(members, allClients);
-    return { name, members: numbers };
+    if (typeof members === 'object' && new Set(members).size < members.length)
+      addIssue(context, { problem: `a member of "${name}" is named twice` }, [...at, 'members']);
+    if (typeof members === 'number' && members > input.clients)
+      addIssue(context, unknownClient(`c${members}`, input.clients, undefined), [...at, 'members']);
+    return { name, members, path: at };
   });
-  if (resolved.length === 0) addIssue(context, { problem: 'expected at least one room, found none' }, ['rooms']);
-  return { ...input, rooms: resolved };
+  if (rooms.length === 0) addIssue(context, { problem: 'expected at least one room, found none' }, ['rooms']);
+  return { ...input, rooms };
 });
 
-/** `retention` is `Infinity` for `all`. Settings of the protocol may add nodes. */
-export type TopologyPlan = Readonly<z.output<typeof topologySchema>>;
+/** The topology as the file states it. `resolveMembers` gives each room the numbers of its members. */
+export type StatedTopology = Readonly<z.output<typeof topologySchema>>;
 
-/** The error for a client beyond `topology.clients`. */
-export function unknownClient(client: number, clients: number) {
-  return {
-    problem: `there is no client c${client}`,
-    remedy: clients === 0 ? 'topology.clients is 0' : `topology.clients is ${clients}: c1 to c${clients}`,
-  };
+/** `retention` is `Infinity` for `all`. Settings of the protocol may add nodes. */
+export interface TopologyPlan extends Omit<StatedTopology, 'rooms'> {
+  readonly rooms: readonly RoomSpec[];
 }
 
-function checkMembers(
-  room: string,
-  members: readonly number[],
-  clients: number,
-  context: z.RefinementCtx<unknown>,
-  at: PropertyKey[],
-): void {
-  const unknown = members.find((client) => client > clients);
-  if (unknown !== undefined) addIssue(context, unknownClient(unknown, clients), at);
-  if (new Set(members).size < members.length)
-    addIssue(context, { problem: `a member of "${room}" is named twice` }, at);
+export function resolveMembers(topology: StatedTopology, programs: readonly ProgramPlan[] | undefined): TopologyPlan {
+  const allClients = firstNumbers(topology.clients);
+  const numbersOf = (members: MembersInput, nth: number) => {
+    if (members === 'all') return allClients;
+    if (members === 'none') return [];
+    if (members === 'skewed') return everyNth(nth + 1, allClients);
+    if (typeof members === 'number') return allClients.slice(0, members);
+    return members.map((name) => clientNumber(name, programs));
+  };
+  const rooms = topology.rooms.map(({ name, members }, nth) => ({ name, members: numbersOf(members, nth) }));
+  return { ...topology, rooms };
 }
 
 /** An upper bound of the number of members of the nth room. */
@@ -199,12 +181,6 @@ function everyNth(nth: number, allClients: readonly number[]): readonly number[]
   const chosen: number[] = [];
   for (let index = first; index < allClients.length; index += nth) chosen.push(allClients[index]!);
   return chosen;
-}
-
-function numbersOf(members: Exclude<MembersInput, 'skewed'>, allClients: readonly number[]): readonly number[] {
-  if (members === 'all') return allClients;
-  if (members === 'none') return [];
-  return typeof members === 'number' ? allClients.slice(0, members) : members;
 }
 
 function firstNumbers(howMany: number): readonly number[] {

@@ -5,6 +5,7 @@
 import type { z } from 'zod';
 import type { Deadlines } from '../contract/index.ts';
 import type { fileSchema } from './schema.ts';
+import type { TopologyPlan } from './topology.ts';
 import type { WorkloadPlan } from './workload.ts';
 
 export type { FaultAction, FaultClass, FaultRule } from '../faults/kinds/index.ts';
@@ -20,10 +21,11 @@ export type { PlannedOperation, WorkloadPlan } from './workload.ts';
 type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
-export interface Scenario extends Omit<Sections, 'at-least' | 'event-order'> {
+export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'topology' | 'workload'> {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
+  readonly topology: TopologyPlan;
   readonly workload: WorkloadPlan;
   readonly eventOrder: Sections['event-order'];
   /** For programs, `deliveryUs` is checked only if the file sets it. */

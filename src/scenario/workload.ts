@@ -1,9 +1,10 @@
 /** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
-import { clientNumbersOf, type ProgramPlan, programPattern } from './programs.ts';
+import { clientNumber, clientSchema } from './clients.ts';
+import { copiesOf, type ProgramPlan } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
-import { anyRoomName, clientNumber } from './topology.ts';
+import { anyRoomName } from './topology.ts';
 import {
   addIssue,
   count,
@@ -25,15 +26,13 @@ import { nodeName } from './values/targets.ts';
 import { duration, fraction, size } from './values/units.ts';
 import { quoteValue } from './values/wording.ts';
 
-/** A client by its number, or the name of a client program. */
-type Sender = number | string;
-type Senders = 'even' | 'skewed' | readonly Sender[];
+/** A list names clients, or programs of clients. */
+type Senders = 'even' | 'skewed' | readonly string[];
 
-/** The workload as the file states it. `resolveSenders` replaces names of programs by numbers of clients. */
+/** The workload as the file states it. `resolveSenders` replaces names by numbers of clients. */
 export type StatedWorkload = Readonly<z.output<typeof workloadSchema>>;
 
-export interface WorkloadPlan extends StatedWorkload {
-  /** In a list of clients, 1 is `c1`. */
+export interface WorkloadPlan extends Omit<StatedWorkload, 'senders'> {
   readonly senders: 'even' | 'skewed' | readonly number[];
 }
 
@@ -63,13 +62,8 @@ export interface PlannedBroadcasts {
   readonly everyUs?: number | undefined;
 }
 
-const senderNumber: z.ZodType<Sender> = clientNumber();
-const senderProgram: z.ZodType<Sender> = textMatching('the name of a program', programPattern);
-const sender = oneOf([senderNumber, senderProgram], (value) =>
-  typeof value === 'string' && programPattern.test(value) && !/^c\d+$/.test(value) ? senderProgram : senderNumber,
-);
 const sendersWord: z.ZodType<Senders> = keyword<'even' | 'skewed'>(['even', 'skewed']);
-const sendersList: z.ZodType<Senders> = list('clients', sender).refine(
+const sendersList: z.ZodType<Senders> = list('clients', clientSchema()).refine(
   (clients) => clients.length > 0,
   'expected at least one sender, found none',
 );
@@ -111,12 +105,12 @@ export const workloadSchema = mapping({
 /** Among the senders, the name of a program means all its copies that the topology has. */
 export function resolveSenders(
   workload: StatedWorkload,
-  programs: readonly ProgramPlan[],
+  programs: readonly ProgramPlan[] | undefined,
   clients: number,
 ): WorkloadPlan {
   const { senders } = workload;
   if (typeof senders === 'string') return { ...workload, senders };
-  const numbers = senders.flatMap((each) => (typeof each === 'number' ? each : clientNumbersOf(each, programs)));
+  const numbers = senders.flatMap((name) => copiesOf(name, programs)).map((name) => clientNumber(name, programs));
   return { ...workload, senders: numbers.filter((number) => number <= clients) };
 }
 
@@ -129,7 +123,7 @@ export function completeWorkload(source: SourceDocument): void {
 }
 
 const at = quantity(duration).describe('Virtual time of the operation.');
-const client = clientNumber().describe('The client that does it.');
+const client = clientSchema().describe('The client that does it.');
 
 const broadcast: z.ZodType<PlannedOperation> = mapping({
   at,
@@ -146,7 +140,7 @@ const broadcast: z.ZodType<PlannedOperation> = mapping({
   const { broadcast: room, text = '', size: sizeBytes, count, every: everyUs } = input;
   return {
     atUs: input.at,
-    node: `c${input.client}`,
+    node: input.client,
     operation: { kind: 'broadcast', room, text, sizeBytes, count, everyUs },
   };
 });
@@ -158,21 +152,21 @@ function roomOperation(kind: 'join' | 'leave', description: string) {
     client,
     [kind]: anyRoomName().describe(description),
   }).transform((input) => {
-    const values = input as { at: number; client: number } & Record<typeof kind, string>;
-    return { atUs: values.at, node: `c${values.client}`, operation: { kind, room: values[kind] } };
+    const values = input as { at: number; client: string } & Record<typeof kind, string>;
+    return { atUs: values.at, node: values.client, operation: { kind, room: values[kind] } };
   });
   return [kind, schema] as const;
 }
 
 const connect: z.ZodType<PlannedOperation> = mapping({
   at,
-  connect: clientNumber().describe('The client that connects.'),
-}).transform((input) => ({ atUs: input.at, node: `c${input.connect}`, operation: { kind: 'connect' } }));
+  connect: clientSchema().describe('The client that connects.'),
+}).transform((input) => ({ atUs: input.at, node: input.connect, operation: { kind: 'connect' } }));
 
 const disconnect: z.ZodType<PlannedOperation> = mapping({
   at,
-  disconnect: clientNumber().describe('The client that disconnects.'),
-}).transform((input) => ({ atUs: input.at, node: `c${input.disconnect}`, operation: { kind: 'disconnect' } }));
+  disconnect: clientSchema().describe('The client that disconnects.'),
+}).transform((input) => ({ atUs: input.at, node: input.disconnect, operation: { kind: 'disconnect' } }));
 
 const read: z.ZodType<PlannedOperation> = mapping({
   at,
@@ -182,7 +176,7 @@ const read: z.ZodType<PlannedOperation> = mapping({
   limit: count(1, 1_000_000).prefault(10).describe('Largest number of messages.'),
 }).transform((input) => ({
   atUs: input.at,
-  node: `c${input.client}`,
+  node: input.client,
   operation: { kind: 'read', room: input.read, from: input.from, limit: input.limit },
 }));
 

@@ -56,8 +56,6 @@ export interface Remarks {
   readonly warnings: readonly string[];
   /** The distinct errors with which programs have crashed by themselves, and were restarted. */
   readonly crashes: readonly { readonly program: string; readonly reason: string }[];
-  /** The program of each client. Empty unless they differ. */
-  readonly clientPrograms: readonly { readonly node: NodeId; readonly client: string; readonly program: string }[];
 }
 
 /** For code that neither prints nor exits. Its errors are contract violations, which name their own cause. */
@@ -70,5 +68,5 @@ export const noDiagnosis: Diagnosis = {
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
   usage: () => [],
-  remarks: () => ({ warnings: [], crashes: [], clientPrograms: [] }),
+  remarks: () => ({ warnings: [], crashes: [] }),
 };

@@ -45,7 +45,8 @@ type Case = typeof cases extends fc.Arbitrary<infer One> ? One : never;
 function planned(one: Case, schedule: Schedule) {
   const decisions = new Decisions(schedule, { nameOf: String, record: true });
   const nodeId = (name: string) => clients[Number(name.slice(1)) - 1];
-  const operations = planWorkload({ ...one, clients, nodeId, decisions });
+  const nameOf = (node: number) => `c${clients.indexOf(node) + 1}`;
+  const operations = planWorkload({ ...one, clients, nodeId, nameOf, decisions });
   return { operations, recorded: decisions.recorded as readonly RecordedDecision[] };
 }
 

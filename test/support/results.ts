@@ -46,7 +46,6 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     timeline: [],
     copiesBeforeLoss: null,
     crashes: [],
-    clientPrograms: [],
     ...given,
   };
 }

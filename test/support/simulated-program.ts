@@ -32,6 +32,7 @@ export function simulatedProgram(
     files: [],
     addons: [],
     isReliable: false,
+    finalReader: undefined,
   };
   const program: ProgramPlan = { ...defaults, run: basename(file), restartUs: undefined, ...plan };
   const layout = programSystem([program], dirname(file)).layout(topology).nodes;

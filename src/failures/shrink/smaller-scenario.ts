@@ -4,7 +4,14 @@
  */
 
 import type { RoomSpec } from '../../contract/index.ts';
-import { type LatencyPlan, type Range, rolePairs, type TopologyPlan, type WorkloadPlan } from '../../scenario/index.ts';
+import {
+  clientName,
+  type LatencyPlan,
+  type Range,
+  rolePairs,
+  type TopologyPlan,
+  type WorkloadPlan,
+} from '../../scenario/index.ts';
 import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -74,7 +81,7 @@ export function fewerClients(prepared: PreparedScenario, clients: number): Prepa
   const part = {
     clients,
     ...(fewerGateways < gateways && { gateways: fewerGateways }),
-    rooms: roomsData(onlyFirstClients(rooms.slice(0, clients), clients)),
+    rooms: roomsData(onlyFirstClients(rooms.slice(0, clients), clients), prepared),
   };
   return prepareWith(prepared, { ...prepared.data, topology: { ...topologyData, ...part } });
 }
@@ -190,7 +197,12 @@ function usedBy({ failing: { prepared, schedule, result } }: Shrinker) {
 }
 
 function clientNumbersByName({ scenario }: PreparedScenario): ReadonlyMap<string, number> {
-  return new Map(Array.from({ length: scenario.topology.clients }, (_, index) => [`c${index + 1}`, index + 1]));
+  return new Map(
+    Array.from({ length: scenario.topology.clients }, (_, index) => [
+      clientName(index + 1, scenario.programs),
+      index + 1,
+    ]),
+  );
 }
 
 function withoutRoom(shrinker: Shrinker, removed: string): readonly RoomSpec[] {
@@ -209,7 +221,7 @@ function tryTopology(
   const { prepared, schedule } = shrinker.failing;
   const { rooms, ...counts } = change;
   const topologyData = (prepared.data.topology ?? {}) as Readonly<Record<string, unknown>>;
-  const topology = { ...topologyData, ...counts, ...(rooms && { rooms: roomsData(rooms) }) };
+  const topology = { ...topologyData, ...counts, ...(rooms && { rooms: roomsData(rooms, prepared) }) };
   if (JSON.stringify(topology) === JSON.stringify(topologyData)) return false;
   const smaller: PreparedScenario | undefined = prepareWith(prepared, { ...prepared.data, topology });
   if (smaller === undefined) return false;
@@ -221,8 +233,11 @@ function tryTopology(
 }
 
 /** Rooms as data of a scenario file. */
-function roomsData(rooms: readonly RoomSpec[]) {
+function roomsData(rooms: readonly RoomSpec[], { scenario }: PreparedScenario) {
   return Object.fromEntries(
-    rooms.map(({ name, members }) => [name, { members: members.map((client) => `c${client}`) }]),
+    rooms.map(({ name, members }) => [
+      name,
+      { members: members.map((client) => clientName(client, scenario.programs)) },
+    ]),
   );
 }

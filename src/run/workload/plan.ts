@@ -16,9 +16,10 @@ export interface WorkloadOptions {
   /** The scripted operations. */
   readonly operations: readonly PlannedOperation[];
   readonly rooms: readonly RoomSpec[];
-  /** `clients[0]` is client 1, named `c1`. */
+  /** `clients[0]` is client 1. */
   readonly clients: readonly NodeId[];
   readonly nodeId: (name: string) => NodeId | undefined;
+  readonly nameOf: (node: NodeId) => string;
   readonly decisions: Decisions;
   /** Messages kept per room. */
   readonly retention: number;
@@ -117,7 +118,10 @@ function broadcastIntent(options: WorkloadOptions, choices: WorkloadChoices, nth
   return (soFar) => {
     const found = nearestMember(soFar.membership, rooms, wantedRoom, wantedSender, allowedSenders);
     if (found === undefined) return undefined;
-    const message = makeMessage(`c${found.client}-${nth}`, messageBody(nth, sizeBytes, plan.alphabet));
+    const message = makeMessage(
+      `${options.nameOf(nodeOf(options, found.client))}-${nth}`,
+      messageBody(nth, sizeBytes, plan.alphabet),
+    );
     return { node: nodeOf(options, found.client), operation: { kind: 'broadcast', room: found.room, message } };
   };
 }
@@ -154,7 +158,8 @@ function membershipIntent(options: WorkloadOptions, choices: WorkloadChoices, nt
     if (isLast && clients.length === 1) return undefined;
     const client = isLast ? wrapOneBased(wanted + 1, clients.length) : wanted;
     const kind = membership.isMember(room, client) ? 'leave' : 'join';
-    return { node: nodeOf(options, client), operation: { kind, room, request: `c${client}-${kind}-${nth}` } };
+    const node = nodeOf(options, client);
+    return { node, operation: { kind, room, request: `${options.nameOf(node)}-${kind}-${nth}` } };
   };
 }
 

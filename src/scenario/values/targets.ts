@@ -111,7 +111,7 @@ const shardMajority: z.ZodType<Target> = mapping({
   majority: ofShard.describe('More than half of the replicas of the shard.'),
 }).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
 
-/** Clients are always `c1`, `c2` and so on. The system under test names the other nodes. */
+/** The clients of a protocol are `c1`, `c2` and so on. The protocol names the other nodes. */
 export const clientPattern = /^c[1-9]\d*$/;
 
 const oneClient = scalar<ClientTarget>(

@@ -2,12 +2,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { exploreScenarios } from '../../../src/cli/commands/explore.ts';
-import { colorsAt, violationLines } from '../../../src/report/index.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { chatProgram, lateCrash, runChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-/** The fixture sends as `c1`, and consumes under any other name. */
+/** The fixture sends as `producer1`, and consumes under any other name. */
 function queueFile({ traits = '', workerRole = 'client', sender = 'producer', last = '' }): string {
   const program = (file: string, keys: object) =>
     JSON.stringify({ ...chatProgram(file, `queue roles ${traits}`), ...keys });
@@ -27,7 +26,7 @@ ${last}
 describe('a mistake in the setup', () => {
   it.each([
     [{ workerRole: 'server' }, /queue.yaml:3:11: program worker: worker\d reports .*; add `role: client`/],
-    [{ sender: 'c3' }, /queue.yaml:8:51: program worker: c3 has no listener that sends .*`workload.senders`/],
+    [{ sender: 'worker1' }, /queue.yaml:8:51: program worker: worker1 has no listener that sends .*`workload.senders`/],
   ])('ends an exploration with one error, and no finding: %j', async (mistake, error) => {
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(temporaryFolder(), 'failures');
@@ -37,7 +36,7 @@ describe('a mistake in the setup', () => {
   });
 
   it('is a warning if a listener is missing after a fault', () => {
-    const file = queueFile({ sender: 'c3', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
+    const file = queueFile({ sender: 'worker1', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
     const { verdict, warnings } = simulate(file);
     expect(verdict).not.toBe('held');
     expect(warnings).toEqual([expect.stringContaining('worker has no listener that sends messages')]);
@@ -70,13 +69,9 @@ describe('a wrong use of tutti/user', () => {
   });
 });
 
-describe('the report of a failure', () => {
-  it('says which program each named client runs', () => {
-    const lines = violationLines(simulate(queueFile({ traits: 'drop' })), colorsAt(0));
-    expect(lines.at(-2)).toMatch(/^ {2}c1 runs the program producer/);
-  });
-
-  it('has no such line with one client program', () => {
-    expect(violationLines(runChat('double no-dedupe'), colorsAt(0)).join()).not.toContain('the program');
+describe('the clients', () => {
+  it('have the names of their programs, in findings and in the ids of messages', () => {
+    const [violation] = simulate(queueFile({ traits: 'drop' })).violations;
+    expect(violation?.description).toMatch(/^producer1-\d+ /);
   });
 });

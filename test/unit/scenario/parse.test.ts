@@ -100,6 +100,7 @@ describe('a scenario file', () => {
     expect(nameOf('a/b/Leader crash (2).yaml')).toBe('leader-crash-2');
     expect(nameOf('C:\\x\\slow.yml')).toBe('slow');
     expect(nameOf('.yaml')).toBe('scenario');
+    expect(nameOf('a/My chat/tutti.yaml')).toBe('my-chat');
     expect(scenario('name: other').name).toBe('other');
   });
 

@@ -27,7 +27,7 @@ describe('a scenario of programs', () => {
     expect(scenario.protocol).toBe('programs');
     expect(scenario.topology.clients).toBe(3);
     expect(scenario.programs?.map(({ name, nodes }) => [name, ...nodes])).toEqual([
-      ['person', 'c1', 'c2', 'c3'],
+      ['person', 'person1', 'person2', 'person3'],
       ['server', 'server'],
       ['shop', 'shop1', 'shop2'],
     ]);
@@ -48,22 +48,30 @@ describe('a scenario of programs', () => {
     ['shop', { kind: 'copy', program: 'shop', names: ['shop1', 'shop2'] }],
     ['shop2', { kind: 'named', names: ['shop2'] }],
     ['client', { kind: 'one', role: 'client' }],
-    ['person', { kind: 'copy', program: 'person', names: ['c1', 'c2', 'c3'] }],
+    ['person', { kind: 'copy', program: 'person', names: ['person1', 'person2', 'person3'] }],
   ])('means by %s in a fault', (word, target) => {
     const [fault] = scenarioOf(`${head}faults: [{ at: 1s, crash: ${word} }]\n`).scenario.faults;
     expect(fault).toMatchObject({ target });
   });
 
   it('numbers the clients in alphabetical order of their programs, and takes programs as senders', () => {
-    const text = `${head}  admin: { run: ./admin.js, role: client }\nworkload: { senders: [person, c1] }\n`;
+    const text = `${head}  admin: { run: ./admin.js, role: client }\nworkload: { senders: [person, admin1] }\n`;
     expect(scenarioOf(text).scenario.workload.senders).toEqual([2, 3, 4, 1]);
     expect(scenarioOf(`${text}topology: { clients: 3 }\n`).scenario.workload.senders).toEqual([2, 3, 1]);
   });
 
+  it('takes the names of clients as members and in operations', () => {
+    const keys = 'topology: { rooms: { a: { members: [person2, c1] } } }\noperations: [{ at: 1s, connect: person3 }]';
+    const { topology, operations } = scenarioOf(`${head}  client: { run: ./a.js, role: client }\n${keys}\n`).scenario;
+    expect([topology.rooms[0]?.members, operations[0]?.node]).toEqual([[3, 1], 'person3']);
+  });
+
   it('has all copies of a program in its region', () => {
-    const { network } = scenarioOf(`${head}network: { regions: { eu: { nodes: [server, shop, c1] } } }\n`).scenario;
+    const { network } = scenarioOf(
+      `${head}network: { regions: { eu: { nodes: [server, shop, person1] } } }\n`,
+    ).scenario;
     const names = network.regions[0]?.members.flatMap((member) => (member.kind === 'named' ? member.names : []));
-    expect(names).toEqual(['server', 'shop1', 'shop2', 'c1']);
+    expect(names).toEqual(['server', 'shop1', 'shop2', 'person1']);
   });
 });
 
@@ -72,14 +80,14 @@ describe('of programs it is an error', () => {
     ['protocol: chat-server', '6:1: a scenario has programs or a protocol, and this one has both'],
     ['faults: [{ at: 1s, crash: sever }]', '6:27: there is no program "sever"; did you mean "server"?'],
     ['faults: [{ at: 1s, crash: [shop1, shop3] }]', '6:27: there is no program "shop3"; did you mean "shop"?'],
-    ['workload: { senders: [persn] }', '6:23: there is no client program "persn"; did you mean "person"?'],
-    ['workload: { senders: [c1, shop] }', '6:27: there is no client program "shop"'],
+    ['workload: { senders: [persn] }', '6:23: there is no client persn; did you mean "person1"?'],
+    ['workload: { senders: [person1, shop] }', '6:32: there is no client shop'],
     ['faults: [{ at: 1s, crash: leader }]', '6:27: programs have no leader'],
     ['faults: [{ at: 1s, crash: { leader: { shard: 1 } } }]', '6:27: programs have no leader of a shard'],
     ['faults: [{ at: 1s, pause: gateways }]', '6:27: programs have no gateways'],
     ['faults: [{ at: 1s, partition: { isolate: replica } }]', '6:42: programs have no replica'],
     ['faults: [{ after: { synced: leader }, crash: it }]', '6:29: programs have no leader'],
-    ['faults: [{ at: 1s, crash: { gateway-of: c1 } }]', '6:27: programs have no gateways'],
+    ['faults: [{ at: 1s, crash: { gateway-of: client } }]', '6:27: programs have no gateways'],
     ['faults: [{ at: 1s, rot: server }]', '6:25: programs do not say what damage they survive, so nothing would rot'],
     ['network: { regions: { eu: { nodes: [shp] } } }', '6:37: there is no program "shp"; did you mean "shop"?'],
     ['topology: { clients: 4 }', '6:22: expected at most 3 clients, found 4'],
@@ -98,7 +106,10 @@ describe('of programs it is an error', () => {
       '{ Server: { run: ./a.js, role: client } }',
       '2:13: expected a host name of the form [a-z][a-z0-9-]*, found "Server"',
     ],
-    ['{ c1: { run: ./a.js, role: client } }', '2:13: "c1" is the name of a client'],
+    [
+      '{ c2: { run: ./a.js }, client: { run: ./a.js, role: client } }',
+      '2:34: "c2" is the name of a copy of another program',
+    ],
     [
       '{ a: { run: ./a.js, count: 2 }, a2: { run: ./a.js }, b: { run: ./b.js, role: client } }',
       '2:43: "a2" is the name of a copy of another program',

@@ -92,7 +92,7 @@ describe('the JSON Schema of scenarios', () => {
     'topology: { replicas: 2 }',
     'topology: { shards: 1.5 }',
     'topology: { clients: -1 }',
-    'topology: { rooms: { a: { members: [d1] } } }',
+    'topology: { rooms: { a: { members: [C1] } } }',
     'operations: [ { at: 1s, client: c1 } ]',
     'operations: [ { at: 1s, client: c1, join: general, leave: general } ]',
     'faults: [ { every: 1s, crsh: q1 } ]',

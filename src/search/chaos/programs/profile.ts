@@ -2,10 +2,12 @@
  * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
  * random scenarios scales its times by the result, so it needs no knowledge of the programs.
  */
+
 import type { Message, MessageId, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { execute, type RunOptions } from '../../../run/execution.ts';
 import type { FaultRule, PlannedOperation, Scenario } from '../../../scenario/index.ts';
+import { clientName } from '../../../scenario/index.ts';
 import { operationOf, type SimNodeSpec, type Simulator, type TraceEntry } from '../../../simulator/index.ts';
 import { scheduleOfSeed } from '../../../simulator/random/index.ts';
 
@@ -136,7 +138,7 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
   const operations = topology.rooms.slice(0, 3).flatMap(({ name: room, members }, roomIndex) =>
     members.slice(0, 5).map((client, nth): PlannedOperation => {
       const atUs = (roomIndex === 0 ? secondUs : endUs - secondUs) + nth * 100_000;
-      return { atUs, node: `c${client}`, operation: { kind: 'broadcast', room, text: '' } };
+      return { atUs, node: clientName(client, scenario.programs), operation: { kind: 'broadcast', room, text: '' } };
     }),
   );
   const disconnect: FaultRule = {

@@ -3,7 +3,7 @@
  * seed's number decides the fault classes, the size, and the swarm configuration. Times are scaled to a profile that a
  * short run has measured.
  */
-import { type FaultClass, formatDuration, type Scenario } from '../../../scenario/index.ts';
+import { clientName, type FaultClass, formatDuration, type Scenario } from '../../../scenario/index.ts';
 import { latencyDistribution } from '../../../simulator/index.ts';
 import type { SeedClasses } from '../classes.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
@@ -126,16 +126,17 @@ function roomsOf({ scenario, profile, data }: ProgramInput, swarm: SwarmConfig):
 function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
   const { senders } = scenario.workload;
   const broadcasters = profile.nodes.filter((node) => node.handledRequests.has('broadcast')).map(({ name }) => name);
+  const nameOf = (client: number) => clientName(client, scenario.programs);
   const canSend = (client: number) =>
     typeof senders === 'string'
-      ? broadcasters.length === 0 || broadcasters.includes(`c${client}`)
+      ? broadcasters.length === 0 || broadcasters.includes(nameOf(client))
       : senders.includes(client);
-  return rooms.flatMap(({ name, members }) => members.filter(canSend).map((n) => ({ client: `c${n}`, room: name })));
+  return rooms.flatMap(({ name, members }) => members.filter(canSend).map((n) => ({ client: nameOf(n), room: name })));
 }
 
 /** The last member of the first room, if it can leave and join. */
-function lateJoinerOf({ profile }: ProgramInput, [room]: Rooms): string | undefined {
-  const node = profile.nodes.find(({ name }) => name === `c${room?.members.at(-1)}`);
+function lateJoinerOf({ scenario, profile }: ProgramInput, [room]: Rooms): string | undefined {
+  const node = profile.nodes.find(({ name }) => name === clientName(room?.members.at(-1) ?? 0, scenario.programs));
   return node?.handledRequests.has('join') && node.handledRequests.has('leave') && room!.members.length > 1
     ? node.name
     : undefined;

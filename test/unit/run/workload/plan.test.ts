@@ -34,6 +34,7 @@ function planned(
     rooms: options.rooms ?? [general, random],
     clients: [11, 12, 13, 14, 15, 16],
     nodeId: (name) => (/^c[1-6]$/.test(name) ? 10 + Number(name.slice(1)) : undefined),
+    nameOf: (node) => `c${node - 10}`,
     decisions: new Decisions(options.schedule ?? scheduleOfSeed('1'), { nameOf: String }),
     retention: options.retention ?? Number.POSITIVE_INFINITY,
   });

@@ -1,0 +1,51 @@
+/**
+ * The names and numbers of clients. A scenario file names them. Rooms and the workload number them from 1, so that
+ * 100,000 clients need no names.
+ */
+import { joinShortened, scalar } from './values/fields.ts';
+import { clientPattern } from './values/targets.ts';
+import { didYouMean, quoteValue } from './values/wording.ts';
+
+/** The programs of a scenario; undefined for a protocol. */
+type Programs = readonly { readonly role: string; readonly nodes: readonly string[] }[] | undefined;
+
+const namePattern = /^[a-z][a-z0-9-]*$/;
+
+export function clientSchema() {
+  return scalar<string>(
+    (value) =>
+      typeof value === 'string' && namePattern.test(value)
+        ? { value }
+        : { problem: `expected a client, found ${quoteValue(value)}`, remedy: 'write its name, such as c1' },
+    { type: 'string', pattern: namePattern.source },
+  );
+}
+
+export function clientName(number: number, programs: Programs): string {
+  return programs === undefined ? `c${number}` : namesOf(programs)[number - 1]!;
+}
+
+/** Infinite if no client has this name. */
+export function clientNumber(name: string, programs: Programs): number {
+  const number =
+    programs === undefined
+      ? clientPattern.test(name)
+        ? Number(name.slice(1))
+        : 0
+      : namesOf(programs).indexOf(name) + 1;
+  return number === 0 ? Number.POSITIVE_INFINITY : number;
+}
+
+/** The error for a name that none of the first `clients` clients has. */
+export function unknownClient(name: string, clients: number, programs: Programs) {
+  const known = namesOf(programs ?? []).slice(0, clients);
+  const names = programs === undefined ? `c1 to c${clients}` : joinShortened(known);
+  return {
+    problem: `there is no client ${name}${didYouMean(name, known)}`,
+    remedy: clients === 0 ? 'topology.clients is 0' : `topology.clients is ${clients}: ${names}`,
+  };
+}
+
+function namesOf(programs: NonNullable<Programs>): readonly string[] {
+  return programs.flatMap(({ role, nodes }) => (role === 'client' ? nodes : []));
+}
