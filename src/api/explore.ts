@@ -123,7 +123,11 @@ function explorationOf(summary: ExplorationSummary): Exploration {
     failures: summary.failures.flatMap(({ file }) => file?.recorded.failure ?? []),
     tables: summary.survival.map(({ testCase, rows }) => ({
       scenario: testCase.name,
-      rows: rows.map((row) => ({ ...row, findings: row.findings.map(({ kind, runs }) => ({ kind, runs })) })),
+      rows: rows.map(({ faults, runs, findings }) => ({
+        faults,
+        runs,
+        findings: findings.map(({ kind, runs }) => ({ kind, runs })),
+      })),
     })),
     runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => {
       return { scenario: testCases[testCase]?.name ?? '', seed, why };

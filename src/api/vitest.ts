@@ -8,10 +8,17 @@ import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { Deadline } from '../failures/deadline.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { colorsAt, counterexampleText, explorationText, passText, runText, survivalText } from '../report/index.ts';
+import {
+  colorsAt,
+  counterexampleText,
+  explorationText,
+  passText,
+  resultTable,
+  runText,
+  tableText,
+} from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';
-import type { Survival } from '../search/survival.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
 import { rejectUnknownOptions } from './inputs.ts';
@@ -163,15 +170,8 @@ function reportText({ summary: { results } }: Exploration, folder: string | fals
   const summary = summarize(results, save);
   const colors = colorsAt(0);
   const out = folder || '.';
-  const tables = summary.survival.map((table) =>
-    survivalText(unwritten.size > 0 ? withoutFiles(table) : table, out, colors),
-  );
+  const tables = summary.survival.map((survival) => tableText(resultTable(survival, out, unwritten), colors));
   return [explorationText(summary, { colors, out, unwritten }), ...tables, ...notes].join('\n\n');
-}
-
-function withoutFiles(table: Survival): Survival {
-  const rows = table.rows.map((row) => ({ ...row, findings: row.findings.map((cell) => ({ ...cell, file: null })) }));
-  return { ...table, rows, fileToShrink: undefined };
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {

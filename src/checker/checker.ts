@@ -103,7 +103,7 @@ export class Checker implements Events {
 
   /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
   findings(isFinished: boolean): RunFindings {
-    const { findings, counts, persistence, hasDelivered } = this.messages.verdict(isFinished, this.violations);
+    const { findings, counts, persistence, ...verdict } = this.messages.verdict(isFinished, this.violations);
     const ofMessages = findings.map(({ at, ...finding }) =>
       at === undefined
         ? { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline }
@@ -121,12 +121,7 @@ export class Checker implements Events {
       if (kind && affectedMessageIds) violated[kind] = Math.max(violated[kind] ?? 0, affectedMessageIds.length);
     }
     const isTested = persistence !== 'not-claimed' && this.#invariantsTestPersistence;
-    return {
-      violations,
-      counts: { ...counts, violated },
-      persistence: isTested ? 'tested' : persistence,
-      hasDelivered,
-    };
+    return { ...verdict, violations, counts: { ...counts, violated }, persistence: isTested ? 'tested' : persistence };
   }
 
   /** Called after a sync or power loss, once the node's disk reader has got the changes. */

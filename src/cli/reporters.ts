@@ -17,8 +17,9 @@ import {
   junitText,
   pathInFolder,
   reportChunks,
+  resultTable,
   runLine,
-  survivalText,
+  tableText,
 } from '../report/index.ts';
 import { appendText } from '../scenario/files/write.ts';
 import { formatError } from '../scenario/index.ts';
@@ -97,7 +98,8 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
     if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
     if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
     for (const line of annotationLines) terminal.print(line);
-    for (const survival of exploration.survival) terminal.print(`\n${survivalText(survival, output.path, colors)}`);
+    for (const survival of exploration.survival)
+      terminal.print(`\n${tableText(resultTable(survival, output.path), colors)}`);
     for (const error of results.errors) terminal.log(formatError(error));
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }

@@ -8,7 +8,7 @@ import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
-import { survivalMarkdown } from './survival.ts';
+import { type ResultTable, resultTable } from './table.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
@@ -54,11 +54,33 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    ...exploration.survival.flatMap((survival) => survivalMarkdown(survival, out)),
+    ...exploration.survival.flatMap((survival) => tableMarkdown(resultTable(survival, out))),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
     '',
   ].join('\n');
+}
+
+const cellMarks = { good: '✅', warn: '⚠️', bad: '❌' };
+
+function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): string[] {
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  const body = rows.map(({ name, runs, faults, cells }) => {
+    const marks = cells.map(({ text, mark }) => `${cellMarks[mark]}${mark === 'good' ? '' : ` ${text}`}`);
+    const files = cells.flatMap(({ file }) => (file === undefined ? [] : `\`${file.replaceAll('|', '\\|')}\``));
+    return line([name, runs, faults, ...marks, files.join('<br>')]);
+  });
+  return [
+    `### ${escapeMarkdown(title)}`,
+    '',
+    line(['', 'runs', 'faults', ...columns, '']),
+    line(['---', '--:', '--:', ...columns.map(() => '--:'), '---']),
+    ...body,
+    '',
+    ...facts.flatMap(({ label, lines }) => lines.map((text) => `- **${label}** ${escapeMarkdown(text)}`)),
+    ...advice.map(({ text, command }) => `- ${text}${command === undefined ? '' : ` \`${command}\``}`),
+    '',
+  ];
 }
 
 function problemMarkdown({ scenario, protocol, title, description, details }: Problem): string[] {

@@ -10,7 +10,7 @@ import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
-import { crashesSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
+import { crashLines, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
@@ -135,10 +135,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
       wrapItems(formatCounts(sumCounts(runs.map(({ result }) => result.faults))), 'none'),
       colors.strong,
     ),
-    ...crashesSection(
-      runs.map(({ result }) => result),
-      colors,
-    ),
+    ...section('crashed', crashLines(runs.map(({ result }) => result)), colors.warn),
     ...section('slow', slownessLines(runs.map(({ result }) => result)), colors.warn),
     ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),

@@ -66,7 +66,7 @@ function listCounts(kinds: readonly FindingKind[], counts: Counts['violated']): 
   return kinds.map((kind) => `${formatCount(counts[kind] ?? 0)} ${kindInWords(kind)}`).join(', ');
 }
 
-function kindInWords(kind: FindingKind): string {
+export function kindInWords(kind: string): string {
   return kind.replaceAll('-', ' ');
 }
 

@@ -64,18 +64,19 @@ const survivalSchema = z.strictObject({
     z.strictObject({
       faults: z.string().describe('`no faults`, a class of faults, or `mixed`'),
       runs: countSchema,
-      findings: z.array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() })),
+      faultCount: countSchema,
+      findings: z
+        .array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() }))
+        .describe('the kind `crashed` also counts runs that held'),
+      hasFailed: z.boolean(),
     }),
   ),
   classesNotDrawn: z.array(z.string()).describe('classes that no seed has drawn'),
   classesWithoutEffect: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
-  vacuous: z
-    .array(z.strictObject({ faults: z.string(), runs: countSchema }))
-    .describe('runs with too little to check, which `rows` do not count'),
+  vacuousSeeds: z.array(z.string()).describe('runs with too little to check, which `rows` do not count'),
   passingSettings: z
     .strictObject({
       chaos: z.array(z.string()),
-      guarantees: z.record(z.string(), z.union([z.string(), z.boolean()])),
       firstSeed: countSchema,
       seeds: countSchema,
     })
@@ -204,6 +205,7 @@ const runSchema = z.strictObject({
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
   violation: violationSchema.nullable().describe('the first violation'),
   otherViolations: z.array(violationSchema).describe('all other violations, in order'),
+  failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),
   timeline: z
     .array(
       z.strictObject({
@@ -225,6 +227,9 @@ const runSchema = z.strictObject({
   deliveries: countSchema,
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   faults: countsSchema,
+  bounds: z
+    .strictObject({ messageBytes: countSchema, offlineUs: countSchema, clockStepUs: countSchema })
+    .describe('the largest message, the longest time that a client was offline, and the largest step of a clock'),
   sometimes: countsSchema,
   unreachedCoveragePoints: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),

@@ -147,21 +147,17 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
   return {
     ...report,
     failures: failures.map((failure) => failureJson(failure, out)),
-    survival: exploration.survival.map(
-      ({ testCase, rows, classesNotDrawn, classesWithoutEffect, vacuous, passingSettings }) => ({
-        scenario: testCase.name,
-        rows: rows.map((row) => ({
-          ...row,
-          findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
-        })),
-        classesNotDrawn: [...classesNotDrawn],
-        classesWithoutEffect: [...classesWithoutEffect],
-        vacuous: vacuous.map(({ faults, seeds }) => ({ faults, runs: seeds.length })),
-        passingSettings: passingSettings
-          ? { ...passingSettings, chaos: [...passingSettings.chaos], guarantees: { ...passingSettings.guarantees } }
-          : null,
-      }),
-    ),
+    survival: exploration.survival.map((survival) => ({
+      scenario: survival.testCase.name,
+      rows: survival.rows.map((row) => ({
+        ...row,
+        findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
+      })),
+      classesNotDrawn: survival.classesNotDrawn,
+      classesWithoutEffect: survival.classesWithoutEffect,
+      vacuousSeeds: survival.vacuousSeeds,
+      passingSettings: survival.passingSettings ?? null,
+    })),
     coverage: {
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
         return { ...names, reached: Object.fromEntries([...reached].sort()), notReached: [...never] };

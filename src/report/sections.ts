@@ -49,7 +49,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
     ...faultsSection(runs, colors),
-    ...crashesSection(runs, colors),
+    ...section('crashed', crashLines(runs), colors.warn),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
@@ -71,7 +71,7 @@ const maxCrashLines = 4;
 /**
  * The errors with which programs crashed by themselves, the most common first. Errors that differ in numbers are one.
  */
-export function crashesSection(runs: readonly RunResult[], colors: Colors): string[] {
+export function crashLines(runs: readonly RunResult[]): string[] {
   const byPattern = new Map<string, { readonly text: string; readonly runs: Set<RunResult> }>();
   for (const run of runs) {
     for (const { program, reason } of run.crashes) {
@@ -86,7 +86,7 @@ export function crashesSection(runs: readonly RunResult[], colors: Colors): stri
       return runs.length === 1 ? text : `${text} (${count}seed ${first?.seed})`;
     });
   const rest = lines.length > maxCrashLines ? [`and ${pluralize(lines.length - maxCrashLines, 'other error')}`] : [];
-  return section('crashed', [...lines.slice(0, maxCrashLines), ...rest], colors.warn);
+  return [...lines.slice(0, maxCrashLines), ...rest];
 }
 
 /** Lines with a label in the left margin. Empty if there are no lines. */

@@ -161,7 +161,7 @@ function executeOnce(
   const plan = planRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
   const { system, scenario, layout, operations, chaosEndUs } = plan;
   const { diagnosis, readBack } = layout;
-  const statistics = new Statistics();
+  const statistics = new Statistics(clock.nowUs);
   const checking = createChecker(plan, {
     clock,
     onLatency: (latencyUs) => statistics.latenciesUs.add(latencyUs),

@@ -156,6 +156,8 @@ export interface RunResult {
   readonly asExpected: boolean;
   /** In order of events, except that one of `RunOptions.leadingKind` comes first. Empty unless violated. */
   readonly violations: readonly RunViolation[];
+  /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */
+  readonly failedChecks: readonly string[];
   /** 16 hex digits. */
   readonly digest: string;
   readonly events: number;
@@ -170,6 +172,8 @@ export interface RunResult {
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
+  /** The largest message, the longest time that a client was offline, and the largest step of a clock. */
+  readonly bounds: { readonly messageBytes: number; readonly offlineUs: number; readonly clockStepUs: number };
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */

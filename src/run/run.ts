@@ -41,7 +41,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
-  const { violations, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
+  const { violations, failedChecks, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
@@ -77,6 +77,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
         ? { ...each, missedBy: nameOfReceiver(scenario.guarantees, simulator.nodes[each.nodes[0] ?? 0]?.name) }
         : each,
     ),
+    failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
     virtualUs: simulator.nowUs,
@@ -86,6 +87,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveries,
     outcomes,
     faults,
+    bounds: { ...statistics.bounds, clockStepUs: simulator.clocks.largestStepUs },
     sometimes: sometimesCounts,
     unreachedCoveragePoints: (system.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,

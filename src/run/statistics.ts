@@ -10,10 +10,20 @@ export class Statistics implements Property {
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
+  readonly bounds = { messageBytes: 0, offlineUs: 0 };
   readonly #outcomeOf = new Map<MessageId, Outcome | undefined>();
+  readonly #offlineSinceUs = new Map<NodeId, number>();
+  readonly #nowUs: () => number;
 
-  requested(_node: NodeId, operation: Operation): void {
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs;
+  }
+
+  requested(node: NodeId, operation: Operation): void {
+    if (operation.kind === 'disconnect') this.#offlineSinceUs.set(node, this.#nowUs());
+    if (operation.kind === 'connect') this.#endAbsence(node);
     if (operation.kind !== 'broadcast' || operation.isProbe) return;
+    this.bounds.messageBytes = Math.max(this.bounds.messageBytes, operation.message.bytes.length);
     this.broadcasts++;
     this.#outcomeOf.set(operation.message.id, undefined);
   }
@@ -29,6 +39,17 @@ export class Statistics implements Property {
 
   sometimes(_node: NodeId, name: string): void {
     this.sometimesCounts.set(name, (this.sometimesCounts.get(name) ?? 0) + 1);
+  }
+
+  /** A new process connects by itself. */
+  booted(node: NodeId): void {
+    this.#endAbsence(node);
+  }
+
+  #endAbsence(node: NodeId): void {
+    const sinceUs = this.#offlineSinceUs.get(node);
+    if (sinceUs !== undefined) this.bounds.offlineUs = Math.max(this.bounds.offlineUs, this.#nowUs() - sinceUs);
+    this.#offlineSinceUs.delete(node);
   }
 }
 

@@ -92,10 +92,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const own = failures.filter((failure) => failure.testCase === testCase);
     const fileOf = ({ row, column }: Cell) =>
       own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
-    const recorded = results.recorded.filter((one) => testCases[one.testCase] === testCase);
     return testCase.faultClasses === null || testCase.isRegression
       ? []
-      : survivalOf(testCase, batch.runs, fileOf, recorded, seedsWithoutResult(testCase), own);
+      : survivalOf(testCase, batch.runs, fileOf, seedsWithoutResult(testCase));
   });
   return { results, batches, failures, coverage: coverageOf(results), survival, slowestRuns: slowestRunsOf(results) };
 }

@@ -1,7 +1,6 @@
 /**
  * Answers "what does my system survive?" for programs under `chaos`: a table with a row for each class of faults and a
- * column for each kind of finding, and the settings under which these runs pass. A cell is red if a run had that
- * finding, and green otherwise. A vacuous run counts in no row.
+ * column for each kind of finding, and the settings under which these runs pass. A vacuous run counts in no row.
  */
 
 import { findingKinds, type Guarantees } from '../contract/index.ts';
@@ -98,18 +97,24 @@ export function rowsOf({ faultClasses }: TableTestCase): readonly string[] {
   return [noFaults, ...classes, ...(classes.length > 1 ? [mixed] : [])];
 }
 
-export interface SurvivalRow {
+/** `crashed`: a program exited by itself, or broke another rule that concerns no message. */
+const tableColumns = [...findingKinds, 'crashed'] as const;
+
+interface SurvivalRow {
   /** `no faults`, a class, or `mixed`. */
   readonly faults: string;
   readonly runs: number;
-  /** Only the red cells, in the order of the columns. `file` is the name of a failure file. */
+  /** Without the consequences of faults, such as restarts. */
+  readonly faultCount: number;
+  /** Only the cells with runs, in the order of the columns. `file` is the name of a failure file. */
   readonly findings: readonly { readonly kind: string; readonly runs: number; readonly file: string | null }[];
+  /** A run can hold although a program crashed, because `restart` starts the program again. */
+  readonly hasFailed: boolean;
 }
 
 /** The exploration passes with these settings, as long as the code stays the same. */
-export interface PassingSettings {
+interface PassingSettings {
   readonly chaos: readonly FaultClass[];
-  readonly guarantees: Guarantees;
   /** For `--seed`. */
   readonly firstSeed: number;
   /** For `--seeds`. More seeds would include runs that this exploration did not make. */
@@ -118,168 +123,105 @@ export interface PassingSettings {
 
 export interface Survival {
   readonly testCase: TestCase;
-  readonly columns: readonly string[];
-  /** Only rows with runs that are not vacuous. */
+  readonly runs: readonly RunResult[];
   readonly rows: readonly SurvivalRow[];
   /** Classes that no seed has picked. */
   readonly classesNotDrawn: readonly FaultClass[];
   /** Classes that a seed picked, but none of their faults happened. */
   readonly classesWithoutEffect: readonly FaultClass[];
   /** These runs count in no row. */
+  readonly vacuousSeeds: readonly string[];
   readonly seedsWithoutResult: readonly string[];
   /** Undefined if the system fails without faults from `chaos`, if no class has passed, or if a seed has no result. */
   readonly passingSettings: PassingSettings | undefined;
-  /** Classes that pass alone, and are left out of `passingSettings` because a mix with them has failed. */
-  readonly failsInMix: readonly FaultClass[];
-  /** Failures that also happen with fewer classes than their runs had. They count in the row `to`. */
-  readonly reclassified: readonly {
-    readonly seed: string;
-    readonly kind: string;
-    readonly from: string;
-    readonly to: string;
-  }[];
-  /** Failures with a file in the table that are not printed, because they are like the one of `earlierSeed`. */
-  readonly repeats: readonly (Cell & { readonly seed: string; readonly earlierSeed: string })[];
-  /** The name of a failure file of the `mixed` row that may not need all its faults. */
-  readonly fileToShrink: string | undefined;
-  /** The number of power losses, if none of them lost or tore unsynced data. Otherwise 0. */
-  readonly harmlessPowerLosses: number;
-  /** The vacuous runs, by the row in which they would count. */
-  readonly vacuous: readonly { readonly faults: string; readonly seeds: readonly string[] }[];
-  /** Weaker guarantees that tolerate every finding of some rows. */
-  readonly weaker:
-    | { readonly claims: Partial<Pick<Guarantees, 'delivery' | 'order'>>; readonly rows: readonly string[] }
-    | undefined;
+  readonly weakerGuarantees: Partial<Guarantees> | undefined;
 }
 
-/** The parts of a `FoundFailure` that the notes of the table need. */
-interface TableFailure {
-  readonly cell: Cell | undefined;
-  readonly seed: string;
-  readonly earlierSeed: string | undefined;
-  readonly file: { readonly name: string; readonly recorded: RecordedFailure } | undefined;
-}
-
-const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck'];
-
-/** `results` has at least one run. `recorded` are the failures among them. */
+/** `runs` has at least one. */
 export function survivalOf(
   testCase: TestCase,
-  results: readonly RunResult[],
+  runs: readonly RunResult[],
   fileOf: (cell: Cell) => string | undefined,
-  recorded: readonly RecordedFailure[] = [],
   seedsWithoutResult: readonly string[] = [],
-  found: readonly TableFailure[] = [],
 ): Survival {
-  const asFound = failedRuns(results).flatMap((result) => resultsByFinding(result, testCase));
-  const failures = asFound.map((failed) => withFaultsLeft(failed, recorded));
-  const cells = failures.map((failed) => cellOf(failed, testCase)!);
-  const reclassified = asFound
-    .map((failed, at) => ({
-      seed: failed.seed,
-      kind: columnOf(failed),
-      from: rowOf(failed, testCase),
-      to: cells[at]!.row,
-    }))
-    .filter(({ from, to }) => from !== to);
-  const counted = [...results.filter(({ verdict }) => verdict === 'held'), ...failures];
-  const isUsed = (kind: string) => usualColumns.includes(kind) || cells.some(({ column }) => column === kind);
-  const columns = [...findingKinds, 'crashed'].filter(isUsed);
-  const runRows = results.map((result) => rowOf(result, testCase));
-  const vacuous = rowsOf(testCase).flatMap((row) => {
-    const seeds = results.flatMap(({ seed, verdict }, at) =>
-      verdict === 'vacuous' && runRows[at] === row ? seed : [],
-    );
-    return seeds.length === 0 ? [] : { faults: row, seeds };
-  });
+  const runRows = runs.map((run) => rowOf(run, testCase));
   const rows = rowsOf(testCase).flatMap((row) => {
-    const findings = columns.flatMap((column) => {
-      const runs = cells.filter((cell) => cell.row === row && cell.column === column).length;
-      return runs === 0 ? [] : { kind: column, runs, file: fileOf({ row, column }) ?? null };
-    });
-    const runs = new Set(counted.filter((result) => rowOf(result, testCase) === row).map(({ seed }) => seed)).size;
-    return runs === 0 ? [] : { faults: row, runs, findings };
+    const own = runs.filter(({ verdict }, at) => runRows[at] === row && verdict !== 'vacuous');
+    return own.length === 0 ? [] : survivalRow(row, own, fileOf);
   });
-  const picked = new Set(results.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
-  const missing = (testCase.faultClasses ?? []).filter(
-    (name) => !runRows.includes(name) && !reclassified.some(({ to }) => to === name),
-  );
-  const passingSettings =
-    seedsWithoutResult.length > 0 ? undefined : findPassingSettings(testCase, results, failures, rows);
+  const picked = new Set(runs.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
+  const missing = (testCase.faultClasses ?? []).filter((name) => !runRows.includes(name));
   return {
     testCase,
-    columns,
+    runs,
     rows,
     classesNotDrawn: missing.filter((name) => !picked.has(name)),
     classesWithoutEffect: missing.filter((name) => picked.has(name)),
-    reclassified,
-    repeats: found.flatMap(({ cell, seed, earlierSeed, file }) =>
-      cell && file && earlierSeed !== undefined && fileOf(cell) === file.name ? { ...cell, seed, earlierSeed } : [],
-    ),
-    fileToShrink: found.find(
-      ({ cell, file }) => cell?.row === mixed && file && !file.recorded.failure.counterexample?.isMinimal,
-    )?.file?.name,
-    harmlessPowerLosses: harmlessPowerLosses(results),
-    vacuous,
+    vacuousSeeds: runs.flatMap(({ seed, verdict }) => (verdict === 'vacuous' ? seed : [])),
     seedsWithoutResult,
-    passingSettings,
-    failsInMix: greenClasses(testCase, rows).filter((name) => passingSettings?.chaos.includes(name) === false),
-    weaker: weakerGuarantees(results[0]!.guarantees, rows),
+    passingSettings: seedsWithoutResult.length > 0 ? undefined : findPassingSettings(testCase, runs, rows),
+    weakerGuarantees: weakerGuarantees(failedRuns(runs)),
   };
 }
 
-function harmlessPowerLosses(results: readonly RunResult[]): number {
-  const total = (name: string) => results.reduce((sum, { faults }) => sum + (faults.get(name) ?? 0), 0);
-  return ['lost-sector', 'torn-sector', 'lost-directory-entry'].some((name) => total(name) > 0)
-    ? 0
-    : total('power-loss');
+function survivalRow(row: string, runs: readonly RunResult[], fileOf: (cell: Cell) => string | undefined): SurvivalRow {
+  const columnsByRun = runs.map(columnsOf);
+  const findings = tableColumns.flatMap((column) => {
+    const count = columnsByRun.filter((columns) => columns.includes(column)).length;
+    return count === 0 ? [] : { kind: column, runs: count, file: fileOf({ row, column }) ?? null };
+  });
+  const faults = runs.flatMap((run) => [...run.faults]).filter(([name]) => classOfFault(name) !== undefined);
+  const faultCount = faults.reduce((total, [, count]) => total + count, 0);
+  return { faults: row, runs: runs.length, faultCount, findings, hasFailed: failedRuns(runs).length > 0 };
 }
 
-function greenClasses({ faultClasses }: TestCase, rows: readonly SurvivalRow[]): readonly FaultClass[] {
-  return (faultClasses ?? []).filter((name) =>
-    rows.some(({ faults, findings }) => faults === name && findings.length === 0),
-  );
+function columnsOf({ verdict, violations, crashes }: RunResult): readonly string[] {
+  const kinds = verdict === 'stuck' ? ['stuck'] : violations.map(({ kind = 'crashed' }) => kind);
+  return crashes.length > 0 ? [...kinds, 'crashed'] : kinds;
 }
 
-/** Leaves out each class that has no row, or whose faults happened in one of the `failures`: any may be the cause. */
+/** Leaves out each class that has no row, or whose faults happened in a failed run: any of them may be the cause. */
 function findPassingSettings(
   testCase: TestCase,
-  results: readonly RunResult[],
-  failures: readonly RunResult[],
+  runs: readonly RunResult[],
   rows: readonly SurvivalRow[],
 ): PassingSettings | undefined {
-  if (rows.some(({ faults, findings }) => faults === noFaults && findings.length > 0)) return undefined;
-  const suspects = new Set(failures.flatMap((failed) => exercisedClasses(failed, testCase)));
-  const chaos = greenClasses(testCase, rows).filter((name) => !suspects.has(name));
+  if (rows.some(({ faults, hasFailed }) => faults === noFaults && hasFailed)) return undefined;
+  const allowed = testCase.faultClasses ?? [];
+  const suspects = new Set(failedRuns(runs).flatMap((failed) => exercisedClasses(failed, testCase)));
+  const chaos = allowed.filter((name) => rows.some(({ faults }) => faults === name) && !suspects.has(name));
   const isEligible = (seed: string) => isEligibleSeed(seed, chaos);
-  if (chaos.length === 0 && testCase.faultClasses?.length !== 0) return undefined;
-  const verdicts = new Map(results.map(({ seed, verdict }) => [seed, verdict]));
-  const firstSeed = results.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
+  if (chaos.length === 0 && allowed.length > 0) return undefined;
+  const verdicts = new Map(runs.map(({ seed, verdict }) => [seed, verdict]));
+  const firstSeed = runs.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
   // `--seed` counts up only from a number.
   if (!Number.isSafeInteger(firstSeed)) return undefined;
   const eligibleVerdicts: (string | undefined)[] = [];
   for (let seed = firstSeed; verdicts.has(String(seed)) || !isEligible(String(seed)); seed++) {
     if (isEligible(String(seed))) eligibleVerdicts.push(verdicts.get(String(seed)));
   }
-  const { guarantees } = results[0]!;
-  return eligibleVerdicts.includes('held')
-    ? { chaos, guarantees, firstSeed, seeds: eligibleVerdicts.length }
-    : undefined;
+  return eligibleVerdicts.includes('held') ? { chaos, firstSeed, seeds: eligibleVerdicts.length } : undefined;
 }
 
-function weakerGuarantees(claimed: Guarantees, rows: readonly SurvivalRow[]): Survival['weaker'] {
-  const isTolerable = ({ kind }: SurvivalRow['findings'][number]) =>
-    (kind === 'duplicated' && claimed.delivery === 'exactly-once') || kind === 'out-of-order';
-  const tolerable = rows.filter(({ findings }) => findings.length > 0 && findings.every(isTolerable));
-  const has = (kind: string) => tolerable.some(({ findings }) => findings.some((each) => each.kind === kind));
-  // A client that resumes after the last id that it saw repeats or skips messages that arrive out of order.
-  const mayFollowFromOrder = ({ kind }: SurvivalRow['findings'][number]) =>
-    ['duplicated', 'not-delivered'].includes(kind);
-  const isOrderNeeded = has('out-of-order') && rows.some(({ findings }) => findings.some(mayFollowFromOrder));
-  if (tolerable.length === 0 || isOrderNeeded) return undefined;
-  const claims: NonNullable<Survival['weaker']>['claims'] = {
-    ...(has('duplicated') && { delivery: 'at-least-once' }),
-    ...(has('out-of-order') && { order: claimed.order === 'total' ? 'per-sender' : 'none' }),
-  };
-  return { claims, rows: tolerable.map(({ faults }) => faults) };
+/**
+ * The strongest guarantee without each check. Later entries override earlier ones. No guarantee drops a check of
+ * missing messages: it only excuses some of them.
+ */
+const guaranteesWithout = new Map<string, Partial<Guarantees>>([
+  ['delivered-twice', { delivery: 'at-least-once' }],
+  ['total-order', { order: 'per-sender' }],
+  ['real-time', { order: 'per-sender' }],
+  ['sender-order', { order: 'none' }],
+]);
+
+/** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
+export function weakerGuarantees(
+  failed: readonly Pick<RunResult, 'guarantees' | 'violations' | 'failedChecks'>[],
+): Partial<Guarantees> | undefined {
+  const checks = new Set(failed.flatMap((run) => [...run.failedChecks, ...run.violations.map(({ check }) => check)]));
+  const isExplained = failed.every(({ violations }) => violations.length > 0);
+  if (checks.size === 0 || !isExplained || [...checks].some((check) => !guaranteesWithout.has(check))) return undefined;
+  // At-least-once would also forbid the losses that at-most-once has excused.
+  if (checks.has('delivered-twice') && failed[0]!.guarantees.delivery === 'at-most-once') return undefined;
+  return Object.assign({}, ...Array.from(guaranteesWithout, ([check, weaker]) => checks.has(check) && weaker));
 }

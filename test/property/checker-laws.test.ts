@@ -1,4 +1,4 @@
-/** Two laws of the checker, on random histories and on whole runs. */
+/** Laws of the checker, on random histories and on whole runs. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../src/api/inputs.ts';
@@ -7,6 +7,7 @@ import { invariants } from '../../src/checker/invariants/index.ts';
 import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
+import { weakerGuarantees } from '../../src/search/survival.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { Choices } from './oracle/choices.ts';
 import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';
@@ -57,6 +58,22 @@ describe('findings and counts are the same with and without the compressed stora
     });
     fc.assert(law, { numRuns: runs(30, 6), seed: 1 });
   });
+});
+
+it('a history holds under the weaker guarantees that the advice names', () => {
+  const advised = new Set<string>();
+  const law = fc.property(fc.constantFrom(...combinations), choiceBytes, (guarantees, bytes) => {
+    const choices = new Choices(bytes);
+    const events = withAnomalies(new System(guarantees, choices).run(), choices, 1 + choices.below(4));
+    const { findings, failedChecks } = verdictOf(events, guarantees);
+    const violations = findings.map((finding) => ({ ...finding, event: 0, atUs: 0 }));
+    const weaker = weakerGuarantees([{ guarantees, violations, failedChecks }]);
+    if (weaker === undefined) return;
+    for (const value of Object.values(weaker)) advised.add(String(value));
+    expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);
+  });
+  fc.assert(law, { numRuns: runs(20_000, 1_500), seed: 1 });
+  expect(advised).toEqual(new Set(['at-least-once', 'per-sender', 'none']));
 });
 
 interface Weakening {

@@ -19,6 +19,8 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     undecidedCheck: null,
     asExpected: verdict === 'held',
     violations: [],
+    failedChecks: [],
+    bounds: { messageBytes: 200, offlineUs: 0, clockStepUs: 0 },
     digest: '9f31c2d40b77aa01',
     events: 81_234,
     virtualUs: 12_000_000,

@@ -33,12 +33,15 @@ const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
 export class Anomalies {
   /** Whether counting has stopped before the end. */
   isLowerBound = false;
+  /** Every check that an anomaly violates, also if no finding names it. */
+  readonly failedChecks = new Set<Anomaly['check']>();
   readonly #violated = new Map<FindingKind, Map<MessageId, Anomaly>>();
   readonly #excused = new Map<FindingKind, Map<ExcuseReason, Set<MessageId>>>();
 
   /** Starts as a copy of `earlier`. */
   constructor(earlier?: Anomalies) {
     if (earlier === undefined) return;
+    for (const check of earlier.failedChecks) this.failedChecks.add(check);
     for (const [kind, anomalies] of earlier.#violated) this.#violated.set(kind, new Map(anomalies));
     for (const [kind, byReason] of earlier.#excused) this.#excused.set(kind, structuredClone(byReason));
   }
@@ -49,6 +52,7 @@ export class Anomalies {
 
   /** Keeps the earliest anomaly of each kind and message. */
   add(anomaly: Anomaly): void {
+    this.failedChecks.add(anomaly.check);
     const known = getOrCreate(this.#violated, messageChecks[anomaly.check].kind, () => new Map<MessageId, Anomaly>());
     const earlier = known.get(anomaly.message.id);
     if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.message.id, anomaly);

@@ -122,6 +122,8 @@ export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestab
 export interface MessageVerdict {
   /** In order of events. */
   readonly findings: readonly MessageFinding[];
+  /** The checks of all violations. A finding names only one check, and may hide others as its consequences. */
+  readonly failedChecks: readonly string[];
   readonly counts: MessageCounts;
   readonly persistence: Persistence;
   /** Whether any message other than a probe reached a client through the system. A local echo does not count. */

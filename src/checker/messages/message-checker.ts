@@ -147,6 +147,7 @@ export class MessageChecker {
     const messages = [...this.#messages.values()].filter(({ isProbe }) => countsProbes || !isProbe);
     return {
       findings: findings.filter((finding) => !this.#followsLoss(finding, findings)),
+      failedChecks: [...anomalies.failedChecks].sort(),
       counts: {
         sent: messages.length,
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,

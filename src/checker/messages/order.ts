@@ -79,6 +79,8 @@ export class OrderCheck {
     const { by, earlier } = inversion;
     const { order } = this.#options.guarantees;
     const isViolation = order === 'total' || (order === 'per-sender' && by === 'sender-order');
+    const check = by === 'positions' || by === 'receivers' ? 'total-order' : by;
+    if (isViolation) this.#anomalies.failedChecks.add(check);
     const reported = isViolation ? this.#violated : this.#tolerated;
     if (reported.has(message) || reported.has(earlier)) return;
     reported.add(message).add(earlier);
@@ -88,7 +90,7 @@ export class OrderCheck {
     }
     message.room.isOrderViolated = true;
     this.#anomalies.add({
-      check: by === 'positions' || by === 'receivers' ? 'total-order' : by,
+      check,
       message,
       related: earlier,
       room: message.room.name,

@@ -11,7 +11,7 @@ import type { Survival } from '../../search/survival.ts';
 import { countsLines } from '../finding.ts';
 import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLines } from '../index.ts';
 import { formatCounts, sumCounts } from '../sections.ts';
-import { adviceToMakeItPass, greenCell, survivalGrid, survivalNotes, survivalTitle } from '../survival.ts';
+import { resultTable } from '../table.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { pageStyle } from './style.ts';
@@ -77,21 +77,18 @@ ${tables?.survival.map((survival) => survivalTable(survival, tables.out, runs))}
 
 /** Each red cell links to the picture of its failure. */
 function survivalTable(survival: Survival, out: string, runs: readonly PicturedRun[]): Markup {
-  const [header = [], ...grid] = survivalGrid(survival, out);
-  const rows = grid.map(([name, count, ...cells], rowIndex) => {
-    const findings = survival.columns.map((column, index) => {
-      const file = survival.rows[rowIndex]?.findings.find(({ kind }) => kind === column)?.file;
+  const { title, columns, rows, facts, advice } = resultTable(survival, out);
+  const body = rows.map(({ name, runs: count, faults, cells }) => {
+    const findings = cells.map(({ text, mark, file }) => {
       const nth = file ? runs.findIndex(({ command }) => command?.includes(file)) : -1;
-      const text = nth < 0 ? cells[index] : markup`<a class="bad" href="#run-${nth}">${cells[index]}</a>`;
-      return markup`<td class="${cells[index] === greenCell ? 'good' : 'bad'}">${text}`;
+      return markup`<td class="${mark}">${nth < 0 ? text : markup`<a class="bad" href="#run-${nth}">${text}</a>`}`;
     });
-    return markup`<tr><td>${name}<td>${count}${findings}</tr>`;
+    return markup`<tr><td>${name}<td>${count}<td>${faults}${findings}</tr>`;
   });
-  const { sentence, lines } = adviceToMakeItPass(survival);
-  return markup`<h2>${survivalTitle(survival)}</h2>
-<table><tr>${header.slice(0, -1).map((title) => markup`<th>${title}`)}</tr>${rows}</table>
-${[...survivalNotes(survival, out), sentence].map((note) => markup`<p>${note}</p>`)}
-<pre>${lines.join('\n')}</pre>`;
+  return markup`<h2>${title}</h2>
+<table><tr>${['', 'runs', 'faults', ...columns].map((column) => markup`<th>${column}`)}</tr>${body}</table>
+${facts.flatMap(({ label, lines }) => lines.map((line) => markup`<p><b>${label}</b> ${line}</p>`))}
+${advice.map(({ text, command }) => markup`<p>${text} ${command && markup`<code>${command}</code>`}</p>`)}`;
 }
 
 /** The table row of one scenario. */

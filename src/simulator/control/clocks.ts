@@ -12,6 +12,8 @@ import { nodeWithId, type SimNode, type SimNodes } from '../nodes/node.ts';
  * because a protocol must not depend on it. A call that would change nothing is ignored.
  */
 export class ClockControl {
+  /** In either direction. */
+  largestStepUs = 0;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #nodes: SimNodes;
@@ -25,6 +27,7 @@ export class ClockControl {
   /** Sets the wall clock forward, or back if `byUs` is negative. `heal` does not undo this. */
   step(id: NodeId, byUs: number): void {
     this.#log.counters.count('clock-step');
+    this.largestStepUs = Math.max(this.largestStepUs, Math.abs(byUs));
     this.#recordChange(id, { what: 'step', byUs });
     this.#node(id).clock.step(byUs);
   }

@@ -3,7 +3,7 @@ import { makeMessage } from '../../../src/contract/index.ts';
 import { Statistics } from '../../../src/run/statistics.ts';
 
 it('counts the last outcome of each message, and no probes', () => {
-  const statistics = new Statistics();
+  const statistics = new Statistics(() => 0);
   statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('a', '') });
   statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('b', ''), isProbe: true });
   statistics.outcome(1, 'general', 'a', 'unknown');

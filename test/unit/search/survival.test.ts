@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { colorsAt, survivalText } from '../../../src/report/index.ts';
+import { colorsAt, resultTable, tableText } from '../../../src/report/index.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
 import { classesOfSeed } from '../../../src/search/chaos/index.ts';
 import { type Shard, unsharded } from '../../../src/search/results.ts';
 import { SeedOrder } from '../../../src/search/seed-order.ts';
-import { summarize } from '../../../src/search/summary.ts';
 import { survivalOf } from '../../../src/search/survival.ts';
-import { explorationWith, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const testCase = testCaseWith({ name: 'chat', file: 'chat.yaml', faultClasses });
@@ -73,45 +72,74 @@ describe('the order of seeds', () => {
 });
 
 describe('the table', () => {
-  const tableOf = (results: readonly RunResult[]) =>
-    survivalOf(testCase, results, ({ row, column }) => `${column}-${row}.json`);
+  const survivalIn = (results: readonly RunResult[], seedsWithoutResult: readonly string[] = []) =>
+    survivalOf(testCase, results, ({ row, column }) => `${column}-${row}.json`, seedsWithoutResult);
+  const tableOf = (results: readonly RunResult[]) => resultTable(survivalIn(results), 'failures');
+  const textOf = (results: readonly RunResult[]) => tableText(tableOf(results), colorsAt(0));
+  const withChecks = (seed: string, kind: FindingKind, ...failedChecks: string[]): RunResult => {
+    return { ...runOf(seed, () => kind), violations: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
+  };
 
-  it('advises nothing for CI if only the runs without faults hold', () => {
-    expect(tableOf(explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))).passingSettings).toBeUndefined();
-  });
-
-  it('advises a weaker order only if no client got a message twice or missed one, as a cursor would cause', () => {
-    const claimsOf = (kind: FindingKind | undefined) =>
-      tableOf(explore(8, (classes) => (classes.includes('crashes') ? kind : 'out-of-order'))).weaker?.claims;
-    expect(claimsOf(undefined)).toEqual({ order: 'per-sender' });
-    expect(claimsOf('duplicated')).toBeUndefined();
-    expect(claimsOf('not-delivered')).toBeUndefined();
-  });
-
-  it('reads as the answer to "what does my system survive?"', () => {
+  it('has runs, faults and findings for each class, and the file of a failing cell', () => {
     const system: System = (classes) => (classes.includes('disconnects') ? 'duplicated' : unsynced(classes));
-    const results = [...'1234567'].map((seed) => runOf(seed, system, 'disk-errors'));
-    expect(survivalText(tableOf(results), 'failures', colorsAt(0))).toBe(`What the programs of chat.yaml survive
+    const text = textOf([...'1234567'].map((seed) => runOf(seed, system, 'disk-errors')));
+    expect(text.split('\n').slice(0, 7)).toEqual([
+      '                runs   faults   lost   duplicated   out of order   stuck   crashed',
+      '  no faults        2        0      ·            ·              ·       ·         ·',
+      '  network          1        1      ·            ·              ·       ·         ·',
+      '  disconnects      1        1      ·            1              ·       ·         ·   failures/duplicated-disconnects.json',
+      '  deploys          1        1      ·            ·              ·       ·         ·',
+      '  crashes          1        1      ·            ·              ·       ·         ·',
+      '  power-loss       1        1      1            ·              ·       ·         ·   failures/lost-power-loss.json',
+    ]);
+    expect(text).toMatch(/Not tested: clocks .* disk-errors/);
+    expect(text).toContain("npx tutti explore chat.yaml --seeds 4 --set 'chaos=[network,deploys,crashes]'");
+  });
 
-                runs   lost   duplicated   out of order   stuck
-  no faults        2      ·            ·              ·       ·
-  network          1      ·            ·              ·       ·
-  disconnects      1      ·            1              ·       ·   failures/duplicated-disconnects.json
-  deploys          1      ·            ·              ·       ·
-  crashes          1      ·            ·              ·       ·
-  power-loss       1      1            ·              ·       ·   failures/lost-power-loss.json
-  clocks: not tried yet
-  disk-errors: drawn, but no such fault happened
-  power-loss: no unsynced data was lost or torn in 1 power loss, so recovery from that is untested
-  a green row with fewer than 20 runs proves little: explore for longer
-  disconnects: if this is by design, claim \`delivery: at-least-once\`, and explore again
+  it('counts every finding of a run, also after the crash of a program', () => {
+    const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf('a/b'), kind }));
+    const run = resultWith({ violations: [violationOf('contract/threw'), lost!, altered!] });
+    expect(survivalIn([run]).rows[0]?.findings.map(({ kind }) => kind)).toEqual(['lost', 'altered', 'crashed']);
+  });
 
-Fix the failures first. Unless shrinking has shown that a failure needs its faults, the bug may also happen
-without them, and a shorter \`chaos:\` list only hides it.
-Only if the red rows are by design, run \`npx tutti explore chat.yaml --seeds 4\` in CI, with these lines in the scenario:
+  it('counts a program that exits by itself in a run that holds, and shows its error', () => {
+    const crashes = [{ program: 'client', reason: 'TypeError: no list' }];
+    const runs = explore(8, sound).map((run) => (run.seed === '8' ? { ...run, crashes } : run));
+    const crashed = tableOf(runs).rows.filter(({ cells }) => cells.at(-1)?.mark === 'warn');
+    expect(crashed.map(({ name }) => name)).toEqual(['clocks']);
+    expect(textOf(runs)).toMatch(/crashed +client.*TypeError: no list \(seed 8\)/);
+    expect(survivalIn(runs).passingSettings?.chaos).toEqual(faultClasses);
+  });
 
-chaos: [network, deploys, crashes]
-guarantees: { delivery: exactly-once, order: total, to: members, persisted: true }`);
+  it('states the largest of each bound, and never more than was tried', () => {
+    const runs = [
+      resultWith({ broadcasts: 2_400, bounds: { messageBytes: 1_599_999, offlineUs: 5, clockStepUs: 0 } }),
+      resultWith({ broadcasts: 3, bounds: { messageBytes: 9, offlineUs: 7_200e6, clockStepUs: 0 } }),
+    ];
+    expect(textOf(runs)).toMatch(/tried +up to 2,400 messages, 1.5 MB each, clients away for 2 h\n/);
+  });
+
+  it('ends with at most five lines of advice, the most urgent first', () => {
+    const crashes = [{ program: 'client', reason: 'exit code 1' }];
+    const runs = [
+      { ...withChecks('1', 'duplicated', 'delivered-twice'), crashes },
+      runOf('2', sound),
+      { ...runOf('3', sound), verdict: 'vacuous' as const },
+    ];
+    const advice = tableText(resultTable(survivalIn(runs, ['9']), '.'), colorsAt(0)).split('\n\n');
+    expect(advice.at(-1)?.split('\n')).toHaveLength(5);
+    expect(advice.at(-1)).toMatch(/^.*tutti run chat.yaml --seed 9\n/);
+  });
+
+  it.each<[string, RunResult[], string | undefined]>([
+    ['two senders', [withChecks('2', 'out-of-order', 'total-order')], 'order: per-sender'],
+    ['one sender', [withChecks('2', 'out-of-order', 'sender-order')], 'order: none'],
+    ['a hidden check', [withChecks('2', 'out-of-order', 'real-time', 'sender-order')], 'order: none'],
+    ['duplicates', [withChecks('2', 'duplicated', 'delivered-twice')], 'delivery: at-least-once'],
+    ['a loss in another run', [withChecks('2', 'duplicated', 'delivered-twice'), runOf('6', unsynced)], undefined],
+    ['a stuck run', [withChecks('2', 'duplicated', 'delivered-twice'), resultWith({ verdict: 'stuck' })], undefined],
+  ])('advises only a guarantee that no run breaks: %s', (_, runs, claim) => {
+    expect(/claim `(.*?)`/.exec(textOf(runs))?.[1]).toBe(claim);
   });
 
   it.each<[string, System, number]>([
@@ -119,119 +147,31 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     ['a mix', (classes) => (classes.includes('network') && classes.includes('disconnects') ? 'lost' : undefined), 2],
   ])('names settings whose runs were all made and have held, if %s fails', (_, system, suspects) => {
     const results = explore(80, system);
-    const { chaos, seeds } = tableOf(results).passingSettings!;
+    const { chaos, seeds } = survivalIn(results).passingSettings!;
     const again = explore(seeds, system, { ...testCase, faultClasses: chaos });
     expect([chaos.length, seeds > 10]).toEqual([faultClasses.length - suspects, true]);
     expect(results.filter(({ verdict }) => verdict === 'held')).toEqual(expect.arrayContaining(again));
   });
 
-  /** The first ten seeds, of which one fails. `left` are its faults after shrinking. */
-  function summaryWith(seed: string, left?: readonly string[]) {
-    const runs = explore(10, sound).map((held, seedIndex) => {
-      const result = held.seed === seed ? runOf(seed, () => 'lost') : held;
-      return { testCase: 0, seedIndex, result, selfCheck: undefined };
-    });
-    const ran = runs.find(({ result }) => result.seed === seed)!;
-    const { failure, ...rest } = recordedAt(
-      ran,
-      left?.map((name) => `${name}-db #1`),
-    );
-    const recorded = {
-      ...rest,
-      failure: { ...failure, violation: { ...failure.violation, kind: 'lost' as const } },
-      report: { ...ran.result, ...(left && { faults: new Map(left.map((name) => [name, 1])) }) },
-    };
-    const { survival, failures } = summarize(explorationWith({ testCases: [testCase], runs, recorded: [recorded] }));
-    return { table: survival[0]!, failures, text: survivalText(survival[0]!, 'failures', colorsAt(0)) };
-  }
-
-  it('counts a failure that also happens without its faults under "no faults"', () => {
-    const { table, failures, text } = summaryWith('7', []);
-    expect(failures.map(({ cell }) => cell?.row)).toEqual(['no faults']);
-    expect(text).toMatch(/no faults +2 +1 .* failures\/\S+-7-/);
-    expect(text).not.toMatch(/disk-errors +\d/);
-    expect(text).toContain('disk-errors: the `lost` failure of seed 7 also happens without faults');
-    expect(table.passingSettings).toBeUndefined();
+  it.each<[string, RunResult[]]>([
+    ['only the runs without faults hold', explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))],
+    ['the system fails without faults', explore(10, () => 'altered')],
+    ['every run is vacuous', explore(30, sound).map((result) => ({ ...result, verdict: 'vacuous' }))],
+    ['a few runs hold', explore(8, sound)],
+  ])('advises nothing for CI if %s', (_, runs) => {
+    expect(textOf(runs)).not.toContain('in CI');
   });
 
-  it('suspects every class of a failed mix, unless shrinking has removed it', () => {
-    const leftOut = (left?: readonly string[]) =>
-      faultClasses.filter((name) => !summaryWith('10', left).table.passingSettings?.chaos.includes(name));
-    expect(leftOut()).toEqual(['power-loss', 'disk-errors']);
-    expect(leftOut(['power-loss'])).toEqual(['power-loss']);
-    expect(summaryWith('10', ['power-loss']).text).toMatch(/power-loss +2 +1 .* failures/);
-  });
-
-  it('advises to shrink a failed mix, unless each of its faults is known to be needed', () => {
-    expect(summaryWith('10').text).toMatch(/shrinking may win some back: npx tutti shrink failures\/\S+-10-/);
-    expect(summaryWith('10', ['power-loss', 'failed-sync']).text).not.toContain('tutti shrink');
-  });
-
-  describe('with several findings in one run', () => {
-    const ranWith = (seed: string, kinds: readonly FindingKind[]) => {
-      const violations = kinds.map((kind) => ({ ...violationOf(`persisted/${kind}`), kind }));
-      const result = { ...runOf(seed, () => 'lost'), violations };
-      return { testCase: 0, seedIndex: Number(seed), result, selfCheck: undefined };
-    };
-    const runs = [ranWith('1', ['altered']), ranWith('10', ['lost', 'altered'])];
-    const recorded = [runs[0]!, runs[1]!, ranWith('10', ['altered'])].map((ran) => recordedAt(ran));
-    const { batches, survival } = summarize(explorationWith({ testCases: [testCase], runs, recorded }));
-
-    it('counts the same seeds as the lines above the table', () => {
-      expect(batches[0]?.batch.problems.map(({ description }) => description)).toEqual([
-        'expected held, but violated (altered) with 2 of 2 seeds (1, 10)',
-        'expected held, but violated (lost) with 1 of 2 seeds (10)',
-      ]);
-    });
-
-    it('explains a file whose failure is not printed', () => {
-      expect(survivalText(survival[0]!, 'failures', colorsAt(0)).match(/.*probably.*/g)).toEqual([
-        '  mixed: the `altered` failure of seed 10 probably repeats that of seed 1; replay its file for a timeline',
-      ]);
-    });
-
-    it.each([
-      [false, '1'],
-      [true, undefined],
-    ])('blames the faults that shrinking left only if each is needed: %s', (isMinimal, earlierSeed) => {
-      const one = recorded[2]!;
-      const counterexample = { elements: [], sizeBeforeShrinking: 9, runs: 5, isMinimal };
-      const shrunk = recorded.with(2, { ...one, failure: { ...one.failure, counterexample } });
-      const { failures } = summarize(explorationWith({ testCases: [testCase], runs, recorded: shrunk }));
-      expect(failures.find(({ file }) => file?.recorded === shrunk[2])?.earlierSeed).toBe(earlierSeed);
-    });
-  });
-
-  it('says so if no power loss has lost unsynced data', () => {
-    const withFaults = (name: string) =>
-      tableOf([
-        resultWith({
-          seed: '6',
-          faults: new Map([
-            ['power-loss', 40],
-            [name, 2],
-          ]),
-        }),
-      ]);
-    expect(survivalText(withFaults('kept-sector'), 'failures', colorsAt(0))).toMatch(
-      /lost or torn in 40 power losses.*too few runs to trust. Search further: npx tutti explore chat.yaml --for 5m$/s,
-    );
-    expect(withFaults('lost-sector').harmlessPowerLosses).toBe(0);
+  it('says so if no power loss hit unsynced data, unless the row is red', () => {
+    const held = runOf('6', sound);
+    expect(textOf([held])).toContain('unsynced');
+    expect(textOf([{ ...held, faults: new Map([...held.faults, ['lost-sector', 2]]) }])).not.toContain('unsynced');
+    expect(textOf([held, runOf('11', unsynced)])).not.toContain('unsynced');
   });
 
   it('names the first seed if the exploration began later', () => {
-    expect(tableOf(['18', '19', '23'].map((seed) => runOf(seed, unsynced))).passingSettings).toMatchObject({
-      firstSeed: 18,
-      seeds: 1,
-    });
-    expect(tableOf([runOf('6', unsynced)]).passingSettings).toBeUndefined();
-  });
-
-  it('does not pass vacuous runs off as proof', () => {
-    const table = tableOf(explore(3, sound).map((result) => ({ ...result, verdict: 'vacuous' })));
-    expect(survivalText(table, 'failures', colorsAt(0))).toMatch(
-      /not counted: no faults \(1 run\).*no settings for CI/s,
-    );
+    const { passingSettings } = survivalIn(['18', '19', '23'].map((seed) => runOf(seed, unsynced)));
+    expect(passingSettings).toMatchObject({ firstSeed: 18, seeds: 1 });
   });
 
   it('counts no vacuous run, and recommends no class that has only such runs', () => {
@@ -239,19 +179,13 @@ guarantees: { delivery: exactly-once, order: total, to: members, persisted: true
     const withVacuous = (results: readonly RunResult[]) =>
       results.map((result): RunResult => (isVacuous(result.seed) ? { ...result, verdict: 'vacuous' } : result));
     const results = withVacuous(explore(34, sound));
-    const table = tableOf(results);
-    const text = survivalText(table, 'failures', colorsAt(0));
+    const text = textOf(results);
     expect(text).not.toMatch(/deploys +\d/);
     expect(text).toMatch(/crashes +3 /);
-    expect(text).toContain('deploys: not tested, because every run was vacuous');
-    expect(text).toContain('not counted: deploys (2 runs), crashes (1 run); `tutti run --seed 4` says why');
-    const { chaos, seeds } = table.passingSettings!;
+    expect(text).toMatch(/leaves out 3 runs .* --seed 4\n/);
+    const { chaos, seeds } = survivalIn(results).passingSettings!;
     expect(chaos).toEqual(faultClasses.filter((name) => name !== 'deploys'));
     const again = withVacuous(explore(seeds, sound, { ...testCase, faultClasses: chaos }));
     expect(results).toEqual(expect.arrayContaining(again));
-  });
-
-  it('names no settings if the system fails without faults', () => {
-    expect(tableOf(explore(10, () => 'altered'))).toMatchObject({ passingSettings: undefined });
   });
 });
