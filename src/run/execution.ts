@@ -205,6 +205,7 @@ function executeOnce(
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
     finalReadToRepeat,
+    expectsFindings: scenario.expect.kind !== 'held',
     reportsReads: observationsOf(system).has('readReturned'),
   });
   tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });

@@ -3,7 +3,7 @@
  * a final reader boots, and the history that it receives counts as the read.
  */
 import type { Room } from '../checker/index.ts';
-import type { Message, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
+import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../contract/index.ts';
 import type { FinalReader, ReadBack } from '../simulator/index.ts';
 import { uniformBelow } from '../simulator/random/index.ts';
 import { describeStall, type RecoveryContext } from './recovery.ts';
@@ -31,6 +31,12 @@ interface CatchUp extends FinalReader {
   advancedUs: number;
 }
 
+interface RunState {
+  readonly isStuck: boolean;
+  /** False if the run has given up on the messages that are still missing. */
+  readonly awaitsMessages: boolean;
+}
+
 export class FinalRead implements Property {
   /** Defined once the read has started. */
   plan: FinalReadPlan | undefined;
@@ -40,7 +46,7 @@ export class FinalRead implements Property {
   readonly #readBack: ReadBack;
   #nextRead = firstReadNumber;
   #catchUp: CatchUp | undefined;
-  #isStuck = false;
+  #run: RunState = { isStuck: false, awaitsMessages: true };
 
   constructor(context: RecoveryContext, readBack: ReadBack) {
     this.#context = context;
@@ -66,10 +72,10 @@ export class FinalRead implements Property {
     return members.length > 0 ? members : rooms.map(({ name }) => ({ node: finalReader, room: name }));
   }
 
-  start(readers: FinalReadPlan['readers'], isStuck: boolean): void {
+  start(readers: FinalReadPlan['readers'], run: RunState): void {
     const { simulator } = this.#context;
     this.plan = { atUs: simulator.nowUs, readers };
-    this.#isStuck = isStuck;
+    this.#run = run;
     const finalReader = this.#readBack
       .finalReaders()
       .find(({ node }) => readers.some((reader) => reader.node === node));
@@ -85,11 +91,11 @@ export class FinalRead implements Property {
   pollCatchUp(): boolean {
     const catchUp = this.#catchUp;
     if (catchUp === undefined) return false;
-    const { simulator, checker, heal } = this.#context;
+    const { simulator, heal } = this.#context;
     const { readers } = this.plan!;
     const { deliveredIds } = catchUp;
     const answersReads = simulator.node(catchUp.node).handles('read');
-    const expected = readers.flatMap(({ room }) => checker.messages.committed(room).map((id) => ({ room, id })));
+    const expected = readers.flatMap(({ room }) => this.#awaitedHistory(room).map((id) => ({ room, id })));
     const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
     if (deliveredCount > catchUp.deliveredCount)
       Object.assign(catchUp, { deliveredCount, advancedUs: simulator.nowUs });
@@ -97,7 +103,7 @@ export class FinalRead implements Property {
     if (deliveredCount < expected.length && !isQuiet) return true;
     this.#catchUp = undefined;
     // The silence of a stuck system says nothing about its history.
-    this.#read(readers.filter(({ room }) => !this.#isStuck || deliveredIds.has(room) || answersReads));
+    this.#read(readers.filter(({ room }) => !this.#run.isStuck || deliveredIds.has(room) || answersReads));
     return true;
   }
 
@@ -149,6 +155,14 @@ export class FinalRead implements Property {
 
   retired(node: NodeId): void {
     this.crashed(node);
+  }
+
+  /** A run that has given up does not wait again for a message that nobody got, once a later one has come. */
+  #awaitedHistory(room: RoomId): readonly MessageId[] {
+    const { messages } = this.#context.checker;
+    const history = messages.committed(room);
+    if (this.#run.awaitsMessages) return history;
+    return history.filter((id) => id === history.at(-1) || messages.messages.get(id)?.firstReceiver !== undefined);
   }
 
   /** A room that is closed, or that no operator's command has created, need not answer. */

@@ -25,12 +25,24 @@ interface EndedRun {
 
 export function recordPersistence(run: EndedRun, runBaseline: RunBaseline): void {
   const { readBack, messages } = run;
-  const lacksMessages =
-    readBack.needsBaseline && [...messages.finalReads.keys()].some((room) => partialRead(messages, room));
-  const baseline = lacksMessages ? baselineOf(run, runBaseline) : undefined;
+  const mayBeRetention =
+    readBack.needsBaseline && [...messages.finalReads.keys()].some((room) => lacksMoreThanLosses(messages, room));
+  const baseline = mayBeRetention ? baselineOf(run, runBaseline) : undefined;
   for (const [room, read] of messages.finalReads)
     messages.add({ ...read, baseline: baseline === undefined ? read.baseline : partialRead(baseline, room) });
   if (messages.pendingFinding() !== undefined) recordStored(run);
+}
+
+/** Retention cannot excuse a message that is lost anyway, because no client has ever got it. */
+function lacksMoreThanLosses(history: RunHistory, room: RoomId): boolean {
+  const returned = partialRead(history, room);
+  if (returned === undefined) return false;
+  const { checker, finalReads } = history;
+  const lost = checker.verdict(true).findings.find(({ kind }) => kind === 'lost')?.affectedMessageIds ?? [];
+  const explained = new Set([...returned, ...lost]);
+  return (
+    returned.length === 0 || checker.committed(room, finalReads.get(room)?.startedAt).some((id) => !explained.has(id))
+  );
 }
 
 /** The digest is a hash of all events, so it identifies the run. */

@@ -1,6 +1,6 @@
 /** Drives a run through its phases, and decides whether it is stuck. */
 
-import type { MessageFinding } from '../checker/index.ts';
+import type { MessageFinding, MessageVerdict } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Nemesis } from '../faults/index.ts';
 import { formatDuration } from '../scenario/index.ts';
@@ -20,7 +20,7 @@ const pollIntervalUs = 50_000;
 const quiescencePollIntervalUs = 10_000;
 
 /** Once a run is sure to fail, it waits only this long to name the failure, even if `heal.within` is longer. */
-const diagnosisWaitUs = 30_000_000;
+const diagnosisWaitUs = 10_000_000;
 
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
@@ -35,6 +35,8 @@ export interface RunPhasesOptions extends RecoveryContext {
   readonly finalReadToRepeat?: FinalReadPlan | undefined;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
+  /** Whether the scenario expects some findings. The first one then does not decide whether the run is as expected. */
+  readonly expectsFindings: boolean;
   readonly quiescence: SystemUnderTest['quiescence'];
   readonly diagnosis: Diagnosis;
   readonly readBack: ReadBack;
@@ -224,7 +226,9 @@ export class RunPhases {
       const stalledUs = simulator.nowUs - this.#progressUs;
       const crashLoop = diagnosis.findCrashLoop(stalledUs);
       if (crashLoop !== undefined) this.#endStuck(crashLoop);
-      else if (stalledUs >= this.#limitUs || (!awaitsAnswers && this.#isVerdictFinal(stalledUs))) this.#onDeadline();
+      else if (stalledUs >= this.#limitUs) this.#onDeadline();
+      else if (stalledUs >= diagnosisWaitUs && stalledUs - pollIntervalUs < diagnosisWaitUs)
+        this.#onStall(awaitsAnswers);
       else this.#poll();
     });
   }
@@ -234,23 +238,24 @@ export class RunPhases {
   }
 
   /**
-   * Whether more waiting cannot change the verdict: clients have got later messages than each one that is still
-   * missing. If such a message came later, it would be out of order.
+   * Stops waiting if a violation is already certain. If clients have got later messages than each missing one, the
+   * missing ones are violations too. Otherwise they stay undecided, because they have not had their time.
    */
-  #isVerdictFinal(stalledUs: number): boolean {
-    if (stalledUs < diagnosisWaitUs || stalledUs - pollIntervalUs >= diagnosisWaitUs) return false;
-    const missingCount = (isFinished: boolean) => {
-      const { violated } = this.#options.checker.messages.verdict(isFinished).counts;
-      return (violated.lost ?? 0) + (violated['not-delivered'] ?? 0);
-    };
-    const skippedCount = missingCount(false);
-    return skippedCount > 0 && skippedCount === missingCount(true);
+  #onStall(awaitsAnswers: boolean): void {
+    const { simulator, checker, expectsFindings } = this.#options;
+    const certain = checker.messages.verdict(!this.#awaitsMessages);
+    const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.verdict(true));
+    if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();
+    else if (certain.findings.length === 0 || expectsFindings || this.isFinished) this.#poll();
+    else simulator.stop();
   }
 
   /** The longest wait without progress. */
   get #limitUs(): number {
     const { withinUs } = this.#options.heal;
-    return this.stuck === undefined || this.isFinished ? withinUs : Math.min(withinUs, diagnosisWaitUs);
+    return this.stuck === undefined || (this.isFinished && this.#awaitsMessages)
+      ? withinUs
+      : Math.min(withinUs, diagnosisWaitUs);
   }
 
   #markProgress(timeUs: number): void {
@@ -294,7 +299,7 @@ export class RunPhases {
     const { simulator, checker } = this.#options;
     this.#phase = { name: 'final-read', awaitsMessages };
     checker.settled();
-    this.#finalRead.start(readers, this.#hasSymptom);
+    this.#finalRead.start(readers, { isStuck: this.#hasSymptom, awaitsMessages });
     this.#markProgress(simulator.nowUs);
     this.#poll();
   }
@@ -356,4 +361,8 @@ export class RunPhases {
     if (isOverdue) this.#reportOverdue();
     return isOverdue;
   }
+}
+
+function missingCountOf({ counts: { violated } }: MessageVerdict): number {
+  return (violated.lost ?? 0) + (violated['not-delivered'] ?? 0);
 }

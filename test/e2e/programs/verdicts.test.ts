@@ -176,6 +176,26 @@ describe('a work queue', () => {
   });
 });
 
+describe('a run whose verdict is certain', () => {
+  const heal = { within: '3m' };
+
+  it('does not wait for the limit after heal to name a skipped message', () => {
+    const run = runChat('drop', { ...oneSender, heal });
+    expect([outcomeOf(run), run.virtualUs < 30e6]).toEqual(['not-delivered', true]);
+  });
+
+  it('leaves messages undecided that have not had their time, unless the scenario expects findings', () => {
+    const keys = { ...oneSender, heal, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
+    const run = runChat('double no-dedupe', keys);
+    expect([run.counts.violated.duplicated, run.counts.violated['not-delivered'], run.virtualUs < 30e6]).toEqual([
+      expect.any(Number),
+      undefined,
+      true,
+    ]);
+    expect(runChat('double no-dedupe', { ...keys, expect: 'duplicated' }).virtualUs).toBeGreaterThan(180e6);
+  });
+});
+
 describe('a stuck run', () => {
   const powerLoss = { ...oneSender, faults: [{ at: '550ms', 'power-loss': 'server', restart: '100ms' }] };
 
