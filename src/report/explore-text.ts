@@ -10,7 +10,7 @@ import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
-import { crashLines, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
+import { faultsSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { counterexampleSection, violationLines } from './violation.ts';
 
@@ -130,12 +130,10 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
   return [
     ...section('explored', explored, colors.strong),
     ...section('speed', [speed.join(', ')], colors.strong),
-    ...section(
-      'faults',
-      wrapItems(formatCounts(sumCounts(runs.map(({ result }) => result.faults))), 'none'),
-      colors.strong,
+    ...faultsSection(
+      runs.map(({ result }) => result),
+      colors,
     ),
-    ...section('crashed', crashLines(runs.map(({ result }) => result)), colors.warn),
     ...section('slow', slownessLines(runs.map(({ result }) => result)), colors.warn),
     ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),

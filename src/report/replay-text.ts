@@ -29,8 +29,8 @@ export function replayText(
   const { failure, result, violation } = replay;
   const shownResult = listing === undefined ? result : { ...result, timeline: [] };
   const lines = [replayHeadline(replay, colors), ''];
-  if (violation !== undefined) lines.push(...violationLines(shownResult, colors), '');
-  if (listing !== undefined && listing.length > 0) lines.push(...timelineStepLines(listing, colors), '');
+  if (violation !== undefined) lines.push(...violationLines(shownResult, colors));
+  if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
     ...section('checked', checkedLines([result]), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
@@ -183,7 +183,6 @@ export function shrinkText(
     `${colors.strong(result.scenario)}  ${state}${effort}`,
     '',
     ...violationLines(result, colors),
-    '',
     ...section('checked', checkedLines([result]), colors.strong),
     ...changesSinceRecordingSection(changes, colors),
     ...counterexampleSection(failure, colors),

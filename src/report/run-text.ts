@@ -8,18 +8,28 @@ import type { Batch, BatchDimension, RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-import { checkedLines, checkedText, exercisedSections, faultsSection, section } from './sections.ts';
-import { checkedSection, counterexampleSection, violationLines } from './violation.ts';
+import {
+  checkedLines,
+  checkedText,
+  crashLines,
+  exercisedSections,
+  faultsSection,
+  remarkSections,
+  section,
+} from './sections.ts';
+import { checkedSection, counterexampleSection, countsSection, violationLines } from './violation.ts';
 
 export interface BatchTextOptions {
   readonly colors: Colors;
   /** Column widths from {@link batchWidths}. */
   readonly widths: readonly number[];
   /**
-   * `headline`: the result only. `line`: also violations, if the result is unexpected. `full`: also what the runs
-   * exercised. `everything`: no list is shortened.
+   * `title`: only the facts that a table of the runs lacks. `headline`: the result. `line`: also violations, if the
+   * result is unexpected. `full`: also what the runs exercised. `everything`: no list is shortened.
    */
-  readonly detail: 'headline' | 'line' | 'full' | 'everything';
+  readonly detail: 'title' | 'headline' | 'line' | 'full' | 'everything';
+  /** Whether its findings have been printed already. Then only `everything` adds what the runs exercised. */
+  readonly hasShownFailures?: boolean;
   /** The command that repeats one of the batch's runs. */
   readonly rerun: (run: RunResult) => CommandCall;
 }
@@ -56,46 +66,47 @@ export function batchWidths(planned: readonly BatchOutline[]): number[] {
 
 /** One batch, without a final line end. */
 export function batchText(batch: Batch, options: BatchTextOptions): string {
-  const { colors, detail } = options;
-  const { selfChecks, runs } = batch;
-  const divergedCheck = selfChecks.find(({ divergence }) => divergence !== undefined);
-  const isDetailed = detail === 'full' || detail === 'everything';
-  const full = isDetailed || (detail === 'line' && !batch.asExpected && batch.runs.length === 1);
+  const { colors, detail, hasShownFailures = false } = options;
+  const { selfChecks, runs, asExpected } = batch;
+  const only = runs.length === 1 ? runs[0] : undefined;
+  const showsFailure = detail === 'line' && !asExpected;
+  const full = detail === 'full' || detail === 'everything' || (showsFailure && only !== undefined);
   const lines = [batchHeadline(batch, options), ...beyondBudgetLines(batch, colors)];
-  if (!full) {
+  if (!full && detail !== 'title') {
     lines.push(colors.faint(`   checked for ${checkedText(runs)}`));
-    for (const warning of new Set(runs.flatMap(({ warnings }) => warnings)))
-      lines.push(colors.warn(`   warning: ${warning}`));
+    for (const crash of crashLines(runs)) lines.push(colors.warn(`   crashed: ${crash}`));
   }
-  // The report of a single failure says more than "expected held".
-  const isObvious = full && runs.length === 1 && batch.expected === 'held';
+  for (const warning of new Set(full ? [] : runs.flatMap(({ warnings }) => warnings)))
+    lines.push(colors.warn(`   warning: ${warning}`));
+  // A table, or the report of a single failure, says more than "expected held".
+  const isObvious = detail === 'title' || (full && only !== undefined && batch.expected === 'held');
   const problems = batch.problems.filter(({ kind }) => !isObvious || kind !== 'verdict');
   for (const { description } of problems) lines.push(`  ${colors.bad(description)}`);
-  const shownRuns = full || (detail === 'line' && !batch.asExpected) ? runsToShow(batch) : [];
+  const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
   for (const run of shownRuns) {
-    lines.push('');
-    if (batch.runs.length > 1) lines.push(`  ${colors.strong(`seed ${run.seed}`)}`);
-    lines.push(...violationLines(run, colors));
+    lines.push('', ...(only ? [] : [`  ${colors.strong(`seed ${run.seed}`)}`]), ...violationLines(run, colors));
   }
+  const divergedSeed = selfChecks.find(({ divergence }) => divergence !== undefined)?.seed;
   if (full) {
-    lines.push('', ...exercisedSections(batch.runs, colors, detail === 'everything'));
-    const seeds = divergedCheck === undefined ? selfChecks.map(({ seed }) => seed) : [];
-    lines.push(...section('self-check', selfCheckLines(seeds), colors.strong));
-    const [only] = batch.runs;
-    if (batch.runs.length === 1 && only !== undefined) lines.push(...section('digest', [only.digest], colors.strong));
-  } else if (shownRuns.length > 0) {
-    lines.push('');
+    if (shownRuns.length === 0) lines.push('');
+    if (hasShownFailures && only) lines.push(...countsSection(only, colors));
+    lines.push(
+      ...(hasShownFailures && detail !== 'everything'
+        ? [...section('checked', checkedLines(runs), colors.strong), ...remarkSections(runs, colors)]
+        : exercisedSections(runs, colors, detail === 'everything')),
+      ...section('self-check', divergedSeed === undefined ? selfCheckLines(batch) : [], colors.strong),
+      ...section('digest', only ? [only.digest] : [], colors.strong),
+    );
   }
-  const rerunnable = shownRuns.length > 0 ? shownRuns : full ? batch.runs.slice(0, 1) : [];
-  const divergedRun = divergedCheck && runs.find(({ seed }) => seed === divergedCheck.seed);
+  const rerunnable = shownRuns.length > 0 ? shownRuns : full && !hasShownFailures ? runs.slice(0, 1) : [];
   const reruns = rerunnable.map((run) => options.rerun(run));
+  const divergedRun = runs.find(({ seed }) => seed === divergedSeed);
   if (divergedRun !== undefined) {
     // Only the first of several seeds is run twice.
     const { options: repeated, ...call } = options.rerun(divergedRun);
     reruns.unshift({ ...call, options: { ...repeated, seeds: '2' } });
   }
-  const commands = reruns.map(commandLine);
-  lines.push(...section('repeat', commands, colors.strong));
+  lines.push(...section('repeat', reruns.map(commandLine), colors.strong));
   if (shownRuns.length === 0) lines.push(...caughtLines(batch, colors));
   return lines.join('\n');
 }
@@ -115,7 +126,8 @@ export function batchesSummary(batches: readonly Batch[], wallMs: number, colors
   return [...names, figures.join(', ')].join('\n');
 }
 
-function selfCheckLines(seeds: readonly string[]): string[] {
+function selfCheckLines({ selfChecks }: Batch): string[] {
+  const seeds = selfChecks.map(({ seed }) => seed);
   if (seeds.length < 2) return seeds.map((seed) => `seed ${seed} ran twice with the same result`);
   return [`${seeds.length} seeds ran twice with the same results`];
 }
@@ -230,11 +242,10 @@ function formatWallTime(wallMs: number): string {
  * console.log(runText(simulate('tutti.yaml')));
  */
 export function runText(run: RunResult, colors: Colors = noColors): string {
-  const violation = violationLines(run, colors);
-  const lines = [runHeadline(run, colors), ...(violation.length === 0 ? [] : ['', ...violation])];
   return [
-    ...lines,
+    runHeadline(run, colors),
     '',
+    ...violationLines(run, colors),
     ...exercisedSections([run], colors, false),
     ...section('digest', [run.digest], colors.strong),
   ].join('\n');
@@ -278,7 +289,6 @@ export function counterexampleText(
     runHeadline(result, colors),
     '',
     ...violationLines(result, colors),
-    '',
     ...checkedSection(result, colors),
     ...counterexampleSection(failure, colors),
     ...section('repeat', commands, colors.strong),

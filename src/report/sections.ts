@@ -49,11 +49,18 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
     ...section('checked', checkedLines(runs), colors.strong),
     ...section('exercised', figures, colors.strong),
     ...faultsSection(runs, colors),
-    ...section('crashed', crashLines(runs), colors.warn),
     ...section('sometimes', wrapItems(formatCounts(sometimes)), colors.strong),
     ...section('never', wrapItems(never), colors.warn),
     ...section('unchecked', isComplete ? uniqueTexts(runs.flatMap((run) => run.skippedChecks)) : [], colors.warn),
     ...section('generated', runs.length === 1 ? generatedLines(runs[0]?.generatedScenario ?? {}) : [], colors.strong),
+    ...remarkSections(runs, colors),
+  ];
+}
+
+/** Facts that need attention whatever the verdict. */
+export function remarkSections(runs: readonly RunResult[], colors: Colors): string[] {
+  return [
+    ...section('crashed', crashLines(runs), colors.warn),
     ...section('warning', uniqueTexts(runs.flatMap(({ warnings }) => warnings)), colors.warn),
     ...section('slow', slownessLines(runs), colors.warn),
     ...section('note', uniqueTexts([...runs.flatMap(({ notes }) => notes), ...missedFaults(runs)]), colors.warn),
@@ -63,7 +70,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
 /** How often each fault happened in all runs together. */
 export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors: Colors): string[] {
   const counts = formatCounts(sumCounts(runs.map(({ faults }) => faults)));
-  return section('faults', wrapItems(counts, 'none'), colors.strong);
+  return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
 const maxCrashLines = 4;
@@ -98,16 +105,16 @@ export function section(label: string, lines: readonly string[], color: (text: s
   );
 }
 
-/** Items separated by commas, wrapped at the maximum width. */
-export function wrapItems(items: readonly string[], emptyText?: string): string[] {
+/** A list, wrapped at the maximum width. */
+export function wrapItems(items: readonly string[], separator = ','): string[] {
   const lines: string[] = [];
   items.forEach((item, index) => {
-    const text = index === items.length - 1 ? item : `${item},`;
+    const text = index === items.length - 1 ? item : `${item}${separator}`;
     const last = lines.at(-1);
     if (last === undefined || last.length + 1 + text.length > maxColumns) lines.push(text);
     else lines[lines.length - 1] = `${last} ${text}`;
   });
-  return lines.length === 0 && emptyText !== undefined ? [emptyText] : lines;
+  return lines;
 }
 
 /** The guarantees, the anomalies that were excused, and for a pass whether persistence was exercised. */

@@ -1,26 +1,47 @@
 /** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
 
-import type { Failure, NodeCounts } from '../failures/failure.ts';
+import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
+import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
-import { section } from './sections.ts';
+import { section, wrapItems } from './sections.ts';
 
-/** A failure as a bug report: headline, timeline, other violations, counts. For a vacuous run, the reason. */
-export function violationLines(run: FailureReport, colors: Colors): string[] {
-  const [violation, ...others] = run.violations;
-  if (run.verdict === 'held') return [];
-  if (run.verdict === 'vacuous') return [`  ${colors.warn('? vacuous')}  ${run.reason}`];
+interface FindingOptions {
+  /** The run, such as `chat, seed 7`. */
+  readonly source?: string | undefined;
+  readonly repeat?: CommandCall | undefined;
+}
+
+/** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
+export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
+  const [violation] = run.violations;
   const headline = violation === undefined ? stuckHeadline(run, colors) : findingHeadline(violation, colors);
+  const [first, ...rest] = headline.split('\n');
   return [
-    `  ${headline.replaceAll('\n', '\n    ')}`,
+    `  ${first}${source === undefined ? '' : `   ${colors.strong(source)}`}`,
+    ...rest.map((line) => `    ${line}`),
     ...timelineLines(run, colors),
     ...lastOutputLines(run, colors),
-    ...copiesBeforeLossLines(run, colors),
-    ...otherViolationLines(others, colors),
-    '',
-    ...countsLines(run.counts).map((line) => `  ${line}`),
+    ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
+    ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
+}
+
+/** All findings of a run: the first as a block, the others by name, then the counts. For a vacuous run, the reason. */
+export function violationLines(run: FailureReport, colors: Colors): string[] {
+  if (run.verdict === 'held') return [];
+  if (run.verdict === 'vacuous') return [`  ${colors.warn('? vacuous')}  ${run.reason}`];
+  return [
+    ...findingLines(run, colors),
+    '',
+    ...section('also', otherViolationLines(run.violations.slice(1)), colors.strong),
+    ...countsSection(run, colors),
+  ];
+}
+
+export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors: Colors): string[] {
+  return section('messages', countsLines(counts), colors.strong);
 }
 
 /** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
@@ -30,7 +51,6 @@ function stuckHeadline({ reason }: FailureReport, colors: Colors): string {
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {
   return (stuck?.output ?? []).flatMap(({ node, lines }) => [
-    '',
     `  last output of ${node}:`,
     ...lines.map((line) => `    ${colors.faint(line)}`),
   ]);
@@ -57,6 +77,14 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
     ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
     ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
+}
+
+/** The few elements that a shrunk failure needs, wrapped: `lost needs: c1 sends c1-7; db crashes`. */
+export function neededLines(title: string, { elements, isMinimal }: Counterexample): string[] {
+  if (elements.length === 0) return [`${title} needs no fault and no operation`];
+  const items = elements.slice(0, maxNames).map(({ description }) => description);
+  if (elements.length > maxNames) items.push(`and ${formatCount(elements.length - maxNames)} more`);
+  return wrapItems([`${title} needs${isMinimal ? '' : ' at most'}: ${items[0]}`, ...items.slice(1)], ';');
 }
 
 /** `3 replicas, 2 gateways and 5 clients`. */
@@ -109,26 +137,16 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
 
 /** The timeline: the events that led to the violation. */
 export function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
-  if (steps.length === 0) return [];
   const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
-  const stepLines = steps.map(({ text, mark }, index) => {
+  return steps.map(({ text, mark }, index) => {
     const time = colors.faint(times[index]!.padStart(times.at(-1)!.length));
     if (mark === 'fault') return `  ${colors.warn('!')} ${time}  ${colors.warn(text)}`;
     if (mark === 'violation') return `  ${colors.bad('✗')} ${time}  ${text}`;
     return `    ${time}  ${text}`;
   });
-  return ['', ...stepLines];
 }
 
-/** Which nodes had a copy of the message when it was lost. */
-function copiesBeforeLossLines({ copiesBeforeLoss }: FailureReport, colors: Colors): string[] {
-  return copiesBeforeLoss === null
-    ? []
-    : ['', ...section('on disk', describeCopiesBeforeLoss(copiesBeforeLoss), colors.warn)];
-}
-
-function otherViolationLines(others: FailureReport['violations'], colors: Colors): string[] {
-  if (others.length === 0) return [];
+function otherViolationLines(others: FailureReport['violations']): string[] {
   const countsByTitle = new Map<string, { readonly description: string; count: number }>();
   for (const other of others) {
     const { description } = other;
@@ -137,11 +155,10 @@ function otherViolationLines(others: FailureReport['violations'], colors: Colors
     if (known === undefined) countsByTitle.set(name, { description, count: 1 });
     else known.count++;
   }
-  const lines = [...countsByTitle].map(
+  return [...countsByTitle].map(
     ([name, { description, count }]) =>
       `${name}: ${description}${count === 1 ? '' : ` (and ${formatCount(count - 1)} more)`}`,
   );
-  return ['', ...section('also', lines, colors.strong)];
 }
 
 type ReplicaState = CopiesBeforeLoss['replicas'][number];

@@ -147,9 +147,7 @@ ${svgOf(timeline)}
 <aside>
 ${
   result.timeline.length > 0 &&
-  markup`<details open><summary>Timeline</summary>${timelineLines(result, noColors)
-    .slice(1)
-    .map((line) => markup`<div><small>${line}</small></div>`)}</details>`
+  markup`<details open><summary>Timeline</summary>${timelineLines(result, noColors).map((line) => markup`<div><small>${line}</small></div>`)}</details>`
 }
 ${counterexample && elementsOf(counterexample)}
 <div class="event"><h2></h2><pre aria-live="polite"></pre>

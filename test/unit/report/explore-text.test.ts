@@ -71,8 +71,8 @@ describe('an exploration as text', () => {
       ranAt(0, { crashes: [{ program: 'api', reason: 'no table' }, refused(1)] }),
       ranAt(1, { crashes: [refused(2), refused(3)] }),
     ];
-    expect(text(summarize(explorationWith({ runs })))).toContain(
-      '  crashed     api, by itself: port 1 is closed (2 runs, such as seed 1)\n              api, by itself: no table (seed 1)\n',
+    expect(text(summarize(explorationWith({ runs })))).toMatch(
+      /crashed.* port 1 is closed \(2 runs, such as seed 1\)\n.* no table \(seed 1\)\n/,
     );
   });
 
@@ -116,7 +116,7 @@ leader-crash  rooms  fails with 1 seed (2)
 
   ✗ exactly-once/twice  c7 delivered general#41 twice
 
-  400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
+  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
 
   shrunk      from 120 elements to 1, and each one is needed
               crash-leader #1 happens (without this: held)
@@ -206,7 +206,7 @@ describe('an exploration for JUnit', () => {
       <failure message="a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
 fails with 1 of 1 seeds
 
-400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
+messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
 checked     atomic broadcast: exactly-once, total order, to all members, persisted</failure>
     </testcase>
   </testsuite>
@@ -235,7 +235,7 @@ describe('an exploration for GitHub', () => {
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
-        '%0Afails with 1 of 2 seeds%0A%0A400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
+        '%0Afails with 1 of 2 seeds%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
         '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
@@ -249,7 +249,7 @@ describe('an exploration for GitHub', () => {
     const summary = jobSummary(strange, errors, 'f');
     expect(summary).toContain('| ❌ | leader-crash | rooms | violated | 2 seeds |');
     expect(summary).toContain('### leader-crash, rooms: exactly-once/twice\n\nc7 delivered general\\#41 twice\n');
-    expect(summary).toContain('```text\nfails with 1 of 2 seeds\n\n400 sent');
+    expect(summary).toContain('```text\nfails with 1 of 2 seeds\n\nmessages    400 sent');
     expect(summary).toContain('- a,b:c.yaml: 100% wrong');
   });
 });

@@ -23,12 +23,16 @@ const violation = resultWith({
   ],
 });
 
-function text(batch: Batch, options: { detail?: 'line' | 'full' | 'everything'; colours?: 0 | 1 } = {}): string {
+function text(
+  batch: Batch,
+  options: { detail?: 'line' | 'full' | 'everything'; colours?: 0 | 1; hasShownFailures?: boolean } = {},
+): string {
   const { scenario, protocol, mutant, runs } = batch;
   return batchText(batch, {
     colors: colorsAt(options.colours ?? 0),
     widths: batchWidths([{ scenario, protocol, mutant, seeds: runs.map(({ seed }) => seed) }]),
     detail: options.detail ?? 'line',
+    hasShownFailures: options.hasShownFailures ?? false,
     rerun: ({ seed }) => ({ command: 'run', file: 'x y.yaml', options: { seed, set: ['network.loss=5%'] } }),
   });
 }
@@ -61,6 +65,11 @@ describe('a batch that held', () => {
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
         '   checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message',
     );
+  });
+
+  it('names a program that crashed, also among many', () => {
+    const crashes = [{ program: 'api', reason: 'no table' }];
+    expect(text(evaluateBatch(held, [resultWith({ crashes })]))).toMatch(/crashed: api.*no table/);
   });
 
   it('is labelled if faults were beyond the budget', () => {
@@ -154,28 +163,32 @@ describe('a batch that is not as expected', () => {
     expect(
       text(evaluateBatch(held, [violation]))
         .split('\n')
-        .slice(0, 13)
+        .slice(0, 10)
         .join('\n'),
     ).toBe(
       lines(
         '✗  violated  leader-crash  rooms+new-id-on-resend  seed 7     81,234 events    4,800 deliveries   140ms',
         '',
         '  ✗ exactly-once/twice-at-client  c7 delivered general#41 twice',
-        '',
         '     1.204s  c3 is asked to broadcast c3-17 in general',
         '  !  1.206s  s1 loses power',
         '  ✗ 11.207s  c7 receives page from g1',
         '',
         '  also        ordered/gap: c7 jumped from 41 to 43 (and 1 more)',
-        '',
-        '  400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
-        '',
+        '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
         '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
       ),
     );
     expect(text(evaluateBatch(held, [violation]))).toMatch(
       /repeat {6}npx tutti run 'x y.yaml' --seed 7 --set network.loss=5%$/,
     );
+  });
+
+  it('adds only the counts and the remarks to failures that were shown, unless everything is requested', () => {
+    const batch = evaluateBatch(held, [{ ...violation, crashes: [{ program: 'api', reason: 'no table' }] }]);
+    const told = text(batch, { detail: 'full', hasShownFailures: true });
+    expect(told.match(/^ {2}[a-z]+/gm)?.join('')).toBe('  messages  checked  crashed  digest');
+    expect(text(batch, { detail: 'everything', hasShownFailures: true })).toContain('  exercised ');
   });
 
   it('shows one run for each signature, at most three', () => {
