@@ -49,7 +49,7 @@ export interface Exploration {
   readonly isInterrupted: boolean;
   /** The runs and the verdict of each scenario with at least one run, in the given order. */
   readonly batches: readonly Batch[];
-  /** The unexpected failures, shrunk, as `tutti explore` writes them to files. `replay` takes each of them. */
+  /** The failures that `tutti explore` writes to files. The first of each kind is shrunk. `replay` takes each. */
   readonly failures: readonly Failure[];
   /** One for each scenario of programs under `chaos`. */
   readonly tables: readonly SurvivalTable[];
@@ -120,7 +120,7 @@ function explorationOf(summary: ExplorationSummary): Exploration {
     asExpected: !isInterrupted && batches.length === testCases.length && batches.every(({ asExpected }) => asExpected),
     isInterrupted,
     batches,
-    failures: summary.failures.flatMap(({ file }) => file?.recorded.failure ?? []),
+    failures: summary.failures.map(({ file }) => file.recorded.failure),
     tables: summary.survival.map(({ testCase, rows }) => ({
       scenario: testCase.name,
       rows: rows.map(({ faults, runs, findings }) => ({

@@ -32,7 +32,7 @@ export type {
   UnmetExpectation,
   Verdict,
 } from '../run/result.ts';
-export type { DescribedEvent, EventWindow, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
+export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
 export type { NodeOutput, RootCause } from '../simulator/diagnosis.ts';

@@ -9,7 +9,7 @@ export interface TimeLimit {
   readonly deadline: Deadline;
 }
 
-/** `explore()` leaves this fraction of the timeout for recording failures, and for the rest of the test. */
+/** `explore()` leaves this fraction of the timeout for the report, and for the rest of the test. */
 const reservedFraction = 0.2;
 
 export function timeToExploreMs({ timeoutMs, deadline }: TimeLimit): number {

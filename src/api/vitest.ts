@@ -12,6 +12,7 @@ import {
   colorsAt,
   counterexampleText,
   explorationText,
+  foundTexts,
   passText,
   resultTable,
   runText,
@@ -171,7 +172,9 @@ function reportText({ summary: { results } }: Exploration, folder: string | fals
   const colors = colorsAt(0);
   const out = folder || '.';
   const tables = summary.survival.map((survival) => tableText(resultTable(survival, out, unwritten), colors));
-  return [explorationText(summary, { colors, out, unwritten }), ...tables, ...notes].join('\n\n');
+  const options = { colors, out, unwritten };
+  const text = [...foundTexts(summary, options), explorationText(summary, options)].join('\n');
+  return [text, ...tables, ...notes].join('\n\n');
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {

@@ -11,11 +11,8 @@ import { ExitCode } from './exit-codes.ts';
 
 const forwardedSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/**
- * A terminal sends Ctrl-C to both processes. The signal is forwarded only if the child still runs after this time.
- * SIGTERM becomes SIGINT, because only SIGINT can end the long setup of a large run.
- */
-const forwardDelayMs = 1_000;
+/** A terminal sends Ctrl-C to both processes. The signal is forwarded only if the child still runs after this time. */
+const forwardDelayMs = 300;
 
 /**
  * Runs the whole command in a new process with more heap, and returns its exit code. Returns undefined if this process
@@ -27,8 +24,7 @@ export async function rerunWithMoreHeap(): Promise<ExitCode | undefined> {
   const hasOwnOptions = execArgv.length > 0 || /max.old.space.size/.test(env.NODE_OPTIONS ?? '');
   if (hasOwnOptions || getHeapStatistics().heap_size_limit >= heapMb * 2 ** 20) return undefined;
   const child = spawn(execPath, [`--max-old-space-size=${heapMb}`, ...argv.slice(1)], { stdio: 'inherit' });
-  const forward = (signal: NodeJS.Signals) =>
-    void setTimeout(() => child.kill(signal === 'SIGTERM' ? 'SIGINT' : signal), forwardDelayMs).unref();
+  const forward = (signal: NodeJS.Signals) => void setTimeout(() => child.kill(signal), forwardDelayMs).unref();
   for (const signal of forwardedSignals) process.on(signal, forward);
   const [code, signal] = (await once(child, 'exit')) as [ExitCode | null, NodeJS.Signals | null];
   for (const one of forwardedSignals) process.off(one, forward);

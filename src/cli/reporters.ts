@@ -12,6 +12,7 @@ import {
   type ErrorJson,
   explorationReport,
   explorationText,
+  foundTexts,
   jobSummary,
   joinLines,
   junitText,
@@ -63,6 +64,8 @@ export interface ReportRequest {
   readonly environment: Environment;
   /** Errors that were printed before, for the JSON report. */
   readonly knownErrors?: readonly ErrorJson[];
+  /** The failures were not printed when they were found. */
+  readonly showsFailures?: boolean;
 }
 
 /** Returns the exit code. */
@@ -70,7 +73,7 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
   const { output, terminal, json, knownErrors = [], environment } = request;
   const exploration = summarize(results, (name, failure) => saveFailure(output, name, failure));
   const { failures, batches } = exploration;
-  const names = new Set(failures.flatMap(({ file }) => file?.name ?? []));
+  const names = new Set(failures.map(({ file }) => file.name));
   output.removeCreatedExcept(names);
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
   const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
@@ -86,7 +89,9 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
     const { colors } = terminal;
     // Without any run, the summary is still useful, unless an error explains it.
     if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
-      terminal.print(explorationText(exploration, { colors, out: output.path, unwritten: output.failedFiles }));
+      const options = { colors, out: output.path, unwritten: output.failedFiles };
+      if (request.showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
+      terminal.print(explorationText(exploration, options));
       terminal.print(
         batchesSummary(
           batches.map(({ batch }) => batch),
@@ -147,12 +152,8 @@ function explorationPage(
   ];
   // Failures that only repeat an earlier one are drawn last.
   const runs = [...failures]
-    .sort((a, b) => Number(a.isSameAsEarlier) - Number(b.isSameAsEarlier))
-    .flatMap(({ file: saved, description }) => {
-      if (saved === undefined) {
-        notes.push(`Not drawn, because it has no failure file: ${description}`);
-        return [];
-      }
+    .sort((a, b) => Number(b.isShown) - Number(a.isShown))
+    .flatMap(({ file: saved }) => {
       const [file, { failure }] = [pathInFolder(out, saved.name), saved.recorded];
       const prepared = prepareFailure({ file, failure, text: failureText(failure) });
       if (!('errors' in prepared))

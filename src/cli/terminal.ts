@@ -91,7 +91,7 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 export interface Interrupts {
   /** The first signal interrupts it. */
   readonly deadline: Deadline;
-  /** Runs long synchronous code that Ctrl-C can end. Returns undefined then. */
+  /** Runs long synchronous code that a signal ends at once. Returns undefined then. */
   withInterrupts<Value extends object>(action: () => Value): Value | undefined;
   /** Restores the default effect of the signals. */
   stop(): void;
@@ -132,15 +132,10 @@ export function watchInterrupts(
   };
 }
 
-/**
- * Watches `stopSignals` while runs block this thread. A worker thread listens for the `polled` ones, so they interrupt
- * the deadline even during a run. With `withInterrupts`, leave SIGINT out of `polled`: `node:vm` replaces the
- * handler of the process, and libuv installs its own again only if no other thread listens.
- */
-export async function watchInterruptsDuringRuns(polled: readonly NodeJS.Signals[]): Promise<Interrupts> {
+/** Watches `stopSignals` while runs block this thread. The runs need `withInterrupts`. */
+export async function watchInterruptsDuringRuns(): Promise<Interrupts> {
   const interrupts = watchInterrupts(stopSignals);
-  if (polled.length === 0) return interrupts;
-  const stopThread = await startSignalThread(polled, interrupts.deadline);
+  const stopThread = await startSignalThread(interrupts.deadline);
   return {
     ...interrupts,
     stop() {

@@ -3,9 +3,6 @@
  * poll a deadline. All deadlines that derive from one share its interrupt, also across threads.
  */
 
-/** After an interrupt, results are saved for this long. Docker kills after 10 seconds, Kubernetes after 30. */
-const savingMs = 8_000;
-
 /** Monotonic, equal in all threads, and not replaced by the fake timers of a test. */
 export function nowMs(): number {
   return process.uptime() * 1_000;
@@ -13,25 +10,20 @@ export function nowMs(): number {
 
 export class Deadline {
   readonly atMs: number;
-  /** How long the work may go on after an interrupt. */
-  readonly afterInterruptMs: number;
-  /** One word of shared memory: the time of the first interrupt, or 0. */
-  readonly interruptedAtMs: BigInt64Array;
+  /** One word of shared memory: 1 after an interrupt. */
+  readonly interruptFlag: Int32Array;
 
   /** Without an argument, only an interrupt ends the work. A thread passes the copy that it got in a message. */
   constructor({
     atMs = Number.POSITIVE_INFINITY,
-    afterInterruptMs = 0,
-    interruptedAtMs = new BigInt64Array(new SharedArrayBuffer(8)),
-  }: Partial<Pick<Deadline, 'atMs' | 'afterInterruptMs' | 'interruptedAtMs'>> = {}) {
+    interruptFlag = new Int32Array(new SharedArrayBuffer(4)),
+  }: Partial<Pick<Deadline, 'atMs' | 'interruptFlag'>> = {}) {
     this.atMs = atMs;
-    this.afterInterruptMs = afterInterruptMs;
-    this.interruptedAtMs = interruptedAtMs;
+    this.interruptFlag = interruptFlag;
   }
 
   get leftMs(): number {
-    const interruptedAtMs = Number(Atomics.load(this.interruptedAtMs, 0)) || Number.POSITIVE_INFINITY;
-    return Math.min(this.atMs, interruptedAtMs + this.afterInterruptMs) - nowMs();
+    return this.isInterrupted ? 0 : this.atMs - nowMs();
   }
 
   get hasPassed(): boolean {
@@ -39,11 +31,11 @@ export class Deadline {
   }
 
   get isInterrupted(): boolean {
-    return Atomics.load(this.interruptedAtMs, 0) !== 0n;
+    return Atomics.load(this.interruptFlag, 0) !== 0;
   }
 
   interrupt(): void {
-    Atomics.compareExchange(this.interruptedAtMs, 0, 0n, BigInt(Math.floor(nowMs())));
+    Atomics.store(this.interruptFlag, 0, 1);
   }
 
   /** Ends `ms` from now, even if that is later than this deadline. */
@@ -54,11 +46,6 @@ export class Deadline {
   /** Ends `ms` from now, or with this deadline. */
   within(ms = Number.POSITIVE_INFINITY): Deadline {
     return new Deadline({ ...this, atMs: Math.min(this.atMs, nowMs() + ms) });
-  }
-
-  /** For work that saves what was found: it outlasts an interrupt by a few seconds. */
-  forSaving(): Deadline {
-    return new Deadline({ ...this, afterInterruptMs: savingMs });
   }
 
   /** Ends a run from its `onProgress`. `unlessAborted` catches the exception. */

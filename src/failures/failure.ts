@@ -61,7 +61,9 @@ export interface Failure {
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
-  /** The length of the run, if it went on after the violating event to find out what happened to a message. */
+  /** Set if the run was to continue to its end after a violation, as with a mutant or `--keep-going`. */
+  readonly keepGoing?: true;
+  /** The length of the run, if it went on after the violating event. */
   readonly events?: number;
   /** Undefined if a time limit ended the run. */
   readonly digest?: string;
@@ -76,7 +78,10 @@ export interface Failure {
 
 export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
-export type FailureAsFound = Pick<Failure, 'scenario' | 'schedule' | 'violation' | 'cluster' | 'events' | 'digest'>;
+export type FailureAsFound = Pick<
+  Failure,
+  'scenario' | 'schedule' | 'violation' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+>;
 
 /** The last event of the recorded run. */
 export function lastEventOf({ events, violation }: Failure): number {
@@ -85,7 +90,7 @@ export function lastEventOf({ events, violation }: Failure): number {
 
 /** The failure before shrinking; the failure itself if it was not shrunk. */
 export function asFound(failure: Failure): Failure {
-  const { found, counterexample: _, checkpoints, events, digest, ...rest } = failure;
+  const { found, counterexample: _, checkpoints, keepGoing, events, digest, ...rest } = failure;
   return found === undefined ? failure : { ...rest, ...found };
 }
 
@@ -125,7 +130,8 @@ export function recordFailure(
   return failure && { failure, report: failureReportOf(ran.result) };
 }
 
-function failureOfRun(
+/** The failure of the first finding in `result`. Undefined if the run did not fail. */
+export function failureOfRun(
   prepared: PreparedScenario,
   schedule: Schedule,
   toolVersion: string,
@@ -149,6 +155,7 @@ function failureOfRun(
     schedule,
     violation,
     cluster: nodeCountsOf(execution.simulator),
+    ...(execution.keepGoing && { keepGoing: true }),
     ...(result.events > violation.event && { events: result.events }),
     ...(!isTimeout && {
       digest: result.digest,

@@ -58,8 +58,8 @@ export interface ReplayDivergence {
 }
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
-export function replayOptionsOf({ schedule, violation }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing: false };
+export function replayOptionsOf({ schedule, violation, keepGoing }: Failure, prepared: PreparedScenario): RunOptions {
+  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing: keepGoing === true };
 }
 
 /**

@@ -33,8 +33,8 @@ interface Copy {
   readonly saved?: DiskImage['saved'];
 }
 
-/** A run takes about a second, and `limits.events` could take days. `tutti shrink` goes further than a search does. */
-const cost: RunCost = { timeoutMs: 300_000, shrinkRuns: { total: 90, min: 12, max: 30 }, needsCodeCache: true };
+/** A run takes about a second, and `limits.events` could take days. */
+const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: true };
 
 /** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
 export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: string): SystemUnderTest {

@@ -237,11 +237,11 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
   for (const { testCase, batch } of batches) {
     const { file, name } = testCase;
     const of = { file, scenario: name, protocol: protocolLabel(testCase) };
-    const own = failures.filter((failure) => failure.testCase === testCase && !failure.isSameAsEarlier);
+    const own = failures.filter((failure) => failure.testCase === testCase && failure.isShown);
     for (const { report, description, seeds, file: failureFile } of own) {
-      const replayLines = failureFile === undefined ? [] : [replayLine(pathInFolder(out, failureFile.name))];
+      const replayLines = [replayLine(pathInFolder(out, failureFile.name))];
       const [_headline, ...timeline] = violationLines(report, noColors);
-      const shrunk = counterexampleSection(failureFile?.recorded.failure ?? {}, noColors);
+      const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
       problems.push({

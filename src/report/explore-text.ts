@@ -12,7 +12,7 @@ import { explorationTiming } from './json.ts';
 import { batchText, batchWidths, protocolLabel, verdictLabel } from './run-text.ts';
 import { faultsSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
-import { counterexampleSection, violationLines } from './violation.ts';
+import { counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 export interface ExplorationTextOptions {
   readonly colors: Colors;
@@ -36,18 +36,42 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
     const detail = testCase.isRegression ? 'line' : 'headline';
     return batchText(batch, { colors: options.colors, widths, detail, rerun });
   });
-  const shown = failures.filter(({ isSameAsEarlier }) => !isSameAsEarlier);
-  for (const [nth, failure] of shown.entries()) {
-    const isVariant = shown[nth - 1]?.seeds === failure.seeds;
-    lines.push('', ...failureLines(failure, isVariant, options));
-  }
+  for (const failure of failures) if (failure.isShown) lines.push('', ...failureLines(failure, options));
   return [...lines, ...(lines.length === 0 ? [] : ['']), ...summaryLines(exploration, options.colors)].join('\n');
 }
 
-/** Printed when a failure is found. Names no file, because a smaller failure may replace it. */
-export function foundText({ seed, failure }: RecordedFailure, testCase: TestCase): string {
-  const found = `found a failure in ${testCase.name} with seed ${seed}: ${failure.violation.description}`;
-  return `${found}\n  to see its timeline now: ${commandLine(rerunOf(testCase, seed))}`;
+/** The first failure of a kind, printed when it is found. `name` is that of its file. */
+export function foundText(
+  { seed, cell, report }: RecordedFailure,
+  testCase: TestCase,
+  name: string,
+  options: ExplorationTextOptions,
+): string {
+  const { colors } = options;
+  return [
+    `${colors.strong(testCase.name)}  ${cell?.row ?? protocolLabel(testCase)}  seed ${seed}`,
+    '',
+    ...violationLines(report, colors),
+    ...section('repeat', [commandLine(repetitionOf(testCase, seed, name, options))], colors.strong),
+    '',
+  ].join('\n');
+}
+
+/** For a report that nobody has watched while it was made. */
+export function foundTexts({ failures }: ExplorationSummary, options: ExplorationTextOptions): string[] {
+  return failures.flatMap(({ isShown, testCase, file }) =>
+    isShown ? foundText(file.recorded, testCase, file.name, options) : [],
+  );
+}
+
+/** The call that repeats a failure: from its file, if that was written. */
+function repetitionOf(
+  testCase: TestCase,
+  seed: string,
+  name: string,
+  { out, unwritten }: ExplorationTextOptions,
+): CommandCall {
+  return unwritten.has(name) ? rerunOf(testCase, seed) : { command: 'replay', file: pathInFolder(out, name) };
 }
 
 /** The call that repeats a run. */
@@ -57,31 +81,21 @@ function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCa
   return { command: 'run', file, options };
 }
 
-/** `isVariant`: the failure is like the previous one, but needs other faults. Both may have one cause. */
+/** What a shown failure needs. Its timeline was printed when it was found. */
 function failureLines(
-  failure: FoundFailure,
-  isVariant: boolean,
-  { colors, out, unwritten }: ExplorationTextOptions,
+  { testCase, report, seed, seeds, file }: FoundFailure,
+  options: ExplorationTextOptions,
 ): string[] {
-  const { testCase, report, seed, seeds, file } = failure;
-  // Only failures of programs have a `cell` in the table of results.
-  const label = failure.cell?.row ?? protocolLabel(testCase);
-  const shown = seeds.slice(0, 5).join(', ');
-  const all = `${pluralize(seeds.length, 'seed')} (${shown}${seeds.length > 5 ? ', …' : ''})`;
-  const filePath = file === undefined || unwritten.has(file.name) ? undefined : pathInFolder(out, file.name);
-  const call = filePath === undefined ? rerunOf(testCase, seed) : ({ command: 'replay', file: filePath } as const);
-  // Failures of programs shrink slowly, so an exploration often leaves that unfinished.
-  const canShrink = failure.cell && filePath !== undefined && file?.recorded.failure.counterexample?.isMinimal !== true;
+  const { colors } = options;
+  const { failure } = file.recorded;
+  const all = `${pluralize(seeds.length, 'seed')} (${seeds.slice(0, 5).join(', ')}${seeds.length > 5 ? ', …' : ''})`;
+  const call = repetitionOf(testCase, seed, file.name, options);
+  const canShrink = call.command === 'replay' && failure.counterexample?.isMinimal !== true;
   return [
-    isVariant
-      ? `This also happens with other faults or operations, as with seed ${seed}:`
-      : `${colors.strong(testCase.name)}  ${label}  fails with ${all}`,
-    '',
-    ...violationLines(report, colors),
-    '',
-    ...counterexampleSection(file?.recorded.failure ?? {}, colors),
+    `${colors.strong(testCase.name)}  ${failureTitle(report)}  fails with ${all}`,
+    ...counterexampleSection(failure, colors),
     ...section('repeat', [commandLine(call)], colors.strong),
-    ...section('shrink', canShrink ? [commandLine({ command: 'shrink', file: filePath })] : [], colors.strong),
+    ...section('shrink', canShrink ? [commandLine({ ...call, command: 'shrink' })] : [], colors.strong),
   ];
 }
 

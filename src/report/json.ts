@@ -55,13 +55,7 @@ function runJson(result: RunResult): Report['runs'][number] {
 
 function selfCheckJson({ seed, divergence }: SelfCheck): SelfCheckJson {
   if (divergence === undefined) return { seed, divergence: null };
-  // The runs begin to differ after event `window.after`, and at the latest in event `window.by`.
-  const { firstDifference, window } = divergence;
-  const {
-    event = window && window.by - window.after === 1 ? window.by : null,
-    first = null,
-    second = null,
-  } = firstDifference ?? {};
+  const { event = null, first = null, second = null } = divergence.firstDifference ?? {};
   return { seed, divergence: { cause: divergence.cause, event, first, second } };
 }
 
@@ -193,8 +187,8 @@ export function failureJson(
     description,
     seed,
     seeds: [...seeds],
-    file: file === undefined ? null : pathInFolder(out, file.name),
-    counterexample: counterexampleJson(file?.recorded.failure.counterexample),
+    file: pathInFolder(out, file.name),
+    counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };
 }
 

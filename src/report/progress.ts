@@ -17,7 +17,7 @@ export class ExplorationProgress {
   #last = '';
   #shrunk: string | undefined;
   #shrinkRuns = 0;
-  readonly #failureFiles = new Set<string>();
+  #failedRuns = 0;
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
   readonly #ended = { runs: 0, totalMs: 0 };
@@ -46,16 +46,13 @@ export class ExplorationProgress {
     this.#startsMs.delete(name);
   }
 
-  addResult({ scenario, seed }: RunResult): void {
+  addResult({ scenario, seed, verdict, asExpected }: RunResult): void {
     this.#runs++;
+    if (!asExpected && (verdict === 'violated' || verdict === 'stuck')) this.#failedRuns++;
     this.#last = `${scenario} seed ${seed}`;
   }
 
-  addFailure(file: string): void {
-    this.#failureFiles.add(file);
-  }
-
-  /** `done` failures are shrunk, of the `total` that are known to need it. */
+  /** `done` failures are shrunk, of `total`. */
   setShrunk(done: number, total: number): void {
     this.#shrunk = `${formatCount(done)} of ${pluralize(total, 'failure')} done`;
   }
@@ -66,7 +63,7 @@ export class ExplorationProgress {
   }
 
   text(): string {
-    const found = this.#failureFiles.size === 0 ? [] : [pluralize(this.#failureFiles.size, 'failure')];
+    const found = this.#failedRuns === 0 ? [] : [pluralize(this.#failedRuns, 'failure')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);

@@ -10,7 +10,6 @@ import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import {
   type CheckpointOptions,
-  type Checkpoints,
   type Diagnosis,
   type EndReason,
   retryOnSpuriousTimeout,
@@ -51,15 +50,10 @@ export interface RunOptions {
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
-  /**
-   * Called periodically during the run. After a violation it starts over, because the run is repeated to find the
-   * causes.
-   */
+  /** Called periodically during the run. */
   readonly onProgress?: ((at: Progress) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: FindingKind | undefined;
-  /** Called at the end with checkpoints of the digest, to compare this run with a later one. */
-  readonly onCheckpoints?: ((checkpoints: Checkpoints) => void) | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;
 }
@@ -67,6 +61,8 @@ export interface RunOptions {
 /** The parts of an execution that has ended. */
 export interface Execution {
   readonly end: EndReason;
+  /** Whether a violation would not have ended it. */
+  readonly keepGoing: boolean;
   readonly simulator: Simulator;
   readonly checker: Checker;
   /** By node id. */
@@ -221,7 +217,7 @@ function executeOnce(
     });
   }
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
-  return { ...parts, end, system, diagnosis, scenario, operations, chaosEndUs };
+  return { ...parts, end, keepGoing, system, diagnosis, scenario, operations, chaosEndUs };
 }
 
 function progressOf(simulator: Simulator, { messages }: Checker, diagnosis: Diagnosis): Progress {

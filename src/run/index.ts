@@ -19,6 +19,7 @@ export {
   type CopiesBeforeLoss,
   type FailureReport,
   failureReportOf,
+  kindOfFinding,
   type Percentiles,
   type RunResult,
   type RunUsage,
@@ -26,7 +27,7 @@ export {
   signatureOf,
   type TimelineStep,
   type UnmetExpectation,
-  withViolationKindFirst,
+  withEachKindFirst,
 } from './result.ts';
-export { run, runWithDetails } from './run.ts';
+export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';

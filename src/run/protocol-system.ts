@@ -12,7 +12,7 @@ export interface ProtocolModule {
 }
 
 /** A run takes milliseconds, in the calling thread. */
-const cost: RunCost = { timeoutMs: undefined, shrinkRuns: undefined, needsCodeCache: false };
+const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false };
 
 /** Processor time for instantiating a protocol. */
 const timeLimitMs = 10_000;

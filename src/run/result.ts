@@ -97,6 +97,22 @@ export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
+/** Such as `lost`. Reports show one finding of each kind. Without a violation, the run is stuck. */
+export function kindOfFinding(violation: Violation | undefined): string {
+  return violation === undefined ? 'stuck' : (violation.kind ?? `${violation.property}/${violation.check}`);
+}
+
+/** One copy of a result for each kind of finding in it, with the first violation of that kind in front. */
+export function withEachKindFirst(result: RunResult): readonly RunResult[] {
+  const { violations } = result;
+  const kinds = violations.map(kindOfFinding);
+  const others = violations.filter((_, at) => at > 0 && kinds.indexOf(kinds[at]!) === at);
+  return [
+    result,
+    ...others.map((first) => ({ ...result, violations: [first, ...violations.filter((other) => other !== first)] })),
+  ];
+}
+
 export function failureReportOf(result: RunResult): FailureReport {
   const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
   return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
@@ -198,7 +214,7 @@ export interface RunResult {
   readonly notes: readonly string[];
   /** The timeline of the first violation, or of a stuck run. */
   readonly timeline: readonly TimelineStep[];
-  /** Only for a violation about a message, in a protocol with disk readers. */
+  /** Only in a replay of a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
 }
 

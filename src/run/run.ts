@@ -17,11 +17,8 @@ import { decideVerdict, unmetExpectations } from './verdict.ts';
  * @throws SetupError when protocol and scenario do not fit each other, or a program misuses `tutti/user`.
  */
 export function run(options: RunOptions): RunResult {
-  const { onCheckpoints, tracer } = options;
-  const executionOptions: ExecutionOptions = { tracer, checkpoints: onCheckpoints && { every: 1 } };
-  const { result, execution } = runWithDetails(options, executionOptions);
+  const { result, execution } = runWithDetails(options, { tracer: options.tracer });
   rejectMisuse(result, execution);
-  onCheckpoints?.(execution.simulator.digest.checkpoints());
   return result;
 }
 
@@ -108,7 +105,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
  * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
  * stays a violation: it may follow from a bug in the system.
  */
-function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosis }: Execution): void {
+export function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosis }: Execution): void {
   const violation = violations.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   if (violation === undefined || node === undefined) return;

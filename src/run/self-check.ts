@@ -26,8 +26,6 @@ export interface NonDeterminism {
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference did not show again. */
   readonly firstDifference: FirstDifference | undefined;
-  /** Only for a difference that did not show again: the range of events that contained it. */
-  readonly window?: EventWindow;
 }
 
 export interface FirstDifference {
@@ -56,16 +54,12 @@ export function checkDeterminism(
   };
 }
 
-export function describeNonDeterminism(seed: string, { cause, firstDifference, window }: NonDeterminism): string {
+export function describeNonDeterminism(seed: string, { cause, firstDifference }: NonDeterminism): string {
   const what =
     cause === 'shared'
       ? `seed ${seed} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
       : `seed ${seed} gives two different runs: something depends on more than code, scenario and seed`;
-  if (firstDifference === undefined) {
-    if (window === undefined) return what;
-    const { after, by } = window;
-    return `${what}; two runs differed ${by - after === 1 ? `at event ${by}` : `between events ${after} and ${by}`}, but not again`;
-  }
+  if (firstDifference === undefined) return what;
   const { event, first, second } = firstDifference;
   const [one, other] = [describeSide(first), describeSide(second)];
   return `${what}; at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
@@ -150,7 +144,7 @@ export function firstDivergence(one: Execute, other: Execute): DivergenceView | 
 }
 
 /** Events after `after`, up to and including `by`. */
-export interface EventWindow {
+interface EventWindow {
   readonly after: number;
   readonly by: number;
 }

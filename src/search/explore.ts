@@ -1,16 +1,13 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * Regressions run first, then one mutant of each protocol, which the
- * checker must catch. Then all scenarios run with the first seed, all with the second, and so on. At the end, failures
- * are run again to record their random choices, and shrunk. With a fixed number of seeds, the results do not depend on
- * the number of workers.
- *
- * Failures are grouped by test case and by signature. For programs under `chaos`, each class of faults has its own
- * groups.
+ * Regressions run first, then one mutant of each protocol, which the checker must catch. Then all scenarios run with
+ * the first seed, all with the second, and so on. Failures are saved and shown as they are found. Only then are the
+ * shown ones executed again, to shrink them or to check that they repeat. With a fixed number of seeds, the runs and
+ * their failures do not depend on the number of workers.
  */
 
-import type { Deadline } from '../failures/deadline.ts';
+import { type Deadline, nowMs } from '../failures/deadline.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { fingerprintOf } from '../scenario/loader/fingerprint.ts';
 import { toolVersion } from '../scenario/loader/version.ts';
@@ -21,7 +18,6 @@ import {
   type PlannedMutationCheck,
   planMutationChecks,
 } from './mutation-check.ts';
-import type { RecordedFailure } from './results.ts';
 import {
   type ExplorationResults,
   isInShard,
@@ -35,8 +31,7 @@ import {
 import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
-import { type FailedRun, type FailureGroup, groupFailures, maxPerGroup, uncoveredTestCases } from './summary.ts';
-import { alsoFailsWithoutFaults, cellOf } from './survival.ts';
+import { uncoveredTestCases } from './summary.ts';
 import { openPool, type Pool, type PoolOptions } from './workers/pool.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
@@ -83,21 +78,19 @@ export const defaultOptions = {
 /** The most rounds for `untilCovered`. */
 const maxRounds = 20;
 
-/**
- * Further groups of failures are recorded, but not shrunk, unless they appear in the table of fault classes (for
- * programs).
- */
-const maxShrunkGroups = 10;
-
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
+
+/** Shrinking takes at most this fraction of the time of the search, but may always take `minShrinkMs`. */
+const shrinkFraction = 0.8;
+const minShrinkMs = 10_000;
 
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
 
 /** Errors in scenarios and protocols are returned in the results, not thrown. */
 export async function explore(plan: ExplorePlan, given: ExplorationOptions): Promise<ExplorationResults> {
-  const startedMs = performance.now();
+  const startedMs = nowMs();
   const options = { ...given, deadline: given.deadline.within(given.forMs) };
   const { shard = unsharded, deadline } = options;
   const testCases = testCasesOf(plan);
@@ -118,9 +111,10 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     if (isFirstShard) await loop.run(regressions.values());
     mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, untimed);
     if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, options);
-    await recordFailures(loop, pool, options);
-    // Shrinking can change a failure's class of faults, and so its group. Each group still needs a recorded failure.
-    await recordShortest(regrouped(loop), loop, deadline);
+    const budgetMs = Math.max(minShrinkMs, shrinkFraction * (nowMs() - startedMs));
+    if (options.shrinkRuns > 0) await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
+    // Shrinking has repeated the others.
+    await loop.selfCheck(loop.shown.filter(({ failure }) => failure.counterexample === undefined));
   } finally {
     await pool.close();
   }
@@ -139,11 +133,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     runsWithoutResult,
     runsCutOff,
     runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
-    recorded: [
-      ...new Set(
-        [...groupFailures({ testCases, runs }), ...regrouped(loop)].flatMap((group) => recordedFailuresOf(group, loop)),
-      ),
-    ],
+    recorded: loop.recorded,
     mutationChecks: mutationCheckResults,
     errors: [
       ...mutationChecks.flatMap(({ error }) => error ?? []),
@@ -152,7 +142,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
     ended,
-    timing: { wallMs: performance.now() - startedMs, workers: options.workers },
+    timing: { wallMs: nowMs() - startedMs, workers: options.workers },
   };
 }
 
@@ -236,7 +226,7 @@ async function runMutationChecks(
       continue;
     }
     const reply = await pool.run(
-      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, hasSelfCheck: false, deadline },
+      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, deadline },
       0,
     );
     if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
@@ -256,7 +246,7 @@ interface Search {
 }
 
 /** Learns from the runs that choose the next seed. Yields a promise while one of them is in progress. */
-function* learn(search: Search, loop: SeedLoop): Generator<Promise<void>> {
+function* learn(search: Search, loop: SeedLoop): Generator<Promise<unknown>> {
   for (; search.learnedRuns < runsToLearnFrom(search.requests.length); search.learnedRuns++) {
     const request = search.requests[search.learnedRuns]!;
     // Each idle worker resumes this generator, so a single `yield` is not enough.
@@ -275,8 +265,9 @@ async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<vo
     (testCase): Search => ({ order: new SeedOrder(testCase, firstSeed, shard), requests: [], learnedRuns: 0 }),
   );
   // Reserves time for shrinking the failures found so far.
-  const leftMs = () => deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.failures * shrinkMs) : 0);
-  function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<void>> {
+  const leftMs = () =>
+    deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
+  function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<unknown>> {
     for (let seedIndex = from; seedIndex < to; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
       if ([...indexes].every((testCase) => loop.setupErrors.has(testCase))) return;
@@ -299,64 +290,4 @@ async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<vo
     if (testCaseIndexes.size === 0) return;
     await loop.run(requests(round * seeds, (round + 1) * seeds, testCaseIndexes));
   }
-}
-
-/**
- * Records and shrinks the shortest failure (by events) of each group, then a few others, which may have another cause.
- */
-async function recordFailures(loop: SeedLoop, pool: Pool, options: ExplorationOptions): Promise<void> {
-  const { testCases } = loop;
-  const { deadline } = options;
-  const groups = groupFailures({ testCases, runs: loop.runs });
-  await recordShortest(groups, loop, deadline);
-  if (options.shrinkRuns === 0) return;
-  // A group's cell in the table of results: its class of faults and its kind of finding.
-  const cellOfGroup = ({ testCase, runs }: FailureGroup) => cellOf(runs[0]!.result, testCases[testCase]);
-  const shrunk = groups.filter((group, index) => {
-    const cell = cellOfGroup(group);
-    if (cell === undefined) return index < maxShrunkGroups;
-    return !alsoFailsWithoutFaults(cell, groups.filter(({ testCase }) => testCase === group.testCase).map(cellOfGroup));
-  });
-  const shortest = shrunk.flatMap((group) => recordedFailuresOf(group, loop).slice(0, 1));
-  await shrinkFailures(shortest, loop, pool, options);
-  if (deadline.hasPassed) return;
-  // Each run with a handler that never returns waits for the time limit, so one failure of this kind is enough.
-  const others = failedRunsIn(
-    shrunk.filter(({ signature }) => signature !== 'contract/limit-exceeded'),
-    1,
-    maxPerGroup,
-  );
-  await loop.record(others, deadline);
-  await shrinkFailures(
-    others.flatMap(({ ran, signature }) => loop.recorded(ran, signature) ?? []),
-    loop,
-    pool,
-    { ...options, doneBefore: shortest.length },
-  );
-}
-
-/** Records the shortest failure of each group. Only a group without a recorded failure may outlast the deadline. */
-async function recordShortest(groups: readonly FailureGroup[], loop: SeedLoop, deadline: Deadline): Promise<void> {
-  const unrecorded = groups.filter((group) => recordedFailuresOf(group, loop).length === 0);
-  const others = groups.filter((group) => !unrecorded.includes(group));
-  await loop.record(failedRunsIn(unrecorded, 0, 1), deadline.endingIn(Number.POSITIVE_INFINITY));
-  await loop.record(failedRunsIn(others, 0, 1), deadline);
-}
-
-function failedRunsIn(groups: readonly FailureGroup[], from: number, to: number): readonly FailedRun[] {
-  return groups.flatMap(({ key, signature, runs }) =>
-    runs.slice(from, to).map((ran) => ({ ran, signature, groupKey: key })),
-  );
-}
-
-/** The groups of failures, by the faults that are left after shrinking. */
-function regrouped(loop: SeedLoop): readonly FailureGroup[] {
-  const { testCases, runs } = loop;
-  const recorded = groupFailures({ testCases, runs }).flatMap((group) => recordedFailuresOf(group, loop));
-  return groupFailures({ testCases, runs, recorded });
-}
-
-/** The recorded failures among the runs of a group with the fewest events. */
-function recordedFailuresOf({ signature, runs }: FailureGroup, loop: SeedLoop): readonly RecordedFailure[] {
-  return runs.slice(0, maxPerGroup).flatMap((ran) => loop.recorded(ran, signature) ?? []);
 }

@@ -1,9 +1,9 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import type { Failure } from '../failures/failure.ts';
+import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
-import type { FailureReport, RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
+import type { RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, FaultClass, ScenarioError } from '../scenario/index.ts';
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { RunCost } from '../simulator/index.ts';
@@ -96,19 +96,21 @@ export interface RunWithoutResult {
   readonly spent?: RunUsage;
 }
 
-export interface RecordedFailure {
+export interface Cell {
+  readonly row: string;
+  readonly column: string;
+}
+
+/** A failure with its report, which has a timeline. Shrinking replaces both. */
+export interface RecordedFailure extends ExplainedFailure {
   readonly testCase: number;
   readonly seedIndex: number;
   /** The label of the run. */
   readonly seed: string;
-  readonly signature: string;
-  /** Equal for failures with the same test case, signature and cell in the table that `explore` prints. */
-  readonly groupKey: string;
-  /** Number of events up to the first violation. */
-  readonly events: number;
-  readonly failure: Failure;
-  /** The failure with its timeline, for printing. */
-  readonly report?: FailureReport | undefined;
+  /** The kind of its finding. */
+  readonly kind: string;
+  /** Its place in the table of results. Undefined if the test case has no table. */
+  readonly cell: Cell | undefined;
 }
 
 /** The result of running a mutant that the checks must catch, or why a protocol has none. */
@@ -149,7 +151,7 @@ export interface ExplorationResults {
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
-  /** The recorded failures, by test case, table cell, signature, events up to the violation, and seed index. */
+  /** The failures that have a file, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
   readonly mutationChecks: readonly MutationCheck[];
   readonly errors: readonly ScenarioError[];

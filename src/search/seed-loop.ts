@@ -1,13 +1,13 @@
 /**
- * The loop over the runs of an exploration. It hands runs to workers, repeats some to check that they are
- * deterministic, records the first of similar failures for replay, and stops at an interrupt or a bug. Its results do
- * not depend on the workers' speed.
+ * The loop over the runs of an exploration. It hands runs to workers, passes on their failures, repeats some runs to
+ * check that they are deterministic, and stops at an interrupt or a bug. Its results do not depend on the workers'
+ * speed.
  */
 
 import type { Deadline } from '../failures/deadline.ts';
-import type { EncodedRunHashes } from '../failures/failure.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
+import { groupKeyOf, savedFailures, shownFailures, unexpectedResults } from './failure-groups.ts';
 import {
   labelOfRecord,
   type RecordedFailure,
@@ -15,7 +15,6 @@ import {
   type RunWithoutResult,
   type TestCase,
 } from './results.ts';
-import { eventsToFailure, type FailedRun, failedRunsOf } from './summary.ts';
 import type { Pool } from './workers/pool.ts';
 import type { RunRequest, SeedReply } from './workers/seed-tasks.ts';
 
@@ -24,8 +23,10 @@ export interface SeedListener {
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest, testCase: TestCase): void;
   onRun?(ran: RunRecord): void;
-  /** A failure was recorded, or replaced by a smaller one. */
+  /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
+  /** The first failure of a kind, after its `onFailure`. It waits for the runs of earlier seeds that are in progress. */
+  onShow?(recorded: RecordedFailure, testCase: TestCase): void;
 }
 
 export interface SeedLoopOptions {
@@ -34,7 +35,7 @@ export interface SeedLoopOptions {
   /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first seed. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
-  /** Whether every failure gets its timeline. Regressions and recorded ones always do. */
+  /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
   readonly buildsTimelines: boolean;
   /** The longest real time for one run. Default: that of the system under test. */
   readonly timeoutMs?: number | undefined;
@@ -59,7 +60,7 @@ export class SeedLoop {
   readonly testCases: readonly TestCase[];
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
-  #runs: RunRecord[] = [];
+  readonly #runs: RunRecord[] = [];
   /** Runs without a result, because their worker died or they hang. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
   readonly #runsCutOff: RunWithoutResult[] = [];
@@ -69,13 +70,11 @@ export class SeedLoop {
   readonly #setupErrorSeeds = new Map<number, number>();
   /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
-  /** Recorded failures by `failureKey`. */
-  readonly #recorded = new Map<string, RecordedFailure>();
-  /** Groups with a recorded failure, or one in `#toRecord`. */
-  readonly #knownGroups = new Set<string>();
-  readonly #inProgress = new Map<RunRequest, Promise<void>>();
-  /** Failures that wait for recording, each with its checkpoints. */
-  readonly #toRecord: (readonly [FailedRun, EncodedRunHashes | undefined])[] = [];
+  /** The first failure of each group so far. */
+  #recorded: readonly RecordedFailure[] = [];
+  /** The place of the latest shown failure in the order of runs. */
+  #lastShown = -1;
+  readonly #inProgress = new Map<RunRequest, Promise<unknown>>();
 
   constructor(testCases: readonly TestCase[], pool: Pool, options: SeedLoopOptions) {
     this.testCases = testCases;
@@ -105,59 +104,50 @@ export class SeedLoop {
     return this.#firstFailure < Number.POSITIVE_INFINITY;
   }
 
-  /** The number of groups of failures so far. */
-  get failures(): number {
-    return this.#knownGroups.size;
+  get recorded(): readonly RecordedFailure[] {
+    return this.#inOrder(this.#recorded);
   }
 
-  /**
-   * Makes the requested runs. Records the first failure of each new group at once. A worker that gets a promise instead
-   * of a request waits for it, and asks again.
-   */
-  async run(requests: Iterator<RunRequest | Promise<void>>): Promise<void> {
-    const withoutTimeLimit = this.#options.deadline.endingIn(Number.POSITIVE_INFINITY);
+  get shown(): readonly RecordedFailure[] {
+    return shownFailures(this.recorded);
+  }
+
+  /** Makes the requested runs. A worker that gets a promise instead of a request waits for it, and asks again. */
+  async run(requests: Iterator<RunRequest | Promise<unknown>>): Promise<void> {
     await onEachWorker(this.#pool.size, (worker) => {
-      if (this.isInterrupted || this.bug !== undefined) return undefined;
-      const failed = this.#toRecord.shift();
-      if (failed !== undefined) return this.#record(worker, ...failed, withoutTimeLimit);
-      const request = this.#nextOf(requests);
-      if (request === undefined || request instanceof Promise) return request;
-      const run = this.#run(worker, request).finally(() => this.#inProgress.delete(request));
-      this.#inProgress.set(request, run);
-      return run;
+      const request = this.isInterrupted || this.bug !== undefined ? undefined : this.#nextOf(requests);
+      return request === undefined || request instanceof Promise ? request : this.#runAndCheck(worker, request);
     });
   }
 
   /** Resolves at the end of the run. Undefined unless the run is in progress. */
-  endOf(request: RunRequest): Promise<void> | undefined {
+  endOf(request: RunRequest): Promise<unknown> | undefined {
     return this.#inProgress.get(request);
   }
 
-  resultOf({ testCase, seedIndex }: RunId): RunResult | undefined {
-    return this.#runs.findLast((ran) => ran.testCase === testCase && ran.seedIndex === seedIndex)?.result;
+  resultOf(id: RunId): RunResult | undefined {
+    return this.#runs.findLast((ran) => isSameRun(ran, id))?.result;
   }
 
-  /** Records those of the failures that are not recorded yet, also for a short time after an interrupt. */
-  async record(failures: readonly FailedRun[], deadline: Deadline): Promise<void> {
-    const queue = failures.filter(({ ran, signature }) => this.recorded(ran, signature) === undefined);
+  /** Repeats those of the runs that were not repeated yet. */
+  async selfCheck(ids: readonly RunId[]): Promise<void> {
+    const { deadline } = this.#options;
+    const queue = this.runs.filter((ran) => ran.selfCheck === undefined && ids.some((id) => isSameRun(ran, id)));
     await onEachWorker(this.#pool.size, (worker) => {
-      const failed = this.bug === undefined && !deadline.forSaving().hasPassed ? queue.shift() : undefined;
-      return failed && this.#record(worker, failed, undefined, deadline);
+      const ran = deadline.hasPassed || this.bug !== undefined ? undefined : queue.shift();
+      return ran && this.#selfCheck(worker, ran, deadline);
     });
   }
 
-  /** The recorded failure of a run. */
-  recorded(run: RunId, signature: string): RecordedFailure | undefined {
-    return this.#recorded.get(failureKey(run, signature));
+  /** Adds a failure, or replaces it with a shrunk one. Ignores it if an earlier seed has failed in the same way. */
+  store(found: RecordedFailure): void {
+    const isReplaced = (known: RecordedFailure) => isSameRun(known, found) && known.kind === found.kind;
+    const all = this.#recorded.map((known) => (isReplaced(known) ? found : known));
+    this.#recorded = savedFailures([...all, found]);
+    if (this.#recorded.includes(found)) this.#options.listener.onFailure?.(found, this.testCases[found.testCase]!);
   }
 
-  /** Adds a failure, or replaces it with a shrunk one. */
-  store(recorded: RecordedFailure): void {
-    this.#recorded.set(failureKey(recorded, recorded.signature), recorded);
-    this.#options.listener.onFailure?.(recorded, this.testCases[recorded.testCase]!);
-  }
-
-  #nextOf(requests: Iterator<RunRequest | Promise<void>>): RunRequest | Promise<void> | undefined {
+  #nextOf(requests: Iterator<RunRequest | Promise<unknown>>): RunRequest | Promise<unknown> | undefined {
     while (!this.isStoppedByFailure) {
       const step = requests.next();
       if (step.done === true) break;
@@ -166,33 +156,64 @@ export class SeedLoop {
     return undefined;
   }
 
-  async #run(worker: number, request: RunRequest): Promise<void> {
-    const { testCase, seedIndex, seed, syncPoint } = request;
+  async #runAndCheck(worker: number, request: RunRequest): Promise<void> {
+    const running = this.#run(worker, request).finally(() => this.#inProgress.delete(request));
+    this.#inProgress.set(request, running);
+    const ran = await running;
+    this.#showFailures();
+    if (ran === undefined || this.testCases[ran.testCase]!.isRegression) return;
+    if (isSelfChecked(ran.seedIndex, this.#options.selfCheckPpm)) await this.#selfCheck(worker, ran, request.deadline);
+  }
+
+  async #run(worker: number, request: RunRequest): Promise<RunRecord | undefined> {
+    const { testCase, seedIndex, seed } = request;
     const explored = this.testCases[testCase]!;
-    const { isRegression } = explored;
-    const { selfCheckPpm, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
-    const hasSelfCheck = !isRegression && isSelfChecked(seedIndex, selfCheckPpm);
-    const buildsTimeline = buildsTimelines || isRegression;
+    const { toolVersion, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
+    const buildsTimeline = buildsTimelines || explored.isRegression;
+    const knownGroups = this.#recorded.filter((known) => known.testCase === testCase).map(groupKeyOf);
+    const task = { ...request, buildsTimeline, timeoutMs, recording: { toolVersion, knownGroups } };
     listener.onRunStart?.(request, explored);
-    const reply = await this.#pool.run({ kind: 'run', ...request, hasSelfCheck, buildsTimeline, timeoutMs }, worker);
+    const reply = await this.#pool.run({ kind: 'run', ...task }, worker);
     listener.onRunEnd?.(request, explored);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
     else if (reply.kind === 'worker-died') this.#addRunWithoutResult({ testCase, seedIndex, seed, why: reply.why });
     else if (reply.kind === 'timed-out') this.#addTimedOut(request, reply, timeoutMs);
-    else if (reply.kind === 'ran') {
-      const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
-      if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
-      const ran = { testCase, seedIndex, result, selfCheck: reply.selfCheck, ...(syncPoint && { syncPoint }) };
-      this.#runs.push(ran);
-      listener.onRun?.(ran);
-      if ((isRegression && !result.asExpected) || ran.selfCheck?.divergence !== undefined) this.#stopAt(ran);
-      for (const failed of failedRunsOf(ran, explored)) {
-        this.#stopAt(ran);
-        if (!this.#knownGroups.has(failed.groupKey)) this.#toRecord.push([failed, reply.checkpoints]);
-        this.#knownGroups.add(failed.groupKey);
-      }
+    return reply.kind === 'ran' ? this.#addRun(request, reply) : undefined;
+  }
+
+  #addRun({ testCase, seedIndex, syncPoint }: RunRequest, reply: Extract<SeedReply, { kind: 'ran' }>): RunRecord {
+    const explored = this.testCases[testCase]!;
+    const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
+    if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
+    const ran = { testCase, seedIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
+    this.#runs.push(ran);
+    for (const found of reply.failures) this.store({ testCase, seedIndex, seed: labelOfRecord(ran), ...found });
+    this.#options.listener.onRun?.(ran);
+    if (explored.isRegression ? !result.asExpected : unexpectedResults(result, explored).length > 0) this.#stopAt(ran);
+    return ran;
+  }
+
+  /** Shows the failures that no run in progress can precede. Runs start in order, so no later run can either. */
+  #showFailures(): void {
+    const oldest = Math.min(...Array.from(this.#inProgress.keys(), (request) => this.#orderOf(request)));
+    const due = this.shown.filter((found) => this.#orderOf(found) > this.#lastShown && this.#orderOf(found) < oldest);
+    for (const found of due.sort((one, other) => this.#orderOf(one) - this.#orderOf(other))) {
+      this.#lastShown = this.#orderOf(found);
+      this.#options.listener.onShow?.(found, this.testCases[found.testCase]!);
     }
+  }
+
+  async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
+    const { testCase, seedIndex, syncPoint } = ran;
+    const { seed, digest, violations } = ran.result;
+    const { timeoutMs = this.testCases[testCase]!.cost.timeoutMs } = this.#options;
+    const task = { testCase, seedIndex, seed, syncPoint, digest, violations, deadline, timeoutMs };
+    const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
+    if (reply.kind === 'bug') this.bug = reply;
+    if (reply.kind !== 'checked') return;
+    this.#runs[this.#runs.lastIndexOf(ran)] = { ...ran, selfCheck: reply.selfCheck };
+    if (reply.selfCheck?.divergence !== undefined) this.#stopAt(ran);
   }
 
   #addRunWithoutResult(run: RunWithoutResult): void {
@@ -222,33 +243,6 @@ export class SeedLoop {
     } else this.#runsCutOff.push(run);
   }
 
-  async #record(
-    worker: number,
-    { ran, signature, groupKey }: FailedRun,
-    checkpoints: EncodedRunHashes | undefined,
-    deadline: Deadline,
-  ): Promise<void> {
-    const { testCase, seedIndex, syncPoint } = ran;
-    const { seed, digest, violations } = ran.result;
-    const { toolVersion } = this.#options;
-    const found = { seed, digest, violations };
-    const task = { testCase, seedIndex, syncPoint, found, signature, toolVersion, checkpoints };
-    const reply = await this.#pool.run({ kind: 'record', ...task, deadline: deadline.forSaving() }, worker);
-    if (reply.kind === 'bug') this.bug = reply;
-    if (reply.kind !== 'recorded') return;
-    const { failure, report, selfCheck } = reply;
-    const events = eventsToFailure(ran);
-    if (failure !== undefined)
-      this.store({ testCase, seedIndex, seed: labelOfRecord(ran), signature, groupKey, events, failure, report });
-    if (selfCheck === undefined) return;
-    this.#runs = this.#runs.map((each) => {
-      // An existing self-check is more precise: it compared with the original run, and found the range of events
-      // (`window`) where they differ.
-      const isKnown = each.selfCheck?.divergence?.window !== undefined;
-      return each.testCase === testCase && each.seedIndex === seedIndex && !isKnown ? { ...each, selfCheck } : each;
-    });
-  }
-
   /** Keeps the error of the earliest seed, whichever worker is faster. */
   #addSetupError({ testCase, seedIndex }: RunId, error: ScenarioError): void {
     if (seedIndex > (this.#setupErrorSeeds.get(testCase) ?? seedIndex)) return;
@@ -256,8 +250,10 @@ export class SeedLoop {
     this.setupErrors.set(testCase, error);
   }
 
+  /** A failure that was shown stays in the results. */
   #stopAt(run: RunId): void {
-    if (this.#options.stopOnFirst) this.#firstFailure = Math.min(this.#firstFailure, this.#orderOf(run));
+    if (!this.#options.stopOnFirst) return;
+    this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.#orderOf(run)));
   }
 
   #orderOf({ testCase, seedIndex }: RunId): number {
@@ -273,7 +269,7 @@ export class SeedLoop {
 /** Keeps each worker busy until `startTask` has no task for it. */
 export async function onEachWorker(
   workers: number,
-  startTask: (worker: number) => Promise<void> | undefined,
+  startTask: (worker: number) => Promise<unknown> | undefined,
 ): Promise<void> {
   const work = async (_: unknown, worker: number) => {
     for (let task = startTask(worker); task !== undefined; task = startTask(worker)) await task;
@@ -302,6 +298,6 @@ function shareEqualLists(result: RunResult, first: RunResult | undefined): RunRe
   };
 }
 
-function failureKey({ testCase, seedIndex }: RunId, signature: string): string {
-  return `${testCase} ${signature} ${seedIndex}`;
+function isSameRun(one: RunId, other: RunId): boolean {
+  return one.testCase === other.testCase && one.seedIndex === other.seedIndex;
 }

@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import { savedFailures } from './failure-groups.ts';
 import type {
   ExplorationResults,
   MutationCheck,
@@ -15,9 +16,7 @@ import type {
   RunRecord,
   RunWithoutResult,
   Shard,
-  TestCase,
 } from './results.ts';
-import { maxPerGroup } from './summary.ts';
 
 export interface ShardFile {
   readonly file: string;
@@ -80,10 +79,7 @@ function joinResults(
     runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
-    recorded: shortestFailures(
-      all.flatMap(({ recorded }) => recorded),
-      testCases,
-    ),
+    recorded: savedFailures(all.flatMap(({ recorded }) => recorded)),
     mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
@@ -94,29 +90,6 @@ function joinResults(
       workers: all.reduce((total, { timing }) => total + timing.workers, 0),
     },
   };
-}
-
-/**
- * Of the failures of a group, keeps those with the fewest events: as many as one machine would record. All failures in
- * a survival table stay, because shrinking may have moved them to another row.
- */
-function shortestFailures(
-  recorded: readonly RecordedFailure[],
-  testCases: readonly TestCase[],
-): readonly RecordedFailure[] {
-  const sorted = [...recorded].sort(
-    (one, other) =>
-      one.testCase - other.testCase ||
-      (one.groupKey < other.groupKey ? -1 : one.groupKey > other.groupKey ? 1 : 0) ||
-      one.events - other.events ||
-      one.seedIndex - other.seedIndex,
-  );
-  const counts = new Map<string, number>();
-  return sorted.filter(({ groupKey, testCase }) => {
-    const count = (counts.get(groupKey) ?? 0) + 1;
-    counts.set(groupKey, count);
-    return count <= maxPerGroup || testCases[testCase]?.faultClasses !== null;
-  });
 }
 
 function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): ShardFile {
@@ -130,7 +103,7 @@ function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): s
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 10;
+const blobFormat = 11;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

@@ -1,51 +1,37 @@
 /**
- * Summarizes the raw results of an exploration: the batch of each test case, distinct failures, the coverage points
- * that were reached, and the survival tables. A failure is recorded once a second run of its seed has reproduced it and
- * saved its decisions.
+ * Summarizes the raw results of an exploration: the batch of each test case, its failures, the coverage points that
+ * were reached, and the survival tables.
  */
 
 import { getOrCreate } from '../contract/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { elementsOf } from '../failures/shrink/elements.ts';
-import { type Batch, evaluateBatch, type FailureReport, isFailure, type RunResult, signatureOf } from '../run/index.ts';
+import { type Batch, evaluateBatch, type FailureReport, type RunResult } from '../run/index.ts';
+import { groupOf, shownFailures, unexpectedResults } from './failure-groups.ts';
 import {
+  type Cell,
   type ExplorationResults,
   labelOfRecord,
   type RecordedFailure,
   type RunRecord,
   type TestCase,
 } from './results.ts';
-import {
-  alsoFailsWithoutFaults,
-  type Cell,
-  cellOf,
-  resultsByFinding,
-  rowOf,
-  rowsOf,
-  type Survival,
-  survivalOf,
-  withFaultsLeft,
-} from './survival.ts';
+import { resultsByFinding, rowOf, type Survival, survivalOf } from './survival.ts';
 
-/** An unexpected failure. */
+/** An unexpected failure that has a file. */
 export interface FoundFailure {
   readonly testCase: TestCase;
   readonly signature: string;
   /** Its cell in the survival table. Undefined if the test case has no table. */
   readonly cell: Cell | undefined;
-  /** An earlier failure has the same signature, and needs the same kinds of faults, or none. */
-  readonly isSameAsEarlier: boolean;
-  /** The seed of that failure. */
-  readonly earlierSeed: string | undefined;
+  /** The first of its kind in its test case: printed when it was found, and shrunk. Others are cells of the table. */
+  readonly isShown: boolean;
   readonly description: string;
-  /** Has a timeline if the failure was recorded. */
+  /** With its timeline; after shrinking, that of the shrunk run. */
   readonly report: FailureReport;
-  /** The seed of the recorded failure. */
   readonly seed: string;
-  /** All seeds that fail with this signature. */
+  /** All seeds of the test case with this kind of finding. */
   readonly seeds: readonly string[];
-  /** The failure file. Undefined if the seed did not fail again. */
-  readonly file: { readonly name: string; readonly recorded: RecordedFailure } | undefined;
+  readonly file: { readonly name: string; readonly recorded: RecordedFailure };
 }
 
 export interface ExplorationSummary {
@@ -86,12 +72,12 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       ? []
       : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
   });
-  const failures = markRepeats(failuresOf(results, save));
+  const failures = failuresOf(results, save);
   const survival = batches.flatMap(({ testCase, batch }) => {
     if (testCasesEndedByError.includes(testCases.indexOf(testCase))) return [];
     const own = failures.filter((failure) => failure.testCase === testCase);
     const fileOf = ({ row, column }: Cell) =>
-      own.find(({ cell, file }) => cell?.row === row && cell.column === column && file)?.file?.name;
+      own.find(({ cell }) => cell?.row === row && cell.column === column)?.file.name;
     return testCase.faultClasses === null || testCase.isRegression
       ? []
       : survivalOf(testCase, batch.runs, fileOf, seedsWithoutResult(testCase));
@@ -106,7 +92,7 @@ function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: b
     isPartial,
     unit: records[0]?.syncPoint === undefined ? 'seed' : 'sync',
     selfChecks: records.flatMap((ran) => (ran.selfCheck ? { ...ran.selfCheck, seed: labelOfRecord(ran) } : [])),
-    byFinding: (result) => resultsByFinding(result, testCase),
+    byFinding: resultsByFinding,
   });
 }
 
@@ -137,144 +123,22 @@ export function recordedFileName(
   return failureFileName(failure, protocol, { inputHash, seed });
 }
 
-type UnmarkedFailure = Omit<FoundFailure, 'isSameAsEarlier' | 'earlierSeed'>;
-
-/** A failure repeats in several rows of a table if it needs no fault, or only a fault that those rows share. */
-function markRepeats(failures: readonly UnmarkedFailure[]): readonly FoundFailure[] {
-  const keys = failures.map(({ testCase, signature, cell, file }) => {
-    const isComparable = cell !== undefined && file?.recorded.failure.counterexample !== undefined;
-    return isComparable ? `${testCase.file} ${signature} ${neededKindsOf(file.recorded, 'fault')}` : undefined;
-  });
-  // Unless shrinking has shown that each fault is needed, the faults may only have changed the timing.
-  const withoutFaults = failures.map(({ testCase, cell, file }) =>
-    file?.recorded.failure.counterexample?.isMinimal
-      ? undefined
-      : failures.find((other) => other.testCase === testCase && alsoFailsWithoutFaults(cell, [other.cell])),
-  );
-  return failures.map((failure, index) => {
-    const hasSameKey = (at: number) => keys[at] !== undefined && keys[at] === keys[index];
-    const earlier =
-      withoutFaults[index] ?? failures.find((_, at) => at < index && hasSameKey(at) && withoutFaults[at] === undefined);
-    return { ...failure, isSameAsEarlier: earlier !== undefined, earlierSeed: earlier?.seed };
-  });
-}
-
-function failuresOf(results: ExplorationResults, save: SaveFailure): readonly UnmarkedFailure[] {
-  return groupFailures(results).flatMap(({ testCase: index, signature, runs }) => {
-    const testCase = results.testCases[index];
-    const [shortest] = runs;
-    if (testCase === undefined || shortest === undefined) return [];
-    const bySeed = [...runs].sort((one, other) => one.seedIndex - other.seedIndex);
-    const seeds = bySeed.map(labelOfRecord);
-    const ofSignature = results.recorded.filter((one) => one.testCase === index && one.signature === signature);
-    const recorded = runs.flatMap(({ seedIndex }) => ofSignature.filter((one) => one.seedIndex === seedIndex));
-    const cell = cellOf(shortest.result, testCase);
-    const found = distinctCounterexamples(recorded).map(
-      (one): UnmarkedFailure => ({
-        testCase,
-        signature,
-        cell,
-        description: one.failure.violation.description,
-        report: one.report ?? (runs.find(({ result }) => result.seed === one.seed) ?? shortest).result,
-        seed: one.seed,
-        seeds,
-        file: { name: save(recordedFileName(one, testCase), one.failure), recorded: one },
-      }),
-    );
-    const { seed, violations, reason } = shortest.result;
-    const description = violations[0]?.description ?? reason ?? signature;
-    return found.length > 0
-      ? found
-      : [{ testCase, signature, cell, description, report: shortest.result, seed, seeds, file: undefined }];
-  });
-}
-
-/** This many failures of one signature are shrunk, to see whether they have different causes. */
-export const maxPerGroup = 3;
-
-/**
- * Equal for the failures of a test case with the same signature, in the same cell of its table. Keys sort by row.
- */
-export function groupKeyOf({ testCase: index, result }: RunRecord, testCase: TestCase | undefined): string {
-  const cell = cellOf(result, testCase);
-  const prefix = cell === undefined ? '' : `${rowsOf(testCase!).indexOf(cell.row)} ${cell.column} `;
-  return `${index} ${prefix}${signatureOf(result)}`;
-}
-
-/** All failing runs with the same key. */
-export interface FailureGroup {
-  readonly key: string;
-  readonly testCase: number;
-  readonly signature: string;
-  /** The run with the fewest events comes first. */
-  readonly runs: readonly RunRecord[];
-}
-
-/**
- * In order of test case and key. Leaves out regressions, which have failure files already. With `recorded`, shrunk
- * failures are grouped by the faults that remain after shrinking.
- */
-export function groupFailures({
-  testCases,
-  runs,
-  recorded = [],
-}: Pick<ExplorationResults, 'testCases' | 'runs'> &
-  Partial<Pick<ExplorationResults, 'recorded'>>): readonly FailureGroup[] {
-  const groups = new Map<string, FailureGroup & { readonly runs: RunRecord[] }>();
-  for (const { ran: found, signature } of runs.flatMap((each) => failedRunsOf(each, testCases[each.testCase]))) {
-    const own = recorded.filter(({ testCase }) => testCase === found.testCase);
-    const ran = { ...found, result: withFaultsLeft(found.result, own) };
-    const key = groupKeyOf(ran, testCases[ran.testCase]);
-    getOrCreate(groups, key, () => ({ key, testCase: ran.testCase, signature, runs: [] })).runs.push(ran);
+function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
+  const seedsByKind = new Map<string, string[]>();
+  for (const ran of runs) {
+    const testCase = testCases[ran.testCase]!;
+    for (const failed of unexpectedResults(ran.result, testCase))
+      getOrCreate(seedsByKind, `${ran.testCase} ${groupOf(failed, testCase).kind}`, () => []).push(labelOfRecord(ran));
   }
-  for (const { runs } of groups.values()) runs.sort(byFewestEvents);
-  return [...groups.values()].sort((one, other) => one.testCase - other.testCase || (one.key < other.key ? -1 : 1));
-}
-
-/** An unexpected failure. Similar failures have the same `groupKey`, and count as one. */
-export interface FailedRun {
-  readonly ran: RunRecord;
-  readonly signature: string;
-  readonly groupKey: string;
-}
-
-/** The unexpected failures of a run: one for each kind of finding, if the test case has a survival table. */
-export function failedRunsOf(record: RunRecord, testCase: TestCase | undefined): readonly FailedRun[] {
-  if (testCase === undefined || testCase.isRegression) return [];
-  return resultsByFinding(record.result, testCase).flatMap((result) => {
-    const ran = result === record.result ? record : { ...record, result };
-    const signature = isFailure(testCase.expect, result) ? signatureOf(result) : undefined;
-    return signature === undefined ? [] : { ran, signature, groupKey: groupKeyOf(ran, testCase) };
+  const shown = shownFailures(recorded);
+  return recorded.map((one) => {
+    const { failure, report, kind, cell, seed } = one;
+    const { signature, description } = failure.violation;
+    const testCase = testCases[one.testCase]!;
+    const seeds = seedsByKind.get(`${one.testCase} ${kind}`) ?? [seed];
+    const file = { name: save(recordedFileName(one, testCase), failure), recorded: one };
+    return { testCase, signature, cell, isShown: shown.includes(one), description, report, seed, seeds, file };
   });
-}
-
-/** Number of events up to the first violation. */
-export function eventsToFailure({ result }: RunRecord): number {
-  return result.violations[0]?.event ?? result.events;
-}
-
-function byFewestEvents(one: RunRecord, other: RunRecord): number {
-  return eventsToFailure(one) - eventsToFailure(other) || one.seedIndex - other.seedIndex;
-}
-
-/**
- * The failure with the fewest events for each set of needed faults and operations. If none was shrunk, the shortest
- * failure stands for all.
- */
-export function distinctCounterexamples(recorded: readonly RecordedFailure[]): readonly RecordedFailure[] {
-  const byNeededKinds = new Map<string, RecordedFailure>();
-  const shrunk = recorded.filter(({ failure }) => failure.counterexample !== undefined);
-  for (const one of shrunk.length > 0 ? shrunk : recorded.slice(0, 1)) {
-    const neededKinds = neededKindsOf(one);
-    if (!byNeededKinds.has(neededKinds)) byNeededKinds.set(neededKinds, one);
-  }
-  return [...byNeededKinds.values()];
-}
-
-/** The kinds of elements that a failure needs, without numbers, nodes and times. */
-function neededKindsOf({ failure }: RecordedFailure, only?: 'fault'): string {
-  const elements = elementsOf(failure.schedule).filter(({ kind }) => only === undefined || kind === only);
-  return [...new Set(elements.map(({ fault, category }) => fault?.verb ?? category))].sort().join(', ');
 }
 
 /** The coverage points that a protocol reached in all its scenarios. */

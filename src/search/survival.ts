@@ -5,10 +5,10 @@
 
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { classOfFault } from '../faults/index.ts';
-import { type RunResult, withViolationKindFirst } from '../run/index.ts';
+import { type RunResult, withEachKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
-import type { RecordedFailure, TestCase } from './results.ts';
+import type { Cell, TestCase } from './results.ts';
 
 type TableTestCase = Pick<TestCase, 'faultClasses'>;
 
@@ -34,44 +34,15 @@ function columnOf({ violations: [first] }: RunResult): string {
   return first === undefined ? 'stuck' : (first.kind ?? 'crashed');
 }
 
-export interface Cell {
-  readonly row: string;
-  readonly column: string;
-}
-
 /** Undefined if the test case has no table. */
 export function cellOf(failed: RunResult, testCase: TableTestCase | undefined): Cell | undefined {
   return testCase?.faultClasses ? { row: rowOf(failed, testCase), column: columnOf(failed) } : undefined;
 }
 
-/** One copy of the result for each kind of finding in it, with that kind first. Without a table, the run as it is. */
-export function resultsByFinding(result: RunResult, testCase: TableTestCase | undefined): readonly RunResult[] {
-  if (!testCase?.faultClasses || result.violations.length < 2) return [result];
-  const kinds = new Set(result.violations.map(({ kind }) => kind));
-  // A crash of a program has no kind, and may be the cause of all that follows.
-  if (kinds.has(undefined)) return [result];
-  return Array.from(kinds, (kind) => ({ ...result, violations: withViolationKindFirst(result.violations, kind) }));
-}
-
-/**
- * A failed run with only the faults that shrinking has left, so that it counts in their row. `recorded` are the
- * failures of its test case.
- */
-export function withFaultsLeft(failed: RunResult, recorded: readonly RecordedFailure[]): RunResult {
-  const shrunk = recorded.find(
-    ({ seed, failure: { counterexample, violation } }) =>
-      seed === failed.seed && counterexample !== undefined && (violation.kind ?? 'crashed') === columnOf(failed),
-  );
-  return shrunk?.report === undefined ? failed : { ...failed, faults: shrunk.report.faults };
-}
-
-/**
- * Whether the same kind of finding also happens without faults. Such a cell most likely has the same cause, so its
- * failure is saved, but neither shrunk nor printed.
- */
-export function alsoFailsWithoutFaults(cell: Cell | undefined, cells: readonly (Cell | undefined)[]): boolean {
-  if (cell === undefined || cell.row === noFaults) return false;
-  return cells.some((other) => other?.row === noFaults && other.column === cell.column);
+/** One copy of the result for each kind of finding in it, with that kind first. */
+export function resultsByFinding(result: RunResult): readonly RunResult[] {
+  // The run of a mutant goes on after its one bug, and all later findings follow from that.
+  return result.mutant === null ? withEachKindFirst(result) : [result];
 }
 
 /**

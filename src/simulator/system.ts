@@ -61,10 +61,10 @@ export interface RunCost {
   /** A search gives up a run after this long. Undefined if `limits.events` ends every run within minutes. */
   readonly timeoutMs: number | undefined;
   /**
-   * A search spends `total` runs on shrinking all its failures, and between `min` and `max` on each. Undefined if runs
-   * are cheap enough to shrink every failure fully.
+   * Every run of a search keeps its trace. False if tracing costs more than repeating the few runs whose timeline is
+   * needed: it slows a protocol by a sixth.
    */
-  readonly shrinkRuns: { readonly total: number; readonly min: number; readonly max: number } | undefined;
+  readonly keepsTrace: boolean;
   /** A run starts threads from Node's code cache. Any V8 flag invalidates that cache. */
   readonly needsCodeCache: boolean;
 }

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { runPrepared } from '../../src/scenario/loader/prepare.ts';
+import { executePrepared } from '../../src/scenario/loader/prepare.ts';
 import { testCaseOf, unsharded } from '../../src/search/results.ts';
 import { runsToLearnFrom, SeedOrder } from '../../src/search/seed-order.ts';
 import { rowOf } from '../../src/search/survival.ts';
@@ -26,7 +26,7 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
   for (let learned = 0; ; ) {
     while (learned < runsToLearnFrom(results.length)) order.learn(results[learned++]!);
     const seed = order.next();
-    const result = runPrepared(prepared, scheduleOfSeed(seed), { skipsTimeline: true });
+    const { result } = executePrepared(prepared, scheduleOfSeed(seed), { keepsTrace: false });
     results.push(result);
     yield {
       seed: Number(seed),

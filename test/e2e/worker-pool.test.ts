@@ -5,7 +5,6 @@ import { expect, it } from 'vitest';
 import { Deadline } from '../../src/failures/deadline.ts';
 import { openPool } from '../../src/search/workers/pool.ts';
 import type { Task } from '../../src/search/workers/tasks.ts';
-import { ackBeforeSync, failing, powerLoss } from '../support/failures.ts';
 
 const options = {
   heartbeatTimeoutMs: 600_000,
@@ -22,7 +21,6 @@ it('gives up a task that does not end after an interrupt', async () => {
     testCase: 0,
     seedIndex: 0,
     seed: '1',
-    hasSelfCheck: false,
     deadline: new Deadline(),
   };
   const started = once(process, 'worker');
@@ -31,8 +29,7 @@ it('gives up a task that does not end after an interrupt', async () => {
   await once(worker, 'message');
   // Lets the worker get into the handler. A slower one sees the interrupt by itself.
   await sleep(500);
-  // An interrupt long ago.
-  task.deadline.interruptedAtMs[0] = -60_000n;
+  task.deadline.interrupt();
   expect(await running).toEqual({ kind: 'given-up' });
   await pool.close();
 });
@@ -45,7 +42,6 @@ it('replaces a worker that died while it was idle, and loses no task', async () 
     testCase: 0,
     seedIndex: 0,
     seed: '1',
-    hasSelfCheck: false,
     deadline: new Deadline(),
   };
   const started = once(process, 'worker');
@@ -54,17 +50,4 @@ it('replaces a worker that died while it was idle, and loses no task', async () 
   await worker.terminate();
   expect(await pool.run(task, 0)).toMatchObject({ kind: 'ran' });
   await pool.close();
-});
-
-it('ends shrinking when its time is over, with the smallest failure so far', async () => {
-  const { prepared, failure } = failing(powerLoss, '1', ackBeforeSync);
-  const pool = await openPool([{ kind: 'loaded', testCase: { prepared } }], { ...options, workers: 0 });
-  const reply = await pool.run(
-    { kind: 'shrink', testCase: 0, failure, runs: 5_000, deadline: new Deadline(), shareMs: 0 },
-    0,
-  );
-  expect(reply).toMatchObject({
-    kind: 'recorded',
-    failure: { violation: { signature: failure.violation.signature }, counterexample: { isMinimal: false } },
-  });
 });

@@ -1,6 +1,7 @@
 /** Results of explorations, for tests of summaries and reports. */
 
 import type { RunResult } from '../../src/api/index.ts';
+import { kindOfFinding } from '../../src/run/index.ts';
 import type { ExplorationResults, RecordedFailure, RunRecord, TestCase } from '../../src/search/results.ts';
 import { faultOf } from './decisions.ts';
 import { resultWith, violationOf } from './results.ts';
@@ -20,7 +21,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     sometimes: [],
     faultClasses: null,
     reachable: [],
-    cost: { timeoutMs: undefined, shrinkRuns: undefined, needsCodeCache: false },
+    cost: { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false },
     ...given,
   };
 }
@@ -80,9 +81,9 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
     testCase,
     seedIndex,
     seed: result.seed,
-    signature,
-    groupKey: `${testCase} ${signature}`,
-    events: event,
+    kind: kindOfFinding(result.violations[0]),
+    cell: undefined,
+    report: result,
     failure: {
       format: 3,
       toolVersion: 'tutti 0.1.0',

@@ -4,13 +4,11 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { ExplorationProgress, foundText, runLine } from '../../report/index.ts';
+import { ExplorationProgress, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import type { RecordedFailure } from '../../search/results.ts';
 import { type TestCase, unsharded } from '../../search/results.ts';
-import { recordedFileName } from '../../search/summary.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -31,7 +29,7 @@ import {
   scenariosArgument,
   workersOption,
 } from '../options.ts';
-import { OutputFolder, saveFailure } from '../output-folder.ts';
+import { OutputFolder } from '../output-folder.ts';
 import {
   type Environment,
   missingShardVariable,
@@ -42,7 +40,8 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { stopSignals, type Terminal, watchInterruptsDuringRuns } from '../terminal.ts';
+import { stopSignals, type Terminal, watchInterrupts, watchInterruptsDuringRuns } from '../terminal.ts';
+import { watchFailures } from '../watch-failures.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
 const exploreOptions = {
@@ -105,27 +104,27 @@ export async function exploreScenarios(
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
-  // Without workers the runs block this thread, so no signal listener is called.
-  const polledSignals = settings.workers === 0 ? stopSignals : [];
-  const interrupts = await watchInterruptsDuringRuns(polledSignals);
+  // Without workers the runs block this thread.
+  const interrupts = settings.workers === 0 ? await watchInterruptsDuringRuns() : watchInterrupts(stopSignals);
   const { index, of } = shardOption?.shard ?? unsharded;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  const announce = failureAnnouncer(terminal);
   try {
     const results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,
+      withInterrupts: interrupts.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
       onShrinkRun: () => {
         progress.addShrinkRun();
         show();
       },
       listener: {
+        ...watchFailures(output, terminal, json),
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
         onRunStart: (run, testCase) => progress.startRun(runName(run, testCase)),
         onRunEnd: (run, testCase) => progress.endRun(runName(run, testCase)),
@@ -134,10 +133,6 @@ export async function exploreScenarios(
           progress.addResult(result);
           show();
         },
-        onFailure: (recorded, testCase) => {
-          progress.addFailure(saveFailure(output, recordedFileName(recorded, testCase), recorded.failure));
-          announce(recorded, testCase);
-        },
       },
     });
     return writeReports(results, { reporters, json, output, terminal, environment });
@@ -145,16 +140,6 @@ export async function exploreScenarios(
     clearInterval(progressTimer);
     interrupts.stop();
   }
-}
-
-/** Logs the first failure of each failed check in each test case. Only the final report has timelines. */
-function failureAnnouncer(terminal: Terminal): (recorded: RecordedFailure, testCase: TestCase) => void {
-  const announced = new Set<string>();
-  return (recorded, testCase) => {
-    const key = `${recorded.testCase} ${recorded.signature}`;
-    if (!announced.has(key)) terminal.log(foundText(recorded, testCase));
-    announced.add(key);
-  };
 }
 
 function runName({ seed }: RunRequest, { name, isRegression }: TestCase): string {

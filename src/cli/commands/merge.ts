@@ -38,7 +38,7 @@ export async function mergeReports(
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
   const reportRequest = { reporters, json, output, terminal, environment, knownErrors: knownErrors.map(errorJson) };
-  return writeReports(results, reportRequest);
+  return writeReports(results, { ...reportRequest, showsFailures: true });
 }
 
 interface ShardFiles {

@@ -1,10 +1,9 @@
 /**
  * `tutti run`: explores one scenario after another with the given seeds, in this thread, and shrinks nothing. Prints
- * each scenario as soon as it is done.
+ * each kind of failure as soon as it is found, and each scenario as soon as it is done.
  */
 
 import { InputError } from '../../api/inputs.ts';
-import type { Deadline } from '../../failures/deadline.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import {
   batchesSummary,
@@ -22,10 +21,10 @@ import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { runOptionsOf } from '../../scenario/loader/prepare.ts';
-import { defaultOptions, explore } from '../../search/explore.ts';
+import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
-import { type FoundFailure, recordedFileName, summarize } from '../../search/summary.ts';
-import { scenarioOfRun, type TaskWrapper } from '../../search/workers/seed-tasks.ts';
+import { type FoundFailure, summarize } from '../../search/summary.ts';
+import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from '../errors.ts';
 import { batchExitCode, type ExitCode } from '../exit-codes.ts';
@@ -52,6 +51,7 @@ import {
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
+import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
 
 const runOptions = {
@@ -82,7 +82,7 @@ export const runCommand = defineCommand({
   1    not as expected
   2    wrong options, scenario or protocol
   3    too little happened to mean anything
-  4    the first of several seeds was run twice, and the runs differ
+  4    a failure or the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
   action: (files, request, terminal) => runScenarios(files, request, terminal, rerunWithMoreHeap),
@@ -134,24 +134,31 @@ export async function runScenarios(
   checkOutputs(scenarios, runs, options, output);
   const trace = options.trace === undefined ? undefined : openTrace(options.trace);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
-  const interrupts = await watchInterruptsDuringRuns(['SIGTERM']);
+  const interrupts = await watchInterruptsDuringRuns();
   const startedMs = performance.now();
-  const print = options.json ? undefined : batchPrinter(scenarios, options, terminal);
+  const print = options.json ? undefined : batchPrinter(scenarios, options, output, terminal);
   const isDrawing = options.reporter !== undefined || pictureFiles(options).length > 0;
-  const { deadline } = interrupts;
+  const { deadline, withInterrupts } = interrupts;
   const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
-  const context = { terminal, interrupts, trace, keepGoing: options.keepGoing, onReached };
+  const context = { terminal, trace, keepGoing: options.keepGoing, onReached };
+  const listener = watchFailures(output, terminal, options.json);
   try {
     for (const planned of scenarios) {
-      const { results, batches, failures } = await runScenario(planned, watchRuns(planned, context), deadline, output);
+      const results = await runScenario(planned, {
+        deadline,
+        withInterrupts,
+        listener,
+        wrapTask: watchRuns(planned, context),
+      });
+      const { batches, failures } = summarize(results, (name, failure) => saveFailure(output, name, failure));
       for (const error of results.errors) addError(error);
       outcome.bug = results.bug;
       outcome.failures.push(...failures);
-      output.removeCreatedExcept(new Set(outcome.failures.flatMap(({ file }) => file?.name ?? [])));
+      output.removeCreatedExcept(new Set(outcome.failures.map(({ file }) => file.name)));
       for (const { batch } of batches) {
         outcome.batches.push(batch);
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, writtenFiles(failures, output));
+        print?.(batch, planned, failures);
       }
       if (deadline.isInterrupted || results.bug !== undefined) break;
     }
@@ -197,13 +204,11 @@ function outcomeJson(
   return JSON.stringify({ ...report, failures: saved }, undefined, 2);
 }
 
-async function runScenario(
+function runScenario(
   { plan, runs }: ScenarioRuns,
-  wrapTask: TaskWrapper,
-  deadline: Deadline,
-  output: OutputFolder,
-) {
-  const results = await explore(plan, {
+  hooks: Pick<ExplorationOptions, 'deadline' | 'withInterrupts' | 'listener' | 'wrapTask'>,
+): Promise<ExplorationResults> {
+  return explore(plan, {
     ...defaultOptions,
     seeds: runs,
     shrinkRuns: 0,
@@ -213,18 +218,12 @@ async function runScenario(
     selfCheckPpm: runs.length > 1 ? 1 : 0,
     // This command shows what a seed does that `tutti explore` has given up.
     timeoutMs: Number.POSITIVE_INFINITY,
-    deadline,
-    wrapTask,
-    listener: {
-      // Saved at once, in case the process is killed.
-      onFailure: (recorded, testCase) => saveFailure(output, recordedFileName(recorded, testCase), recorded.failure),
-    },
+    ...hooks,
   });
-  return summarize(results, (name, failure) => saveFailure(output, name, failure));
 }
 
 function writtenFiles(failures: readonly FoundFailure[], output: OutputFolder): readonly string[] {
-  return failures.flatMap(({ file }) => (file && !output.failedFiles.has(file.name) ? output.pathOf(file.name) : []));
+  return failures.flatMap(({ file }) => (output.failedFiles.has(file.name) ? [] : output.pathOf(file.name)));
 }
 
 /**
@@ -290,7 +289,7 @@ function rerunOf(
   };
 }
 
-function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, terminal: Terminal) {
+function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, output: OutputFolder, terminal: Terminal) {
   const { colors } = terminal;
   const { verbose } = options;
   const widths = batchWidths(
@@ -305,11 +304,11 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, ter
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
-  return (batch: Batch, one: ScenarioRuns, failureFiles: readonly string[]) => {
+  return (batch: Batch, one: ScenarioRuns, failures: readonly FoundFailure[]) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shrink = failureFiles.map((file) => commandLine({ command: 'shrink', file }));
+    const shrink = writtenFiles(failures, output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
-      batchText(batch, { colors, widths, detail, rerun }),
+      batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
       ...section('shrink', shrink, colors.strong),
     ].join('\n');
     terminal.print(text.includes('\n\n') && planned.length > 1 ? `${text}\n` : text);

@@ -41,7 +41,7 @@ Exit codes:
 });
 
 export async function shrinkFailure(given: string, options: ShrinkRequest, terminal: Terminal): Promise<ExitCode> {
-  const interrupts = await watchInterruptsDuringRuns(['SIGTERM']);
+  const interrupts = await watchInterruptsDuringRuns();
   try {
     return await replayAndShrink(given, options, terminal, interrupts);
   } finally {

@@ -401,13 +401,15 @@ function toFailure(
 }
 
 /** The failure before shrinking. */
-function failureAsFound({ found, scenario, schedule, violation, cluster, events, digest }: Failure): FailureAsFound {
+function failureAsFound(failure: Failure): FailureAsFound {
+  const { found, scenario, schedule, violation, cluster, keepGoing, events, digest } = failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
     ...(cluster && { cluster }),
+    ...(keepGoing && { keepGoing }),
     ...(events !== undefined && { events }),
     ...(digest !== undefined && { digest }),
   };

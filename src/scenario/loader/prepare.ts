@@ -3,17 +3,21 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, extname } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
 import { programSystem, SetupFailure } from '../../programs/index.ts';
-import { causesOf } from '../../report/timeline/causes.ts';
+import { type Trace, TraceRecorder, timelineOf } from '../../report/timeline/causes.ts';
 import {
+  type Execution,
   knownNamesOf,
   protocolSystem,
   type RunOptions,
   type RunResult,
-  run,
+  rejectMisuse,
+  runWithDetails,
   type SetupError,
+  signatureOf,
+  type TimelineStep,
 } from '../../run/index.ts';
 import { drawScenario } from '../../search/chaos/index.ts';
-import type { Checkpoints, SystemUnderTest } from '../../simulator/index.ts';
+import type { SystemUnderTest, Tracer } from '../../simulator/index.ts';
 import { type Schedule, seedOf } from '../../simulator/random/index.ts';
 import { errorAt, InputError } from '../errors.ts';
 import {
@@ -276,45 +280,69 @@ export function asScenarioError(
   return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
-export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onCheckpoints' | 'onProgress'> {
-  /** Called with the result before its causes are known. Finding them takes up to twice as long again. */
-  readonly onResult?: ((result: RunResult) => void) | undefined;
-  /** Skips the reruns that find the result's `timeline` and `copiesBeforeLoss`. */
-  readonly skipsTimeline?: boolean | undefined;
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress'> {
+  /** Whether the run keeps its trace. Default: as the cost of the system's runs suggests. */
+  readonly keepsTrace?: boolean | undefined;
 }
 
-/**
- * Runs a schedule, and after a violation runs it again to find the causes. The result's notes name settings of the
- * scenario that the protocol ignores.
- */
-export function runPrepared(
-  given: PreparedScenario,
-  schedule: Schedule,
-  extraOptions: ExtraRunOptions = {},
-): RunResult {
+export interface ExecutedRun {
+  /** With `chaos`, the generated scenario. */
+  readonly prepared: PreparedScenario;
+  /** Has no timeline. */
+  readonly result: RunResult;
+  readonly execution: Execution;
+  /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
+  timelineOf(result: RunResult): readonly TimelineStep[];
+}
+
+/** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
+export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
+  const { keepsTrace = given.system.cost.keepsTrace, tracer, keepGoing, onProgress } = extra;
   // Generating a scenario takes a profiling run, which may be long.
-  const prepared = scenarioForSchedule(given, schedule, extraOptions.onProgress);
+  const prepared = scenarioForSchedule(given, schedule, onProgress);
   const { ignored, system } = prepared;
-  const generatedScenario = prepared.isGenerated ? prepared.data : null;
-  const unused = ignored.map((name) => `${system.name} ignores ${name}`);
-  const { onResult, skipsTimeline, ...hooks } = extraOptions;
-  const options = { ...runOptionsOf(prepared, schedule), ...hooks };
+  const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
+  const recorder = keepsTrace ? new TraceRecorder() : undefined;
   const startedMs = performance.now();
-  const ran = run(options);
-  const result = { ...ran, generatedScenario, notes: [...ran.notes, ...unused] };
-  onResult?.({ ...result, wallMs: performance.now() - startedMs });
-  return { ...result, ...(!skipsTimeline && causesOf(options, ran)), wallMs: performance.now() - startedMs };
+  const { result, execution } = runWithDetails(options, { tracer: both(recorder, tracer), checkpoints: { every: 1 } });
+  rejectMisuse(result, execution);
+  let trace = recorder?.traceOf(execution);
+  return {
+    prepared,
+    execution,
+    result: {
+      ...result,
+      generatedScenario: prepared.isGenerated ? prepared.data : null,
+      notes: [...result.notes, ...ignored.map((name) => `${system.name} ignores ${name}`)],
+      wallMs: performance.now() - startedMs,
+    },
+    timelineOf(failed) {
+      if (signatureOf(failed) === undefined) return [];
+      trace ??= traceOfRepetition(options, result);
+      return trace === undefined ? [] : timelineOf(trace, failed);
+    },
+  };
 }
 
-/** Also returns the checkpoints of the digest. */
-export function runWithCheckpoints(
-  prepared: PreparedScenario,
-  schedule: Schedule,
-  extraOptions: ExtraRunOptions = {},
-): { readonly result: RunResult; readonly checkpoints: Checkpoints } {
-  let checkpoints: Checkpoints = { every: 1, items: [] };
-  const onCheckpoints = (given: Checkpoints) => {
-    checkpoints = given;
+function both(one: Tracer | undefined, other: Tracer | undefined): Tracer | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  return {
+    record(entry) {
+      one.record(entry);
+      other.record(entry);
+    },
   };
-  return { result: runPrepared(prepared, schedule, { ...extraOptions, onCheckpoints }), checkpoints };
+}
+
+/** Undefined if the run now ends in another way. */
+function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
+  const tracer = new TraceRecorder();
+  const { result, execution } = runWithDetails(options, { tracer });
+  return signatureOf(result) === signatureOf(original) ? tracer.traceOf(execution) : undefined;
+}
+
+/** The result of a schedule, with the timeline of its first finding. */
+export function runPrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): RunResult {
+  const ran = executePrepared(given, schedule, extra);
+  return { ...ran.result, timeline: ran.timelineOf(ran.result) };
 }

@@ -17,7 +17,7 @@ import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import { type PreparedScenario, runOptionsOf, runPrepared } from '../../scenario/loader/prepare.ts';
+import { executePrepared, type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
 import {
@@ -179,7 +179,7 @@ function failureOfDeviations(
   const faults = (schedule.faults ?? []).values();
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const others = deviations.filter((_, other) => other !== nth);
-    const resultWithout = signatureOf(runPrepared(searched, scheduleOf(others, healAtUs))) ?? 'held';
+    const resultWithout = signatureOf(executePrepared(searched, scheduleOf(others, healAtUs)).result) ?? 'held';
     const description = describe(
       outage === undefined ? elementOf(first!.decision) : elementOfFault(faults.next().value!.fault),
     );

@@ -19,6 +19,8 @@ export interface PoolOptions {
   readonly memoryMb: number | undefined;
   /** Only without threads. */
   readonly wrapTask?: TaskWrapper | undefined;
+  /** Only without threads: runs a task so that an interrupt ends it at once. Returns undefined then. */
+  readonly withInterrupts?: ((task: () => TaskResult) => TaskResult | undefined) | undefined;
   readonly onShrinkRun?: () => void;
   /** Called with the output of protocol code in a worker thread. */
   readonly onOutput?: (text: string) => void;
@@ -37,16 +39,18 @@ export function openPool(sources: readonly TestCaseSource[], options: PoolOption
   return options.workers === 0 ? singleThreadPool(sources, options) : new ThreadPool(sources, options);
 }
 
-function singleThreadPool(sources: readonly TestCaseSource[], { onShrinkRun, wrapTask }: PoolOptions): Pool {
+function singleThreadPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
+  const { onShrinkRun, wrapTask, withInterrupts = (task) => task() } = options;
   const taskRunner = openTaskRunner(sources, wrapTask);
   return {
     size: 1,
     async run(task) {
       // Lets the process handle signals between tasks.
       await nextTurn();
-      return taskRunner.run(task, (status) => {
+      const report = (status: TaskStatus) => {
         if (status.kind === 'shrink-run') onShrinkRun?.();
-      });
+      };
+      return withInterrupts(() => taskRunner.run(task, report)) ?? { kind: 'given-up' };
     },
     close: async () => undefined,
   };
@@ -132,7 +136,7 @@ class WorkerThread {
       this.#watchHeartbeat(
         this.#isReady ? this.#heartbeatTimeoutMs : Math.max(this.#heartbeatTimeoutMs, startTimeoutMs),
       );
-      this.#watchInterrupt(task.deadline.endingIn(Number.POSITIVE_INFINITY).forSaving());
+      this.#watchInterrupt(task.deadline);
       this.#worker.postMessage(task);
     });
   }
@@ -151,10 +155,10 @@ class WorkerThread {
     }, ms / checksPerTimeout);
   }
 
-  /** A worker in an endless handler does not see an interrupt, so its task is given up. */
+  /** A worker in a long handler or boot does not see an interrupt, so its task is given up. */
   #watchInterrupt(deadline: Deadline): void {
     this.#interruptTimer = setInterval(() => {
-      if (!deadline.hasPassed) return;
+      if (!deadline.isInterrupted) return;
       this.hasFailed = true;
       this.#reply({ kind: 'given-up' });
     }, interruptPollMs);

@@ -1,38 +1,32 @@
 /**
- * The two tasks of the loop over many seeds: run a seed, and record its failure in a file for replay. Tasks and replies
- * are data, so they can cross threads.
+ * The two tasks of the loop over many seeds: run a seed, and repeat it for the self-check. Tasks and replies are data,
+ * so they can cross threads.
  */
 
 import { type Deadline, nowMs, unlessAborted } from '../../failures/deadline.ts';
-import {
-  compressCheckpoints,
-  type EncodedRunHashes,
-  type Failure,
-  firstDifference,
-  recordFailure,
-} from '../../failures/failure.ts';
+import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import { asRegressionResult, type Regression } from '../../failures/file.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
 import {
   checkDeterminism,
-  type FailureReport,
+  failureReportOf,
   type Progress,
   type RunResult,
   type SelfCheck,
   type Stuck,
-  signatureOf,
 } from '../../run/index.ts';
-import type { CheckedResult, NonDeterminism } from '../../run/self-check.ts';
+import type { CheckedResult } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import {
   type ExtraRunOptions,
+  executePrepared,
   type PreparedScenario,
   runOptionsOf,
-  runWithCheckpoints,
   scenarioForSchedule,
 } from '../../scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import type { PlannedRun } from '../results.ts';
+import { type FailureGroup, groupKeyOf, groupOf, unexpectedResults } from '../failure-groups.ts';
+import { type PlannedRun, testCaseOf } from '../results.ts';
 
 /** A regression ignores the seed: it has its own schedule. */
 export interface RunRequest extends PlannedRun {
@@ -41,30 +35,23 @@ export interface RunRequest extends PlannedRun {
   /** The number of this run among those of the test case. */
   readonly seedIndex: number;
   readonly deadline: Deadline;
-}
-
-interface RunTask extends RunRequest {
-  readonly kind: 'run';
-  readonly hasSelfCheck: boolean;
-  /** Whether a failure gets its timeline, which takes another execution. */
-  readonly buildsTimeline?: boolean;
   /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Runs a failing seed again up to its violation, for the failure file. */
-interface RecordTask extends Omit<RunRequest, 'seed'> {
-  readonly kind: 'record';
-  /** The result of the original run. */
-  readonly found: CheckedResult;
-  readonly signature: string;
-  /** The name and version of tutti. */
-  readonly toolVersion: string;
-  /** Those of the original run, to find where a repetition differs. */
-  readonly checkpoints: EncodedRunHashes | undefined;
+interface RunTask extends RunRequest {
+  readonly kind: 'run';
+  /** Whether the run keeps its trace, and a failed result gets its timeline. */
+  readonly buildsTimeline?: boolean;
+  /** Asks for the failures of the run, except those of groups that have one already. */
+  readonly recording?: { readonly toolVersion: string; readonly knownGroups: readonly string[] };
 }
 
-export type SeedTask = RunTask | RecordTask;
+interface SelfCheckTask extends RunRequest, CheckedResult {
+  readonly kind: 'self-check';
+}
+
+export type SeedTask = RunTask | SelfCheckTask;
 
 /** The state of a run that was ended early. */
 type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly output: Stuck['output'] };
@@ -73,17 +60,9 @@ export type SeedReply =
   | {
       readonly kind: 'ran';
       readonly result: RunResult;
-      readonly selfCheck: SelfCheck | undefined;
-      /** Only for a failing run. */
-      readonly checkpoints?: EncodedRunHashes | undefined;
+      readonly failures: readonly (ExplainedFailure & FailureGroup)[];
     }
-  /** `failure` is undefined if the run did not fail again. `selfCheck` then shows how the runs differ. */
-  | {
-      readonly kind: 'recorded';
-      readonly failure: Failure | undefined;
-      readonly selfCheck?: SelfCheck;
-      readonly report?: FailureReport | undefined;
-    }
+  | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
   /** The time of the deadline has come. */
   | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
   /** The deadline was interrupted. */
@@ -99,8 +78,6 @@ export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario 
 
 interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
   onProgress(progress: Progress): void;
-  /** Gets the result before the run is repeated. An interrupt may end the repetition. */
-  onResult?(result: RunResult, next: 'timeline' | 'self-check'): void;
 }
 
 /** Performs a task with hooks of its own. Only for the main thread. */
@@ -109,9 +86,8 @@ export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedRe
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const startedMs = nowMs();
-  const deadline = task.kind === 'run' ? task.deadline.within(task.timeoutMs) : task.deadline;
-  const { syncPoint } = task;
-  const seed = task.kind === 'run' ? task.seed : task.found.seed;
+  const deadline = task.deadline.within(task.timeoutMs);
+  const { seed, syncPoint } = task;
   const testCase = syncPoint === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, { seed, syncPoint }) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: [], output: [] };
   const onProgress = (progress: Progress) => {
@@ -123,7 +99,7 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   };
   const limited = { ...hooks, onProgress };
   const reply = unlessAborted(() =>
-    task.kind === 'run' ? run(task, testCase, limited) : record(task, testCase.prepared, limited),
+    task.kind === 'run' ? run(task, testCase, limited) : selfCheck(task, testCase.prepared, limited),
   );
   if (reply !== undefined) return reply;
   return deadline.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
@@ -135,58 +111,28 @@ export function scenarioOfRun(prepared: PreparedScenario, { seed, syncPoint }: P
   return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
 }
 
-function run({ seed, hasSelfCheck, buildsTimeline }: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
-  const { prepared } = testCase;
-  const { tracer, keepGoing, onResult, onProgress } = hooks;
+function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const regression = 'failureFile' in testCase ? testCase : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
-  const withRegressionName = (result: RunResult) => (regression ? asRegressionResult(result, regression.name) : result);
-  const { result, checkpoints } = runWithCheckpoints(prepared, schedule, {
-    tracer,
-    keepGoing,
-    onProgress,
-    onResult: onResult && ((early) => onResult(withRegressionName(early), 'timeline')),
-    skipsTimeline: !buildsTimeline,
+  const ran = executePrepared(testCase.prepared, schedule, { ...hooks, keepsTrace: buildsTimeline || undefined });
+  const result = buildsTimeline ? { ...ran.result, timeline: ran.timelineOf(ran.result) } : ran.result;
+  if (regression !== undefined)
+    return { kind: 'ran', result: asRegressionResult(result, regression.name), failures: [] };
+  if (recording === undefined || result.asExpected) return { kind: 'ran', result, failures: [] };
+  const explored = testCaseOf(testCase.prepared, []);
+  const failures = unexpectedResults(result, explored).flatMap((failed) => {
+    const group = groupOf(failed, explored);
+    if (recording.knownGroups.includes(groupKeyOf(group))) return [];
+    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed })!;
+    const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
+    const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
+    return { ...group, failure, report: failureReportOf({ ...failed, timeline }) };
   });
-  const repeat = () => {
-    onResult?.(withRegressionName(result), 'self-check');
-    return checkDeterminism({ ...runOptionsOf(prepared, schedule), keepGoing, onProgress }, result);
-  };
-  return {
-    kind: 'ran',
-    result: withRegressionName(result),
-    selfCheck: hasSelfCheck ? unlessAborted(repeat) : undefined,
-    ...(signatureOf(result) !== undefined && { checkpoints: compressCheckpoints(checkpoints) }),
-  };
+  return { kind: 'ran', result, failures };
 }
 
-function record(task: RecordTask, prepared: PreparedScenario, { onProgress, keepGoing }: TaskHooks): SeedReply {
-  const { found, signature, toolVersion } = task;
-  const recorded = recordFailure(prepared, scheduleOfSeed(found.seed), found, toolVersion, onProgress);
-  if (recorded?.failure.violation.signature === signature) return { kind: 'recorded', ...recorded };
-  // A handler that never returns is ended by a limit in real time, so the repeated run may end at another event.
-  if (signature === 'contract/limit-exceeded') return { kind: 'recorded', failure: undefined };
-  const check = checkDeterminism({ ...runOptionsOf(prepared, scheduleOfSeed(found.seed)), keepGoing }, found);
-  // The recording differed from the original run, so the code is not deterministic even if this third run is equal.
-  // `unrepeatable`: even identical executions differ.
-  const { divergence = { cause: 'unrepeatable', firstDifference: undefined } as const } = check ?? {};
-  const difference = divergence.firstDifference === undefined ? differenceFromFound(task, prepared) : undefined;
-  return {
-    kind: 'recorded',
-    failure: undefined,
-    selfCheck: { seed: found.seed, divergence: { ...divergence, ...(difference && { window: difference }) } },
-  };
-}
-
-/** Where the original run (`found`) differs from a new run of its seed: later than event `after`, and by event `by`. */
-function differenceFromFound({ found, checkpoints }: RecordTask, prepared: PreparedScenario): NonDeterminism['window'] {
-  const [violation] = found.violations;
-  if (checkpoints === undefined || violation === undefined) return undefined;
-  const difference = firstDifference(
-    checkpoints,
-    compressCheckpoints(runWithCheckpoints(prepared, scheduleOfSeed(found.seed), { skipsTimeline: true }).checkpoints),
-  );
-  // The hashes do not cover everything that leads to a violation. The runs differ at the violation at the latest.
-  const { event } = violation;
-  return difference !== undefined && difference.by <= event ? difference : { after: event - 1, by: event };
+function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {
+  const schedule = scheduleOfSeed(task.seed);
+  const options = runOptionsOf(scenarioForSchedule(prepared, schedule, onProgress), schedule);
+  return { kind: 'checked', selfCheck: checkDeterminism({ ...options, keepGoing, onProgress }, task) };
 }

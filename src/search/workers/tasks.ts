@@ -5,7 +5,7 @@
 
 import { getOrCreate } from '../../contract/maps.ts';
 import { type Deadline, unlessAborted } from '../../failures/deadline.ts';
-import type { Failure } from '../../failures/failure.ts';
+import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
 import { shrinkAndExplain } from '../../failures/shrink/index.ts';
 import { isInAtSyncRule } from '../../failures/sync-points.ts';
@@ -42,16 +42,18 @@ interface ShrinkTask {
   readonly testCase: number;
   readonly failure: Failure;
   readonly runs: number;
-  /** Ends the task without a result, even in the first run or while it records the result. */
+  /** At its time, shrinking returns the smallest failure so far. */
   readonly deadline: Deadline;
-  /** After this time, or at an interrupt, shrinking records the smallest failure so far. */
-  readonly shareMs: number;
 }
 
 /** `testCase` is an index into the list of sources. */
 export type Task = SeedTask | ExpandTask | ShrinkTask;
 
-export type TaskResult = SeedReply | { readonly kind: 'expanded'; readonly expansion: Expansion };
+export type TaskResult =
+  | SeedReply
+  | { readonly kind: 'expanded'; readonly expansion: Expansion }
+  /** Undefined if the run did not fail again. */
+  | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
 /** A sign of life during a task. `shrink-run`: shrinking has made another run. */
 export type TaskStatus = { readonly kind: 'alive' } | { readonly kind: 'shrink-run' };
@@ -78,7 +80,7 @@ export function openTaskRunner(sources: readonly TestCaseSource[], wrapTask?: Ta
       const testCase = testCases[task.testCase];
       if (testCase === undefined) throw new Error(`there are ${testCases.length} test cases, and no ${task.testCase}`);
       // The setup of a large run takes long, and polls no deadline.
-      if (task.deadline.isInterrupted && task.deadline.hasPassed) return { kind: 'given-up' };
+      if (task.deadline.isInterrupted) return { kind: 'given-up' };
       try {
         return runTask(task, testCase(), report, wrapTask);
       } catch (error) {
@@ -103,19 +105,17 @@ function runTask(
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status: TaskStatus) => void): TaskResult {
-  const saving = task.deadline.forSaving();
   let reportedRuns = 0;
   const shrunk = shrinkAndExplain(prepared, task.failure, {
     runs: task.runs,
-    deadline: task.deadline.within(task.shareMs),
-    isQuick: prepared.system.cost.shrinkRuns !== undefined,
+    deadline: task.deadline,
     onRunProgress(runs) {
       report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
       reportedRuns = runs;
-      saving.abortIfPassed();
+      if (task.deadline.isInterrupted) task.deadline.abortIfPassed();
     },
   });
-  return { kind: 'recorded', failure: shrunk?.failure, report: shrunk?.report };
+  return { kind: 'shrunk', shrunk };
 }
 
 /** Finds the file and line of the error. */

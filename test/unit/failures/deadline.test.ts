@@ -18,12 +18,3 @@ it('shares its interrupt with derived deadlines, and with copies in other thread
   deadline.interrupt();
   expect([copy.isInterrupted, copy.hasPassed]).toEqual([true, true]);
 });
-
-it('leaves time for saving, counted from the first interrupt', () => {
-  const advance = stopRealTime();
-  const deadline = new Deadline();
-  deadline.interrupt();
-  advance(5_000);
-  deadline.interrupt();
-  expect(deadline.forSaving().leftMs).toBe(3_000);
-});

@@ -112,12 +112,7 @@ describe('an exploration as text', () => {
    checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message
   no result for seed 2
 
-leader-crash  rooms  fails with 1 seed (2)
-
-  ✗ exactly-once/twice  c7 delivered general#41 twice
-
-  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
-
+leader-crash  exactly-once/twice  fails with 1 seed (2)
   shrunk      from 120 elements to 1, and each one is needed
               crash-leader #1 happens (without this: held)
   repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-2-0c9a1f.json
@@ -132,15 +127,6 @@ leader-crash  rooms  fails with 1 seed (2)
   mutant      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
   no result   steady seed 2: out of memory, with 64 MB of heap`.slice(1),
     );
-  });
-
-  it('reports one failure that happens with different faults once', () => {
-    const other = failingAt(2, 'exactly-once/twice', 95);
-    const recorded = [recordedAt(failing, ['crash-leader #1']), recordedAt(other, ['pause-leader #1'])];
-    const told = text(summarize(explorationWith({ runs: [failing, other], recorded })));
-    expect(told.match(/fails with/g)).toHaveLength(1);
-    expect(told).toContain('\nThis also happens with other faults or operations, as with seed 3:\n');
-    expect(told.match(/tutti replay/g)).toHaveLength(2);
   });
 
   it('says that no seeds were run if the mutation check was missed', () => {
@@ -197,7 +183,7 @@ describe('an exploration for JUnit', () => {
     const violated = failingAt(0, 'ordered/gap', 9);
     const [violation] = violated.result.violations;
     const run = ranAt(0, { violations: violation === undefined ? [] : [{ ...violation, description }] });
-    expect(junitText(summarize(explorationWith({ runs: [run] })), [], 'f')).toBe(
+    expect(junitText(summarize(explorationWith({ runs: [run], recorded: [recordedAt(run)] })), [], 'f')).toBe(
       `
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">
@@ -207,7 +193,8 @@ describe('an exploration for JUnit', () => {
 fails with 1 of 1 seeds
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
-checked     atomic broadcast: exactly-once, total order, to all members, persisted</failure>
+checked     atomic broadcast: exactly-once, total order, to all members, persisted
+npx tutti replay f/leader-crash-rooms-ordered-1-0c9a1f.json</failure>
     </testcase>
   </testsuite>
 </testsuites>
@@ -261,7 +248,8 @@ describe('progress', () => {
     nowMs = 2_000;
     for (let nth = 0; nth < 50; nth++) progress.addResult(resultWith({ seed: '25' }));
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
-    for (const file of ['a', 'b', 'a']) progress.addFailure(file);
+    for (const verdict of ['violated', 'stuck'] as const)
+      progress.addResult(resultWith({ verdict, asExpected: false }));
     expect(progress.text()).toContain('  2 failures  ');
     progress.setShrunk(1, 2);
     for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();

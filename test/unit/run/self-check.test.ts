@@ -140,10 +140,6 @@ describe('a divergence', () => {
       describeNonDeterminism('7', { cause: 'unrepeatable', firstDifference: { event: 12, first, second } });
     const what = 'seed 7 gives two different runs: something depends on more than code, scenario and seed';
     expect(describeNonDeterminism('7', { cause: 'unrepeatable', firstDifference: undefined })).toBe(what);
-    const once = (after: number) =>
-      describeNonDeterminism('7', { cause: 'unrepeatable', firstDifference: undefined, window: { after, by: 9 } });
-    expect(once(8)).toBe(`${what}; two runs differed at event 9, but not again`);
-    expect(once(4)).toBe(`${what}; two runs differed between events 4 and 9, but not again`);
     expect(told({ ...first, text: 'c2 boots' })).toBe(
       `${what}; at event 12, c1 boots (1.5ms); in the other run, c2 boots (1.5ms)`,
     );

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Deadline } from '../../../src/failures/deadline.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
@@ -5,10 +6,10 @@ import { protocolSystem } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
-import { eventsToFailure, summarize } from '../../../src/search/summary.ts';
+import { summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
-import { failing, forgets, protocolOfScenario } from '../../support/failures.ts';
+import { ackBeforeSync, failing, forgets, powerLoss, prepareText, protocolOfScenario } from '../../support/failures.ts';
 import { stopRealTime } from '../../support/real-time.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 
@@ -41,7 +42,7 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
   }
 }
 
-const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), selfCheck: undefined });
+const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), failures: [] });
 
 function seedsRun({ runs }: ExplorationResults): string[] {
   return runs.map(({ testCase, result }) => `${testCase}:${result.seed}`);
@@ -70,9 +71,8 @@ describe('an exploration', () => {
     const twice: string[] = [];
     await exploredWith(
       (task) => {
-        if (task.kind !== 'run') return undefined;
-        if (task.hasSelfCheck) twice.push(`${task.testCase}:${task.seed}`);
-        return held(task.seed);
+        if (task.kind === 'self-check') twice.push(`${task.testCase}:${task.seed}`);
+        return task.kind === 'run' ? held(task.seed) : { kind: 'checked', selfCheck: undefined };
       },
       { seeds: 5, selfCheckPpm: 300_000 },
     );
@@ -107,7 +107,7 @@ describe('an exploration', () => {
       const sometimes = new Map(seed === '5' ? names.map((name) => [name, 1]) : []);
       // The second test case is the mutation check.
       const violations = task.testCase === 1 ? [violationOf('persisted/lost')] : [];
-      return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), selfCheck: undefined };
+      return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), failures: [] };
     };
     const results = await runExploration(plan, { seeds: 2, untilCovered: true });
     stand.in = undefined;
@@ -193,25 +193,36 @@ describe('an exploration', () => {
     }
   });
 
-  it('shrinks failures, and writes one file for equal ones', async () => {
-    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-    const written: string[] = [];
-    const results = await runExploration(plan, {
-      shrinkRuns: 100,
-      listener: {
-        onFailure: ({ seed, failure }) =>
-          written.push(`${seed}${failure.counterexample === undefined ? '' : ' shrunk'}`),
-      },
+  it.each([
+    [100, 'shrink'],
+    [0, 'self-check'],
+  ])('saves and shows a failure before any other task, with %i runs to shrink it', async (shrinkRuns, repetition) => {
+    const heard: string[] = [];
+    stand.around = (task, run) => {
+      heard.push(task.kind);
+      return run();
+    };
+    onTestFinished(() => {
+      stand.around = undefined;
     });
-    const { failures } = summarize(results);
-    expect(new Set(failures.map(({ file }) => file?.name)).size).toBe(failures.length);
-    expect(failures.every(({ file }) => (file?.recorded.failure.counterexample?.elements.length ?? 0) > 0)).toBe(true);
-    expect(written[0]).toMatch(/^\d$/);
-    const [first] = failures;
-    const fastest = results.runs
-      .filter(({ result }) => first?.seeds.includes(result.seed))
-      .sort((one, other) => eventsToFailure(one) - eventsToFailure(other))[0];
-    expect(first?.seed).toBe(fastest?.result.seed);
+    const listener: ExplorationOptions['listener'] = {
+      onFailure: ({ failure }) => heard.push(failure.counterexample === undefined ? 'saves' : 'saves shrunk'),
+      onShow: ({ report }) => heard.push(report.timeline.length > 0 ? 'shows' : 'no timeline'),
+    };
+    const plan = {
+      regressions: [],
+      scenarios: [prepareText({ file: powerLoss, text: readFileSync(powerLoss, 'utf8') }, ackBeforeSync)],
+    };
+    const { recorded } = await runExploration(plan, {
+      seeds: 2,
+      shrinkRuns,
+      selfCheckPpm: 0,
+      runsMutationChecks: false,
+      listener,
+    });
+    expect(heard.slice(0, 5)).toEqual(['run', 'saves', 'shows', 'run', repetition]);
+    expect(recorded.map(({ failure }) => failure.counterexample !== undefined)).toEqual([shrinkRuns > 0]);
+    expect(heard.at(-1)).toBe(shrinkRuns > 0 ? 'saves shrunk' : 'self-check');
   });
 });
 
@@ -261,38 +272,25 @@ describe('a run that does not finish', () => {
   });
 });
 
-describe('the time limit of an exploration', () => {
-  const plan = () => planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
-
-  /** The tasks of `kind` take the rest of the time, from the first shrinking on. Returns their replies. */
-  async function repliesAfterTimeIsUp(kind: Task['kind']) {
-    const advance = stopRealTime();
-    const replies: TaskResult['kind'][] = [];
-    let isShrinking = false;
-    stand.around = (task, run) => {
-      isShrinking ||= task.kind === 'shrink';
-      if (!isShrinking || task.kind !== kind) return run();
-      advance(60_000);
-      const reply = run();
-      replies.push(reply.kind);
-      return reply;
-    };
-    onTestFinished(() => {
-      stand.around = undefined;
-    });
-    const { failures } = summarize(await runExploration(plan(), { seeds: 9, forMs: 60_000, shrinkRuns: 5 }));
-    expect(failures.length).toBeGreaterThan(0);
-    expect(failures.filter(({ file }) => file === undefined)).toEqual([]);
-    return replies;
-  }
-
-  it('ends the shrinking in progress', async () => {
-    expect(await repliesAfterTimeIsUp('shrink')).toEqual(['given-up']);
+it.each([
+  [100_000, undefined, 80_000],
+  [1_000, undefined, 10_000],
+  [100_000, 120_000, 20_000],
+])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {
+  const advance = stopRealTime();
+  let leftMs = 0;
+  stand.around = (task, run) => {
+    if (task.kind === 'shrink') leftMs ||= task.deadline.leftMs;
+    const reply = run();
+    if (task.kind === 'run') advance(searchMs);
+    return reply;
+  };
+  onTestFinished(() => {
+    stand.around = undefined;
   });
-
-  it('ends the recording of further failures of a group that has a file', async () => {
-    expect(await repliesAfterTimeIsUp('record')).toEqual(['timed-out']);
-  });
+  const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
+  const { recorded } = await runExploration(plan, { seeds: 1, forMs, shrinkRuns: 5 });
+  expect(leftMs * recorded.length).toBeCloseTo(budgetMs);
 });
 
 describe('regressions', () => {

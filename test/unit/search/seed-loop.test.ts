@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/failures/deadline.ts';
-import type { RecordedFailure, RunRecord } from '../../../src/search/results.ts';
-import { SeedLoop } from '../../../src/search/seed-loop.ts';
+import type { RunRecord } from '../../../src/search/results.ts';
+import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
-import { failedRunsOf, groupFailures } from '../../../src/search/summary.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
@@ -23,7 +22,7 @@ class HeldPool implements Pool {
     const [one] = this.open.splice(which, 1);
     if (one === undefined) throw new Error(`no open task ${which}`);
     one.answer(replyTo(one.task));
-    for (let turn = 0; turn < 4; turn++) await Promise.resolve();
+    for (let turn = 0; turn < 8; turn++) await Promise.resolve();
   }
 
   async close(): Promise<void> {}
@@ -32,18 +31,14 @@ class HeldPool implements Pool {
 const deadline = new Deadline();
 const testCases = [testCaseWith()];
 
-function loopOn(
-  pool: Pool,
-  stopOnFirst: boolean,
-  onFailure: (recorded: RecordedFailure) => void = () => undefined,
-): SeedLoop {
+function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): SeedLoop {
   return new SeedLoop(testCases, pool, {
     buildsTimelines: false,
     toolVersion: 't',
     selfCheckPpm: 0,
     stopOnFirst,
     deadline,
-    listener: { onFailure },
+    listener,
   });
 }
 
@@ -54,11 +49,10 @@ function* seedRequests(count: number) {
 
 /** Seeds from 3 on fail, the later the faster. */
 function replyTo(task: Task): TaskResult {
-  if (task.kind === 'shrink' || task.kind === 'expand') return { kind: 'recorded', failure: undefined };
-  const place = Number(task.kind === 'record' ? task.found.seed : task.seed) - 1;
+  if (task.kind !== 'run') return { kind: 'shrunk', shrunk: undefined };
+  const place = Number(task.seed) - 1;
   const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
-  if (task.kind === 'record') return { kind: 'recorded', failure: recordedAt(ran).failure };
-  return { kind: 'ran', result: ran.result, selfCheck: undefined };
+  return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)] };
 }
 
 describe('a seed loop', () => {
@@ -101,59 +95,49 @@ describe('a seed loop', () => {
     expect(loop.runs.map(({ result }) => result.seed)).toEqual(['3']);
   });
 
-  it('records the first failure of a signature at once, and the shortest at the end', async () => {
+  it('saves a failure at once, and shows it when no earlier seed can fail in the same way', async () => {
     const pool = new HeldPool();
-    const written: string[] = [];
-    const loop = loopOn(pool, false, ({ seed }) => written.push(seed));
-    const done = loop.run(seedRequests(6));
+    const heard: string[] = [];
+    const loop = loopOn(pool, false, {
+      onFailure: ({ seed }) => heard.push(`saves ${seed}`),
+      onShow: ({ seed }) => heard.push(`shows ${seed}`),
+    });
+    const done = loop.run([...seedRequests(6)].slice(2).values());
+    await pool.answer(1, replyTo);
+    expect(heard).toEqual(['saves 4']);
+    await pool.answer(0, replyTo);
+    expect(heard).toEqual(['saves 4', 'saves 3', 'shows 3']);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-    expect(written).toEqual(['3']);
-    const recording = loop.record(
-      groupFailures({ testCases, runs: loop.runs }).flatMap(({ runs: [fastest] }) =>
-        failedRunsOf(fastest!, testCases[0]),
-      ),
-      deadline,
-    );
-    while (pool.open.length > 0) await pool.answer(0, replyTo);
-    await recording;
-    expect(written).toEqual(['3', '6']);
+    expect([heard.length, loop.recorded.map(({ seed }) => seed)]).toEqual([3, ['3']]);
+  });
+
+  it('shows a failure when an earlier run is given up', async () => {
+    const pool = new HeldPool();
+    const shown: string[] = [];
+    const loop = loopOn(pool, false, { onShow: ({ seed }) => shown.push(seed) });
+    const done = loop.run([...seedRequests(4)].slice(2).values());
+    await pool.answer(1, replyTo);
+    await pool.answer(0, () => ({ kind: 'given-up' }));
+    await done;
+    expect(shown).toEqual(['4']);
   });
 
   it('gives each failure an equal share of the time for shrinking', async () => {
     const advance = stopRealTime();
     const pool = new HeldPool();
-    const failures = [2, 3, 4, 5].map((seedIndex) => recordedAt(failingAt(seedIndex, 'ordered/gap', 100)));
-    const done = shrinkFailures(failures, loopOn(pool, false), pool, {
-      shrinkRuns: 9,
-      deadline: deadline.within(40_000),
-      listener: {},
-    });
-    const shares = () => pool.open.map(({ task }) => task.kind === 'shrink' && task.shareMs);
+    const loop = loopOn(pool, false);
+    for (const seedIndex of [2, 3, 4, 5]) loop.store(recordedAt(failingAt(seedIndex, `ordered/${seedIndex}`, 100)));
+    const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline: deadline.within(48_000), listener: {} });
+    const shares = () => pool.open.map(({ task }) => Math.round(task.deadline.leftMs));
     // Two at once, of four and then of three.
-    expect(shares()).toEqual([20_000, 40_000 * (2 / 3)]);
+    expect(shares()).toEqual([24_000, 32_000]);
     advance(30_000);
     await pool.answer(0, replyTo);
-    expect(shares()).toEqual([40_000 * (2 / 3), 10_000]);
-    advance(10_000);
+    expect(shares()).toEqual([2_000, 18_000]);
+    advance(18_000);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
-  });
-
-  it('does not start to shrink a failure if its runs would end after the deadline', async () => {
-    const pool = new HeldPool();
-    const ran = failingAt(2, 'ordered/gap', 100);
-    const loop = loopOn(pool, false);
-    const running = loop.run([{ testCase: 0, seedIndex: ran.seedIndex, seed: ran.result.seed, deadline }].values());
-    await pool.answer(0, () => ({ kind: 'ran', result: { ...ran.result, wallMs: 20_000 }, selfCheck: undefined }));
-    while (pool.open.length > 0) await pool.answer(0, replyTo);
-    await running;
-    void shrinkFailures([recordedAt(ran)], loop, pool, {
-      shrinkRuns: 9,
-      deadline: deadline.within(40_000),
-      listener: {},
-    });
-    expect(pool.open).toEqual([]);
   });
 
   it('continues after a lost seed', async () => {

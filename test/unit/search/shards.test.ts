@@ -59,14 +59,14 @@ describe('parts', () => {
     expect(results.runs.map(({ seedIndex }) => seedIndex)).toEqual([0, 1, 2, 3]);
   });
 
-  it('keep the shortest failures of each signature, as one machine would', () => {
+  it('keep the first failure of each kind, as one machine would', () => {
     const recorded = (places: readonly number[]) =>
       places.map((at) => recordedAt(failingAt(at, 'persisted/lost', 99 - at)));
     const { results } = mergeShards([
       part(1, { recorded: recorded([8, 4, 0]) }),
       part(2, { recorded: recorded([9, 7, 1]) }),
     ]);
-    expect(results.recorded.map(({ seedIndex }) => seedIndex)).toEqual([9, 8, 7]);
+    expect(results.recorded.map(({ seedIndex }) => seedIndex)).toEqual([0]);
   });
 
   it.each([

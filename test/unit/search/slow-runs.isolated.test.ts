@@ -23,14 +23,14 @@ async function finishedSeeds(workers: number, durationMsOf: (seed: number) => nu
   const plan = { regressions: [], scenarios: [prepareText({ file: 'chat.yaml', text })] };
   const finished: number[] = [];
   fake.run = async (task) => {
-    if (task.kind !== 'run') return { kind: 'recorded', failure: undefined };
+    if (task.kind !== 'run') return { kind: 'checked', selfCheck: undefined };
     const { seed } = task;
     await new Promise((resolve) => setTimeout(resolve, durationMsOf(Number(seed))));
     finished.push(Number(seed));
     const { classes } = classesOfSeed(seed);
     const violations = classes.includes('power-loss') ? [violationOf('persisted/accepted-lost')] : [];
     const faults = new Map(classes.map((name) => [name, 1]));
-    return { kind: 'ran', result: resultWith({ seed, violations, faults }), selfCheck: undefined };
+    return { kind: 'ran', result: resultWith({ seed, violations, faults }), failures: [] };
   };
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());

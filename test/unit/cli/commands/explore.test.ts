@@ -39,16 +39,15 @@ describe('tutti explore', () => {
   });
 
   it('exits with 1 for a failure, and writes a failure file', async () => {
-    const { code, folder, printed, logged } = await explored(lossy);
+    const { code, folder, printed } = await explored(lossy);
     expect(code).toBe(1);
     const names = readdirSync(join(folder, 'out'));
     expect(names.length).toBeGreaterThan(0);
-    // Each kind of failure is printed when it is found.
-    const found = logged.map((line) => /^found .+? in a with seed (\d): \w/.exec(line)?.[1]);
-    expect(found.length).toBeGreaterThan(0);
-    expect(logged[0]).toContain(`timeline now: npx tutti run ${join(folder, 'a.yaml')} --seed ${found[0]}`);
-    for (const seed of found) expect(printed[0]).toMatch(new RegExp(`a  newsfeed  fails with .*[( ]${seed}[,)]`));
-    for (const name of names) expect(printed[0]).toContain(`npx tutti replay ${join(folder, 'out', name)}`);
+    // Each kind of failure is printed when it is found, before the summary.
+    for (const [at, name] of names.entries()) {
+      expect(printed.slice(0, names.length).join()).toContain(`npx tutti replay ${join(folder, 'out', name)}`);
+      expect(printed[at]).toMatch(/✗ \d\.\d+s {2}c\d/);
+    }
   });
 
   it('keeps the failure file of other code, and writes the same failure only once', async () => {
@@ -64,14 +63,6 @@ describe('tutti explore', () => {
       expect(readdirSync(out).sort()).toEqual([second, name]);
       expect([name, second].map((each) => readFileSync(join(out, each), 'utf8'))).toEqual([earlier, text]);
     }
-  });
-
-  it('removes no failure file of an earlier exploration when it finds a shorter failure', async () => {
-    const { folder } = await explored(lossy, { seeds: '1' });
-    const out = join(folder, 'out');
-    const [name] = readdirSync(out);
-    expect((await explored(lossy, { seeds: '30', out })).printed[0]).not.toContain(name);
-    expect(readdirSync(out)).toContain(name);
   });
 
   it('exits with 3 if too little happened or the wanted coverage was not reached', async () => {
@@ -95,7 +86,7 @@ describe('tutti explore', () => {
     const { code, printed } = await explored(small, given);
     expect(code).toBe(4);
     expect(problemsIn(printed)).toEqual([
-      expect.stringMatching(/^seed \d+ gives two different runs: .*; two runs differed at event \d+, but not again$/),
+      expect.stringMatching(/^seed \d+ gives two different runs: /),
       expect.stringMatching(/violated \(contract/),
     ]);
   });
@@ -111,7 +102,7 @@ describe('tutti explore', () => {
     expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json', 'runs-2-of-3.ndjson']);
     const report: Report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
     expect(report.runs.map(({ seed }) => seed)).toEqual(['2']);
-    expect(printed[0]).toContain('shard 2 of 3');
+    expect(printed.join()).toContain('shard 2 of 3');
   });
 
   it('writes annotations and a summary when it runs in GitHub Actions', async () => {

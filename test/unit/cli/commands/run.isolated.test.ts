@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
@@ -28,15 +29,17 @@ function interruptNow(): never {
 
 /** The seed whose run meets a bug of ours. */
 const broken = vi.hoisted(() => ({ seed: '' }));
+const executions = vi.hoisted(() => ({ count: 0 }));
 
 vi.mock('../../../../src/run/index.ts', async (original) => {
   const actual = await original<typeof import('../../../../src/run/index.ts')>();
-  const run: typeof actual.run = (options) => {
+  const runWithDetails: typeof actual.runWithDetails = (options, executionOptions) => {
     const { base } = options.schedule;
     if (base !== 'defaults' && base.seed === broken.seed) throw new Error(`the invariant is broken: ${broken.seed}`);
-    return actual.run(options);
+    executions.count++;
+    return actual.runWithDetails(options, executionOptions);
   };
-  return { ...actual, run };
+  return { ...actual, runWithDetails };
 });
 
 afterEach(() => {
@@ -61,7 +64,7 @@ describe('tutti run', () => {
       { everySync: true, protocol: 'rooms', mutant: 'ack-before-sync', set },
       terminal,
     );
-    expect(printed.join('\n')).toMatch(/^✗ {2}violated {2}small .* {2}(\d+) syncs .*\n.* of \1 syncs \(\d+ s1r1#/);
+    expect(printed.join('\n')).toMatch(/^✗ {2}violated {2}small .* {2}(\d+) syncs .*\n.* of \1 syncs \(\d+ s1r1#/m);
     expect(printed.join('\n')).not.toContain('seeds');
   });
 
@@ -140,7 +143,10 @@ describe('tutti run', () => {
     'stops at an interrupt, and reports the results so far (%s)',
     async (signal) => {
       const interrupt = (progress: string) => {
-        if (progress.endsWith('3 of 9')) process.emit(signal);
+        if (!progress.endsWith('3 of 9')) return;
+        // No listener gets SIGINT during a run.
+        if (signal === 'SIGINT') interruptNow();
+        process.emit(signal);
       };
       const { terminal, printed } = fakeTerminal(interrupt);
       expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
@@ -163,13 +169,17 @@ describe('tutti run', () => {
     expect(printed[0]).toMatch(/^interrupted after 0 of 1 run; the next run had reached \S+s of virtual time$/);
   });
 
-  it.runIf(isMainThread)('reports a violation even if interrupted before its causes are known', async () => {
+  it.runIf(isMainThread)('saves and prints a violation after one execution, before the self-check', async () => {
     const { terminal, printed } = fakeTerminal((progress) => {
-      if (progress.includes('violated, running again: ')) interruptNow();
+      if (progress.includes('seed 1 again')) interruptNow();
     });
     const trace = join(temporaryFolder(), 'trace.jsonl');
-    expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace }, terminal)).toBe(130);
-    expect(printed[0]).toContain('✗ lost  c2-3');
+    const out = temporaryFolder();
+    executions.count = 0;
+    expect(await runScenarios([powerLoss], { mutant: 'ack-before-sync', trace, out }, terminal)).toBe(130);
+    expect(executions.count).toBe(1);
+    expect(printed[0]).toMatch(/✗ lost {2}c2-3.*loses power/s);
+    expect(replay(join(out, readdirSync(out)[0]!)).outcome).toBe('reproduced');
     expect(printed.at(-1)).toBe('interrupted after 1 of 1 run');
     expect(readFileSync(trace, 'utf8')).toMatch(/"tutti-trace-end","verdict":"violated".*\n$/);
   });
@@ -178,7 +188,7 @@ describe('tutti run', () => {
     const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': small, 'c.yaml': small });
     const { terminal, printed } = fakeTerminal((progress) => {
       expect(progress).not.toMatch(/^c /);
-      if (progress.startsWith('b ')) process.emit('SIGINT');
+      if (progress.startsWith('b ')) process.emit('SIGTERM');
     });
     expect(await runScenarios([folder], { json: true }, terminal)).toBe(130);
     expect((JSON.parse(printed[0] ?? '') as Report).runs.map(({ scenario }) => scenario)).toEqual(['a']);

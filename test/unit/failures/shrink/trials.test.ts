@@ -15,7 +15,7 @@ it('aborts a trial in progress, but not the first one, and keeps no verdict of i
   const other = { prepared, schedule: scheduleOfSeed('2') };
   expect(trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
   // The deadline passes again during the next trial.
-  deadline.interruptedAtMs[0] = 0n;
+  deadline.interruptFlag[0] = 0;
   expect(trials.reproduce(other, Number.POSITIVE_INFINITY)).toBeUndefined();
   expect([trials.runs, trials.verdict(other)]).toEqual([1, undefined]);
 });
