@@ -273,14 +273,13 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
 
 /**
  * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
- * `isAsFound` gives the failure as it was before it was shrunk. `onProgress` is called during the run of a seed.
+ * `found` gives the failure as it was before it was shrunk. `onProgress` is called during the run of a seed.
  *
  * @throws InputError if the file or the protocol is missing or wrong.
  */
 export function openFailure(
   given: string,
-  protocol?: string,
-  isAsFound = false,
+  { protocol, found, set }: { readonly protocol?: string; readonly found?: boolean; readonly set?: readonly string[] },
   onProgress?: () => void,
 ): PreparedFailure {
   const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol, onProgress);
@@ -288,9 +287,9 @@ export function openFailure(
   const read = readFailure(fileText, file);
   const isFailure = 'schedule' in read;
   if (!isFailure) throw new InputError([read]);
-  const failure = isAsFound ? asFound(read) : read;
+  const failure = found ? asFound(read) : read;
   const text = failure === read ? fileText : failureText(failure);
-  const prepared = prepareFailure({ file, text, failure }, protocol);
+  const prepared = prepareFailure({ file, text, failure }, protocol, set);
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return { file, text, failure, prepared };
 }

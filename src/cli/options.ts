@@ -133,7 +133,7 @@ export const mutantOption = {
   help: 'use a variant of the protocol with a known bug (tutti list protocols -v)',
 } as const;
 
-const setOption = {
+export const setOption = {
   value: 'key=value',
   isList: true,
   help: 'change the scenario, for example --set network.loss=5% (repeatable)',

@@ -350,15 +350,19 @@ export interface FailureFile {
 
 /**
  * Loads the scenario and the protocol of a failure. Fails if they no longer exist. `protocol` replaces the protocol
- * that the failure names.
+ * that the failure names, and `set` changes its scenario.
  */
-export function prepareFailure(failureFile: FailureFile, protocol?: string): PreparedScenario | InvalidScenario {
+export function prepareFailure(
+  failureFile: FailureFile,
+  protocol?: string,
+  set?: readonly string[],
+): PreparedScenario | InvalidScenario {
   const { file, text, failure } = failureFile;
   try {
     const chosen = protocol === undefined ? protocolOfFailure(failureFile) : chooseProtocol(protocol);
     const folder = findProgramsFolder(failure, file);
     // Large messages in the schedule must not count against the size limit of a scenario.
-    const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder };
+    const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
     const prepared = prepare(input, chosen);
     return 'errors' in prepared
       ? { errors: prepared.errors.map((error) => errorInFailureFile(error, failureFile)) }

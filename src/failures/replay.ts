@@ -1,15 +1,23 @@
 /**
- * Replays a failure: runs its schedule up to the first finding, and compares the run with the recorded one. If they
+ * Replays a failure: runs its schedule, and compares the run with the recorded one. If they
  * differ, the recorded checkpoints show where.
  */
 
-import { causesOf } from '../report/timeline/causes.ts';
+import { causesIn, TraceRecorder, timelineOf } from '../report/timeline/causes.ts';
 import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
-import { type RunResult, runWithDetails, signatureOf, type TimelineStep } from '../run/index.ts';
+import {
+  joinTracers,
+  type RunResult,
+  runWithDetails,
+  signatureOf,
+  type TimelineStep,
+  withEachKindFirst,
+} from '../run/index.ts';
+import { describeUnmet, unmetByOneRun } from '../run/verdict.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
-import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
+import { type Decisions, faultName, idOf, patternOf, seedOf } from '../simulator/random/index.ts';
 import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
   compressCheckpoints,
@@ -23,8 +31,8 @@ import {
 
 /**
  * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
- * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries give another run, so
- * with them the same violation counts as `reproduced`.
+ * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries or `--set` give
+ * another run, so with them the same violation counts as `reproduced`.
  */
 export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
 
@@ -33,12 +41,16 @@ export interface Replay {
   readonly failure: Failure;
   /** The result of the new run. If the recorded violation is among its violations, it comes first. */
   readonly result: RunResult;
+  /** A copy of `result` for each further kind of finding, with that finding first and with its timeline. */
+  readonly otherFindings: readonly RunResult[];
   /** The violation of the new run. */
   readonly violation: FailureViolation | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
   /** Whether the code under test has changed since the file was written. */
   readonly isChanged: boolean;
+  /** The values of `--set` that have changed the stored scenario. */
+  readonly sets: readonly string[];
   /** The binaries that differ from those in the file, by name. */
   readonly changedBinaries: readonly string[];
   /** Set if the scenario file now differs from the stored scenario, which the replay has used. */
@@ -77,32 +89,55 @@ export function replay(
   // The number of checkpoints is limited, so their spacing (`every`) doubles as a run gets longer. `until` keeps a
   // longer replay from spacing them wider than the recorded run did.
   const checkpointOptions = { every: 1, until: lastEventOf(failure) };
+  const recorder = new TraceRecorder();
   const { result, execution } = runWithDetails(options, {
-    tracer,
+    tracer: joinTracers(recorder, tracer),
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const reordered = withViolationFirst(result, failure.violation.signature);
+  const reordered = withViolationFirst(withVerdictOfReplay(result, failure), failure.violation.signature);
+  const trace = recorder.traceOf(execution);
+  const { sets } = prepared;
   const violation = violationOf(reordered, execution.simulator);
   const checkpoints = compressCheckpoints(execution.simulator.digest.checkpoints());
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
-  const divergenceRange = isSameRun
-    ? undefined
-    : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
+  // The place of the first difference matters only if the run was to be the same.
+  const divergenceRange =
+    isSameRun || sets.length > 0
+      ? undefined
+      : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const changedBinaries = changedBinariesOf(failure, prepared);
   const isExact = isSameRun && violation?.event === failure.violation.event;
   return {
-    outcome: outcomeOf(failure, violation, isExact || changedBinaries.length > 0),
+    outcome: outcomeOf(failure, violation, isExact || changedBinaries.length + sets.length > 0),
     failure,
-    result: { ...reordered, ...causesOf(options, reordered) },
+    result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
+    otherFindings: withEachKindFirst(reordered)
+      .slice(1)
+      .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
     violation,
     divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
     isChanged: isProtocolChanged(failure, prepared),
+    sets,
     changedBinaries,
-    changedScenario: changedScenarioOf(failure, prepared.folder),
+    changedScenario: sets.length > 0 ? undefined : changedScenarioOf(failure, prepared.folder),
     unusedDecisions: unusedDecisionsIn(options, execution),
   };
+}
+
+/**
+ * A replay is vacuous only if it shows nothing about the failure. Coverage points and counts of faults are goals of a
+ * whole search. A shrunk failure has also dropped most faults, messages and clients on purpose.
+ */
+function withVerdictOfReplay(result: RunResult, { schedule }: Failure): RunResult {
+  if (result.verdict !== 'vacuous') return result;
+  const isShrunk = seedOf(schedule) === undefined;
+  const unmet = unmetByOneRun(result.unmet).filter(({ kind }) =>
+    isShrunk ? kind === 'deliveries' || kind === 'persistence' : kind !== 'sometimes' && kind !== 'at-least',
+  );
+  if (unmet.length === 0) return { ...result, verdict: 'held', reason: null };
+  return { ...result, reason: unmet.map(describeUnmet).join('; ') };
 }
 
 /**

@@ -5,7 +5,7 @@ import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
-import { counterexampleSection, violationLines } from './violation.ts';
+import { counterexampleSection, countsSection, findingLines, violationLines } from './violation.ts';
 
 export interface ReplayTextOptions {
   readonly colors: Colors;
@@ -26,10 +26,13 @@ export function replayText(
   replay: Replay,
   { colors, file, protocol, found, toolVersion, listing }: ReplayTextOptions,
 ): string {
-  const { failure, result, violation } = replay;
-  const shownResult = listing === undefined ? result : { ...result, timeline: [] };
+  const { failure, result, otherFindings, violation, sets: set } = replay;
   const lines = [replayHeadline(replay, colors), ''];
-  if (violation !== undefined) lines.push(...violationLines(shownResult, colors));
+  if (violation !== undefined) {
+    for (const one of [result, ...otherFindings])
+      lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
+    lines.push(...countsSection(result, colors));
+  }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
     ...section('checked', checkedLines([result]), colors.strong),
@@ -41,7 +44,7 @@ export function replayText(
     ...section('next', nextStepLines(replay), colors.good),
     ...counterexampleSection(failure, colors),
     ...section('digest', [describeDigest(replay)], colors.strong),
-    ...section('repeat', [commandLine({ command: 'replay', file, options: { protocol, found } })], colors.strong),
+    ...section('repeat', [commandLine({ command: 'replay', file, options: { protocol, found, set } })], colors.strong),
   );
   return lines.join('\n');
 }
@@ -59,10 +62,11 @@ function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): str
 
 function describeOutcome(replay: Replay): string {
   if (isFixed(replay)) return 'no longer fails';
-  const { outcome, failure, divergence, violation } = replay;
+  const { outcome, failure, divergence, violation, result, sets } = replay;
+  if (outcome === 'not-reproduced' && result.verdict === 'vacuous') return 'not reproduced, but the run is vacuous';
   switch (outcome) {
     case 'reproduced':
-      return 'reproduced';
+      return sets.length > 0 ? 'still fails' : 'reproduced';
     case 'holds':
       return 'holds, as expected';
     case 'fails':
@@ -93,28 +97,31 @@ function holds(replay: Replay): boolean {
 
 /** A run that holds, or that equals the recorded one, has no difference worth printing. */
 function hasDifference(replay: Replay): boolean {
-  return replay.outcome !== 'reproduced' && !holds(replay);
+  return replay.outcome !== 'reproduced' && !holds(replay) && replay.sets.length === 0;
 }
 
-/** Whether changed code passes. If the file has no fingerprint, the code counts as changed. */
-export function isFixed({ outcome, violation, isChanged, failure }: Replay): boolean {
-  return outcome === 'not-reproduced' && violation === undefined && (isChanged || failure.fingerprint === '');
+/** Whether the run holds after a change. If the file has no fingerprint, the code counts as changed. */
+export function isFixed({ outcome, result, isChanged, changedBinaries, sets, failure }: Replay): boolean {
+  const hasChange = isChanged || changedBinaries.length + sets.length > 0 || failure.fingerprint === '';
+  return outcome === 'not-reproduced' && result.verdict === 'held' && hasChange;
 }
 
 function nextStepLines(replay: Replay): string[] {
   if (!isFixed(replay)) return [];
+  if (replay.sets.length > 0) return ['make the change in your scenario and explore it: other seeds may still fail'];
   return ['add "expect": "held" to the file and move it to scenarios/regressions: tutti run and explore then check it'];
 }
 
 /** The violation in the file, unless the replay reproduced it. */
-function recordedLines({ outcome, failure, violation }: Replay): string[] {
-  if (outcome === 'reproduced') return [];
+function recordedLines({ outcome, failure, violation, result, sets }: Replay): string[] {
+  if (outcome === 'reproduced' && sets.length === 0) return [];
   const { signature, description, event, atUs } = failure.violation;
   const isSameSignature = violation?.signature === signature;
   const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
   if (outcome !== 'not-reproduced')
     return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
-  return [...lines, violation === undefined ? 'now there is no violation' : 'now there is another violation'];
+  if (violation !== undefined) return [...lines, 'now there is another violation'];
+  return [...lines, result.verdict === 'vacuous' ? `now ${result.reason}` : 'now there is no violation'];
 }
 
 function divergenceLines(replay: Replay): string[] {

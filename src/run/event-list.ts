@@ -43,8 +43,7 @@ export interface EventList {
 }
 
 /**
- * Executes the run and lists its events up to the first violation, in words. `violating` is the number of the violating
- * event, if known.
+ * Executes the run and lists its events in words. `violating` is the number of the violating event, if known.
  */
 export function eventListOf(
   options: RunOptions,
@@ -53,10 +52,10 @@ export function eventListOf(
 ): EventList {
   let entries: TraceEntry[] = [];
   const record = (entry: TraceEntry) => {
-    if (entry.event <= (violating ?? entry.event)) entries.push(entry);
+    entries.push(entry);
     if (entries.length >= 2 * keptEntries) entries = entries.slice(keptEntries);
   };
-  const { simulator } = execute({ ...options, keepGoing: false }, { tracer: { record } });
+  const { simulator } = execute(options, { tracer: { record } });
   const nodes = simulator.nodes.flatMap((node) => (node === undefined ? [] : [node.name]));
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
   const isWithin = ({ event, atUs }: TraceEntry) => {

@@ -124,6 +124,14 @@ class Tracers implements Tracer {
   }
 }
 
+export function joinTracers(one: Tracer | undefined, other: Tracer | undefined): Tracer | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const both = new Tracers();
+  both.add(one);
+  both.add(other);
+  return both;
+}
+
 /**
  * Executes a run, from its start until something ends it. Starts over if the host machine was overloaded or suspended.
  * The tracer then gets only the entries that it has not seen yet.

@@ -9,7 +9,7 @@ export {
   isFailure,
   violatedPropertiesOf,
 } from './evaluate-expectations.ts';
-export type { Execution, Progress, RunOptions } from './execution.ts';
+export { type Execution, joinTracers, type Progress, type RunOptions } from './execution.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
 export { materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';

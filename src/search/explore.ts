@@ -199,14 +199,14 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
   return [
     ...regressions.map(({ failureFile, prepared, name }) => {
       return {
-        ...testCaseOf(prepared, []),
+        ...testCaseOf(prepared),
         file: failureFile.file,
         name,
         isRegression: true,
         ...regressionExpectation,
       };
     }),
-    ...scenarios.map(({ prepared, input }) => testCaseOf(prepared, input.set ?? [])),
+    ...scenarios.map(({ prepared }) => testCaseOf(prepared)),
   ];
 }
 

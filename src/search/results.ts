@@ -38,9 +38,8 @@ export interface TestCase {
   readonly cost: RunCost;
 }
 
-/** `sets` are the values of `--set`. */
-export function testCaseOf(prepared: PreparedScenario, sets: readonly string[]): TestCase {
-  const { file, data, scenario, system, mutant, protocolSpecifier } = prepared;
+export function testCaseOf(prepared: PreparedScenario): TestCase {
+  const { file, data, scenario, system, mutant, sets, protocolSpecifier } = prepared;
   return {
     file,
     name: scenario.name,

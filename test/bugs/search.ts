@@ -20,7 +20,7 @@ export interface Attempt {
 /** The runs of `tutti explore --no-shrink`, in its order. Never ends. */
 export function* attempts(file: string, set: readonly string[], firstSeed: number): Generator<Attempt, never> {
   const prepared = prepareScenario(file, { set });
-  const testCase = testCaseOf(prepared, set);
+  const testCase = testCaseOf(prepared);
   const order = new SeedOrder(testCase, firstSeed, unsharded);
   const results: RunResult[] = [];
   for (let learned = 0; ; ) {

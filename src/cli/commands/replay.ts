@@ -2,6 +2,7 @@ import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { commandLine, isFixed, replayText } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
+import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
@@ -14,7 +15,7 @@ import {
   scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
-import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption } from '../options.ts';
+import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
@@ -23,6 +24,7 @@ const replayOptions = {
   ...optionGroup('Run:', {
     found: { help: 'repeat the failure as it was found, before it was shrunk' },
     protocol: protocolOption,
+    set: { ...setOption, help: 'try a fix or another version, for example --set programs.db.env.SYNC=on (repeatable)' },
   }),
   ...optionGroup('Events:', {
     until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
@@ -42,20 +44,21 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `Exit codes:
-  0   the run holds: the bug is fixed
+  0   the run holds: the finding is gone
   1   the recorded failure is still there; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
+  3   the run is vacuous, so it does not show that the finding is gone
   4   the run fails with another violation, or differs although the code has not changed
   70  a bug in tutti`,
   action: replayFailure,
 });
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
-  const { until, follow, found, protocol, json = false } = options;
+  const { until, follow, found, protocol, set, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   let openedFailure: PreparedFailure;
   try {
-    openedFailure = openFailure(given, protocol, found);
+    openedFailure = openFailure(given, options);
   } catch (error) {
     // `git bisect run` needs the same exit code as for a failure file whose bug is fixed.
     if (!(error instanceof NoFailureError) || json) throw error;
@@ -70,7 +73,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const listing =
     until === undefined && follow === undefined ? undefined : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
-  const command = commandLine({ command: 'replay', file, options: { found, protocol } });
+  const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
   if (json) {
     terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
@@ -129,6 +132,7 @@ function listEvents(
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
   if (outcome === 'holds' || isFixed(result)) return ExitCode.asExpected;
+  if (result.result.verdict === 'vacuous') return ExitCode.vacuous;
   const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
   return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
 }
@@ -153,11 +157,19 @@ function replayJson(
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
     codeChanged: isChanged,
+    ...(changes.sets.length > 0 && { set: changes.sets }),
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
     ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,
     copiesBeforeLoss,
-    timeline: (listing?.steps ?? timeline).map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),
+    timeline: stepsJson(listing?.steps ?? timeline),
+    otherFindings: changes.otherFindings.map(({ violations: [violation], timeline }) => {
+      return { kind: kindOfFinding(violation), description: violation?.description, timeline: stepsJson(timeline) };
+    }),
   };
+}
+
+function stepsJson(steps: readonly TimelineStep[]): readonly object[] {
+  return steps.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null }));
 }

@@ -57,7 +57,7 @@ async function replayAndShrink(
 ): Promise<ExitCode> {
   const { deadline } = interrupts;
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
-  const opened = unlessInterrupted(interrupts, (poll) => openFailure(given, options.protocol, false, poll));
+  const opened = unlessInterrupted(interrupts, (poll) => openFailure(given, options, poll));
   if (opened === undefined) return reportUnchanged(given, options, terminal);
   const { file } = opened;
   const { signature } = opened.failure.violation;

@@ -86,7 +86,12 @@ export function causesOf(options: RunOptions, result: RunResult): Causes {
 }
 
 /** For a protocol with disk readers, `copiesBeforeLoss` takes one more execution. */
-function causesIn(trace: Trace, { simulator, diskReaders }: Execution, options: RunOptions, result: RunResult): Causes {
+export function causesIn(
+  trace: Trace,
+  { simulator, diskReaders }: Execution,
+  options: RunOptions,
+  result: RunResult,
+): Causes {
   const [violation] = result.violations;
   const timeline = timelineOf(trace, result);
   if (violation === undefined || timeline.length === 0 || diskReaders.every((reader) => reader === undefined))

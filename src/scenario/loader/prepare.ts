@@ -6,6 +6,7 @@ import { programSystem, SetupFailure } from '../../programs/index.ts';
 import { type Trace, TraceRecorder, timelineOf } from '../../report/timeline/causes.ts';
 import {
   type Execution,
+  joinTracers,
   knownNamesOf,
   protocolSystem,
   type RunOptions,
@@ -17,7 +18,7 @@ import {
   type TimelineStep,
 } from '../../run/index.ts';
 import { drawScenario } from '../../search/chaos/index.ts';
-import type { SystemUnderTest, Tracer } from '../../simulator/index.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
 import { type Schedule, seedOf } from '../../simulator/random/index.ts';
 import { errorAt, InputError } from '../errors.ts';
 import {
@@ -68,6 +69,8 @@ export interface PreparedScenario extends ParsedScenario {
   /** Undefined if the scenario names its protocol, or has programs. */
   readonly chosen: ChosenProtocol | undefined;
   readonly mutant: string | undefined;
+  /** The values of `--set`. `data` has them already. */
+  readonly sets: readonly string[];
   /** The value of `--protocol`. */
   readonly protocolSpecifier: string | undefined;
   /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
@@ -118,7 +121,15 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
-  return { ...parsed, ...loaded, file, chosen, mutant, protocolSpecifier: chosen?.protocolSpecifier };
+  return {
+    ...parsed,
+    ...loaded,
+    file,
+    chosen,
+    mutant,
+    sets: input.set ?? [],
+    protocolSpecifier: chosen?.protocolSpecifier,
+  };
 }
 
 type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
@@ -304,7 +315,10 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
   const recorder = keepsTrace ? new TraceRecorder() : undefined;
   const startedMs = performance.now();
-  const { result, execution } = runWithDetails(options, { tracer: both(recorder, tracer), checkpoints: { every: 1 } });
+  const { result, execution } = runWithDetails(options, {
+    tracer: joinTracers(recorder, tracer),
+    checkpoints: { every: 1 },
+  });
   rejectMisuse(result, execution);
   let trace = recorder?.traceOf(execution);
   return {
@@ -320,16 +334,6 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       if (signatureOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);
       return trace === undefined ? [] : timelineOf(trace, failed);
-    },
-  };
-}
-
-function both(one: Tracer | undefined, other: Tracer | undefined): Tracer | undefined {
-  if (one === undefined || other === undefined) return one ?? other;
-  return {
-    record(entry) {
-      one.record(entry);
-      other.record(entry);
     },
   };
 }

@@ -119,7 +119,7 @@ function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestC
   if (regression !== undefined)
     return { kind: 'ran', result: asRegressionResult(result, regression.name), failures: [] };
   if (recording === undefined || result.asExpected) return { kind: 'ran', result, failures: [] };
-  const explored = testCaseOf(testCase.prepared, []);
+  const explored = testCaseOf(testCase.prepared);
   const failures = unexpectedResults(result, explored).flatMap((failed) => {
     const group = groupOf(failed, explored);
     if (recording.knownGroups.includes(groupKeyOf(group))) return [];

@@ -99,7 +99,7 @@ describe('a replay', () => {
     const replayed = replay(stuck, preparedOf(twoPeople));
     expect(replayed).toMatchObject({ outcome: 'not-reproduced', divergence: { after: 30, by: 31, hadEnded: true } });
     expect(replayed.divergence?.steps.every(({ event }) => event === 31)).toBe(true);
-    const earlier = replay(stuck, preparedOf(twoPeople, { set: ['limits.events=20'] }));
+    const earlier = replay(stuck, { ...preparedOf(twoPeople, { set: ['limits.events=20'] }), sets: [] });
     expect(earlier).toMatchObject({
       outcome: 'diverged',
       divergence: { after: 20, by: 21, hadEnded: false, steps: [] },

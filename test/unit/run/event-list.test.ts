@@ -3,7 +3,7 @@ import { eventListOf } from '../../../src/run/event-list.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../support/inline-scenario.ts';
 
-const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1') };
+const options = { ...inlineScenario(forgetfulServer), schedule: scheduleOfSeed('1'), keepGoing: false };
 /** The server gives the place of c1-7, which it has lost, to c1-13. */
 const violationAt = 166;
 const all = eventListOf(options, violationAt, {});

@@ -1,8 +1,10 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
+import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
@@ -64,10 +66,43 @@ describe('tutti replay', () => {
   it('replays with the protocol of --protocol', async () => {
     const { mutant: _, ...sound } = failure;
     const { code, printed } = await replayed(sound, { protocol: 'newsfeed' });
-    expect(code).toBe(0);
-    expect(printed).toMatch(/^✓ {2}no longer fails {2}power-loss {2}newsfeed /);
+    // The newsfeed sends no acknowledgement, so the power never fails.
+    expect(code).toBe(3);
+    expect(printed).toMatch(/vacuous {2}power-loss {2}newsfeed /);
     expect(printed).toMatch(/repeat +npx tutti replay \S+failure\.json --protocol newsfeed$/);
     expect(await refused(failure, { protocol: 'newsfed' })).toMatch(/^--protocol: there is no protocol "newsfed"/);
+  });
+
+  it.each([
+    ['the finding is gone', 'faults=[]', 0, /^✓ {2}no longer fails .*now there is no violation/s],
+    ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}still fails /],
+    ['the fault never happens', 'faults.0.nth=999', 3, /vacuous.*never happened/s],
+    ['another finding appears', 'limits.events=30', 4, /now there is another violation/],
+  ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
+    const file = written(failure);
+    const { terminal, printed } = fakeTerminal();
+    expect(await replayFailure(file, { set: [setting] }, terminal)).toBe(exitCode);
+    expect(printed[0]).toMatch(message);
+    expect(printed[0]).toContain(setting);
+    expect(readFileSync(file, 'utf8')).toBe(text);
+  });
+
+  it('shows a timeline for each kind of finding, and follows the messages of each', async () => {
+    const out = temporaryFolder();
+    const request = { set: ['network.loss=10%', 'network.duplicate=10%'], keepGoing: true, out };
+    const scenario = join(temporaryFolder({ 'a.yaml': 'protocol: newsfeed\nworkload: { broadcasts: 20 }' }), 'a.yaml');
+    await runScenarios([scenario], request, fakeTerminal().terminal);
+    const files = readdirSync(out).map((name) => readFileSync(join(out, name), 'utf8'));
+    const violations = files.map((content) => (JSON.parse(content) as Failure).violation);
+    expect(files.length).toBeGreaterThan(1);
+    for (const [at, content] of files.entries()) {
+      const { code, printed } = await replayed(content);
+      expect([code, printed.match(/^ {2}✗ +\d/gm)?.length]).toEqual([1, files.length]);
+      expect(printed.split('\n')[2]).toContain(violations[at]!.description);
+    }
+    const first = violations.reduce((one, other) => (one.event < other.event ? one : other));
+    const last = await replayed(files[violations.indexOf(first)]!, { follow: 'c1', json: true });
+    expect(JSON.parse(last.printed).timeline.at(-1).event).toBeGreaterThan(first.event);
   });
 
   it('needs the file of a protocol that was passed as a value', async () => {
