@@ -161,7 +161,12 @@ function explorationPage(
       notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
       return [];
     });
-  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables: { survival, out } });
+  const tables = new Map(
+    batches.flatMap(({ batch, testCase }) =>
+      survival.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
+    ),
+  );
+  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables });
 }
 
 function* runLines({ results }: ExplorationSummary): Generator<string> {

@@ -1,21 +1,21 @@
 /**
- * A report as one self-contained HTML file. With scripts, each run is a canvas with all events. Without scripts, as in
- * an email or in print, it is a small SVG.
+ * A report as one self-contained HTML file. It opens with the table and the first failure; the bounds, the advice and
+ * other failures follow. With scripts, each picture is a canvas with all events. Without scripts it is a small SVG.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Counterexample } from '../../failures/failure.ts';
-import { type Batch, type RunResult, signatureOf } from '../../run/index.ts';
-import type { Survival } from '../../search/survival.ts';
-import { countsLines } from '../finding.ts';
-import { checkedText, colorsAt, failureTitle, formatCount, pluralize, timelineLines } from '../index.ts';
-import { formatCounts, sumCounts } from '../sections.ts';
-import { resultTable } from '../table.ts';
+import { type RunResult, signatureOf } from '../../run/index.ts';
+import { runTitle } from '../run-text.ts';
+import { exercisedSections, section } from '../sections.ts';
+import { counterexampleSection, violationLines } from '../violation.ts';
 import type { DiagramData } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
+import { answerOf, boundsOf, type Overview } from './overview.ts';
 import { pageStyle } from './style.ts';
 import { mainRows, svgOf } from './svg.ts';
+import { colors, inColors, terminalText } from './terminal-text.ts';
 
 export interface PicturedRun {
   readonly result: RunResult;
@@ -25,29 +25,30 @@ export interface PicturedRun {
   readonly command?: string | undefined;
 }
 
-/** The summary of many runs, shown above the diagrams. */
-export interface Overview {
-  /** One batch per scenario. */
-  readonly batches: readonly Batch[];
-  /** Problems that belong to no scenario, and failures without a picture. */
-  readonly notes: readonly string[];
-  /** The tables of which faults each system survives. `out` is the folder of failure files. */
-  readonly tables?: { readonly survival: readonly Survival[]; readonly out: string };
-}
-
+/** Without an overview, the page is about the first run. */
 export function pageOf(runs: readonly PicturedRun[], overview?: Overview): string {
   const script = viewerScript();
   const hash = createHash('sha256').update(script).digest('base64');
+  const [first, ...others] = runs;
+  const linkTo = (file: string) => {
+    const nth = runs.findIndex(({ command }) => command?.includes(file));
+    return nth < 0 ? undefined : `#run-${nth}`;
+  };
+  const answer = overview && answerOf(overview, linkTo);
+  const bounds = overview
+    ? boundsOf(overview, linkTo)
+    : terminalText(exercisedSections([first!.result], colors, false));
+  const scenarios = new Set((overview?.batches ?? [first!.result]).map(({ scenario }) => scenario));
   return markup`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>tutti: ${overview === undefined ? runs[0]?.result.scenario : 'report'}</title>
+<title>tutti: ${scenarios.size === 1 ? [...scenarios] : 'report'}</title>
 <style>${new Markup(pageStyle)}</style>
 <body>
-${overview && overviewOf(overview, runs)}
-${runs.map(sectionOf)}
+${first ? sectionOf(first, 0, answer, bounds) : markup`<section class="plain">${answer}${bounds}</section>`}
+${others.map((run, index) => sectionOf(run, index + 1))}
 <script type="module">${new Markup(script)}</script>
 </html>
 `.text;
@@ -61,44 +62,26 @@ function viewerScript(): string {
     .replace(/^(import .*|\/\/# sourceMappingURL.*)$/gm, '');
 }
 
-function overviewOf({ batches, notes, tables }: Overview, runs: readonly PicturedRun[]): Markup {
-  const expected = batches.filter(({ asExpected }) => asExpected).length;
-  const links = runs.map(
-    ({ result }, nth) => markup`<li><a href="#run-${nth}">${result.scenario}: ${headlineOf(result)}</a>`,
-  );
-  return markup`<section class="overview">
-<h1>${pluralize(expected, 'scenario')} as expected, ${batches.length - expected} not</h1>
-${notes.map((note) => markup`<p class="omitted">${note}</p>`)}
-${tables?.survival.map((survival) => survivalTable(survival, tables.out, runs))}
-<ul>${links}</ul>
-<table><tr><th>Scenario<th>Verdict<th>Runs<th>Faults exercised</tr>${batches.map(batchRow)}</table>
+function sectionOf(run: PicturedRun, nth: number, above?: Markup, below?: Markup): Markup {
+  const { timeline } = run;
+  return markup`<section class="run" id="run-${nth}" data-main="${mainRows(timeline).join()}" data-timeline="${gzipSync(JSON.stringify(timeline)).toString('base64')}">
+<div>${above}${storyOf(run)}</div>
+${pictureOf(run)}
+<div>${below}</div>
 </section>`;
 }
 
-/** Each red cell links to the picture of its failure. */
-function survivalTable(survival: Survival, out: string, runs: readonly PicturedRun[]): Markup {
-  const { title, columns, rows, facts, advice } = resultTable(survival, out);
-  const body = rows.map(({ name, runs: count, faults, cells }) => {
-    const findings = cells.map(({ text, mark, file }) => {
-      const nth = file ? runs.findIndex(({ command }) => command?.includes(file)) : -1;
-      return markup`<td class="${mark}">${nth < 0 ? text : markup`<a class="bad" href="#run-${nth}">${text}</a>`}`;
-    });
-    return markup`<tr><td>${name}<td>${count}<td>${faults}${findings}</tr>`;
-  });
-  return markup`<h2>${title}</h2>
-<table><tr>${['', 'runs', 'faults', ...columns].map((column) => markup`<th>${column}`)}</tr>${body}</table>
-${facts.flatMap(({ label, lines }) => lines.map((line) => markup`<p><b>${label}</b> ${line}</p>`))}
-${advice.map(({ text, command }) => markup`<p>${text} ${command && markup`<code>${command}</code>`}</p>`)}`;
-}
-
-/** The table row of one scenario. */
-function batchRow(batch: Batch): Markup {
-  const { scenario, verdict, asExpected, problems, runs } = batch;
-  const faults = formatCounts(sumCounts(runs.map((run) => run.faults))).join(', ');
-  return markup`<tr><td>${scenario}<small>${protocolOf(batch)}</small>
-<td class="${asExpected ? 'good' : 'bad'}">${asExpected ? '✓' : '✗'}&nbsp;${verdict}${problems.map(({ description }) => markup`<small>${description}</small>`)}
-<small>checked for ${checkedText(runs)}</small>
-<td>${formatCount(runs.length)}<td>${faults || 'none'}</tr>`;
+function storyOf({ result, counterexample, command }: PicturedRun): Markup {
+  const [headline = colors.good('✓ held'), ...lines] = violationLines(result, colors);
+  return markup`<article>
+<h2>${inColors(headline.trim())}</h2>
+<small>${runTitle(result)}</small>
+${terminalText([
+  ...lines,
+  ...counterexampleSection({ ...(counterexample && { counterexample }) }, colors),
+  ...section('repeat', command === undefined ? [] : [command], colors.strong),
+])}
+</article>`;
 }
 
 const help = [
@@ -114,66 +97,21 @@ const help = [
   'h show more events',
 ];
 
-/** One run: `timeline` is the data of its diagram, and `result.timeline` lists the events that led to its failure. */
-function sectionOf({ result, timeline, counterexample, command }: PicturedRun, nth: number): Markup {
-  const { scenario, seed, events, verdict } = result;
-  const noColors = colorsAt(0);
-  const facts = [
-    signatureOf(result),
-    scenario,
-    protocolOf(result),
-    // A run without randomness has `defaults` in place of a seed.
-    seed !== 'defaults' && `seed ${seed}`,
-    pluralize(events, 'event'),
-  ];
-  return markup`<section class="run" id="run-${nth}" data-main="${mainRows(timeline).join()}" data-timeline="${gzipSync(JSON.stringify(timeline)).toString('base64')}">
-<header>
-<h1><span class="${verdict === 'held' ? 'good' : 'bad'}">${failureTitle(result)}:</span> ${headlineOf(result)}</h1>
-<small>${facts.filter(Boolean).join(' · ')}</small>
-<p><small>${countsLines(result.counts).join(' · ')} · checked for ${checkedText([result])}</small></p>
-${command && markup`<code>${command}</code>`}
-${timeline.omitted.length > 0 && markup`<p class="omitted">${timeline.omitted.join(' ')}</p>`}
-</header>
+function pictureOf({ result, timeline }: PicturedRun): Markup {
+  return markup`<figure>
 <form>
-<label>Show <select name="level"><option value="main">main events<option value="more">more events<option value="all">heartbeats, timers too</select></label>
-<label>Message <select name="message"><option value="">all</select></label>
-<label>Node <select name="node"><option value="">all</select></label>
-<input type="search" name="search" aria-label="Search" placeholder="Search, then Enter">
+<select name="level" aria-label="Events"><option value="main">main events<option value="more">more events<option value="all">all events</select>
+<select name="message" aria-label="Message"><option value="">all messages</select>
+<select name="node" aria-label="Node"><option value="">all nodes</select>
+<input type="search" name="search" aria-label="Search" placeholder="Search">
 <button type="button" name="end">Go to ${signatureOf(result) === undefined ? 'end' : 'violation'}</button>
-<output name="status"></output>
 </form>
 <div class="scroller" tabindex="0" role="group" aria-label="Events. Use the arrow keys."><div><canvas></canvas></div></div>
 ${svgOf(timeline)}
-<aside>
-${
-  result.timeline.length > 0 &&
-  markup`<details open><summary>Timeline</summary>${timelineLines(result, noColors).map((line) => markup`<div><small>${line}</small></div>`)}</details>`
-}
-${counterexample && elementsOf(counterexample)}
-<div class="event"><h2></h2><pre aria-live="polite"></pre>
-<details><summary>Legend and keys</summary><small>${help.map((line) => markup`${line}<br>`)}</small></details></div>
-</aside>
-</section>`;
-}
-
-const maxElements = 30;
-
-/** Lists the elements of a shrunk failure. */
-function elementsOf({ elements, isMinimal }: Counterexample): Markup {
-  const items = elements
-    .slice(0, maxElements)
-    .map(
-      ({ description, resultWithout }) =>
-        markup`<li>${description}${resultWithout && markup`<small>without this: ${resultWithout}</small>`}`,
-    );
-  return markup`<div><h2>The failure needs ${!isMinimal && 'at most '}${pluralize(elements.length, 'element')}</h2>
-<ol>${items}</ol>${elements.length > maxElements && `and ${formatCount(elements.length - maxElements)} more`}</div>`;
-}
-
-function headlineOf({ violations, reason }: RunResult): string {
-  return violations[0]?.description ?? reason ?? 'every guarantee was kept';
-}
-
-function protocolOf({ protocol, mutant }: Pick<Batch, 'protocol' | 'mutant'>): string {
-  return mutant === null ? protocol : `${protocol}+${mutant}`;
+<figcaption>
+<small><output></output> ${timeline.omitted.join(' ')}</small>
+<div class="event" aria-live="polite"><b></b><pre></pre></div>
+<details><summary>Legend and keys</summary><small>${help.map((line) => markup`${line}<br>`)}</small></details>
+</figcaption>
+</figure>`;
 }

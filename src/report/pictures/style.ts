@@ -23,45 +23,59 @@ export const pageStyle = `
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(1)} } }
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 system-ui, sans-serif; overflow-wrap: anywhere; }
-h1 { font-size: 17px; margin: 0; }
-h2 { font-size: 14px; margin: 12px 0 4px; }
-p, pre, ol, ul { margin: 4px 0; }
-ol, ul { padding-left: 30px; }
-li { margin-bottom: 6px; }
-a { color: var(--packet); }
-pre, code { font: ${font}; white-space: pre-wrap; }
-small { display: block; color: var(--faint); font-size: 12px; }
-table { border-collapse: collapse; width: 100%; margin: 12px 0; overflow-wrap: normal; }
-th, td { border-bottom: 1px solid var(--rule); padding: 4px 12px 4px 0; text-align: left; vertical-align: top; }
-details { margin-top: 12px; }
-summary, ::placeholder { color: var(--faint); }
-input, select, button { font: inherit; }
-select { max-width: 190px; }
+h1 { font-size: 20px; margin: 0 0 4px; }
+h1 .faint, h2 .faint { font-size: 14px; font-weight: normal; }
+h2 { font-size: 16px; margin: 0; }
+p, pre, figure { margin: 0; }
+header, .terminal, ul, details { margin: 6px 0 12px; }
+header { margin-top: 0; }
+ul { padding-left: 18px; }
+li { margin-bottom: 4px; }
+a { color: inherit; }
+pre, code, .terminal { font: ${font}; line-height: 1.45; white-space: pre-wrap; }
+code { background: color-mix(in srgb, var(--rule) 30%, transparent); padding: 1px 3px; }
+small { display: block; font-size: 12px; }
+small, summary, ::placeholder, .faint { color: var(--faint); }
+input, select, button { font: inherit; font-size: 13px; max-width: 130px; }
 .good { color: var(--observation); }
 .bad { color: var(--violation); }
-.omitted { color: var(--fault); }
-.overview, .run { padding: 12px 16px; }
-.run { display: grid; gap: 8px 16px; grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr) 320px; }
+.warn { color: var(--fault); }
+.strong, td.bad, td.warn { font-weight: bold; }
+.terminal > div { min-height: 6px; padding-left: var(--margin); text-indent: calc(-1 * var(--margin)); }
+.table { overflow: auto; }
+table { border-collapse: collapse; width: 100%; font-size: 13px; overflow-wrap: normal; }
+th, td { border-bottom: 1px solid var(--rule); padding: 1px 6px; font-weight: normal; text-align: left; }
+tr:first-child th { color: var(--faint); vertical-align: bottom; }
+.results tr > * + * { text-align: center; }
+.results tr > :first-child { padding-left: 0; white-space: nowrap; }
+td.bad { background: color-mix(in srgb, var(--violation) 12%, transparent); }
+td a { display: block; }
+section { padding: 12px 16px; }
+.plain { max-width: 860px; margin: auto; }
+.run { display: grid; gap: 8px 24px; grid-template-columns: minmax(0, 1fr); }
 * + .run { border-top: 1px solid var(--rule); }
-.run header, .run form { grid-column: 1 / -1; }
-.run form, .scroller, .event { display: none; }
-.run svg { max-width: 100%; height: auto; }
+form, .scroller, figcaption { display: none; }
+svg { max-width: 100%; height: auto; }
 @media screen {
-  .live { height: 100vh; min-height: 480px; }
-  .live header { max-height: 25vh; overflow: auto; }
-  .live form { display: flex; flex-wrap: wrap; gap: 6px 14px; align-items: center; }
+  .run header .table { max-height: 40vh; }
+  .live figure { display: flex; flex-direction: column; gap: 6px; height: 85vh; min-height: 440px; }
+  .live form { display: flex; flex-wrap: wrap; gap: 6px; }
   .live svg { display: none; }
-  .live .event { display: block; }
-  .live .scroller { display: block; overflow: auto; border: 1px solid var(--rule); }
+  .live .scroller { display: block; flex: 1 1 0; overflow: auto; border: 1px solid var(--rule); }
   .live canvas { position: sticky; top: 0; left: 0; display: block; cursor: pointer; }
-  .live aside { display: flex; flex-direction: column; min-height: 0; }
-  .live aside > * { flex: 0 1 auto; overflow: auto; }
-  .live aside .event { flex: 1 0 40%; }
+  .live figcaption { display: block; height: 104px; overflow: auto; font-size: 12px; }
+  .live figcaption details { margin: 0; }
 }
-@media screen and (max-width: 900px) {
-  .run { grid-template-columns: minmax(0, 1fr); }
-  .live aside { height: 20vh; flex-direction: row; gap: 16px; }
-  .live aside > * { flex: 1 0 40%; }
+@media screen and (min-width: 1100px) {
+  .run { grid-template: auto 1fr / minmax(0, 1fr) minmax(0, 1fr); row-gap: 0; }
+  .run figure { grid-area: 1 / 2 / 3; }
+  .live figure { position: sticky; top: 12px; height: calc(100vh - 24px); }
+}
+@media screen and (max-width: 500px) {
+  section { padding: 12px 10px; }
+  table { font-size: 12px; }
+  th, td { padding: 2px; }
+  .results tr:first-child th { writing-mode: vertical-rl; rotate: 180deg; text-align: left; vertical-align: middle; }
 }
 @media print { :root { color-scheme: light; } .run { display: block; } * + .run { break-before: page; } }
 `;

@@ -12,7 +12,6 @@ interface Controls {
   readonly level: HTMLSelectElement;
   readonly search: HTMLInputElement;
   readonly end: HTMLButtonElement;
-  readonly status: HTMLOutputElement;
 }
 
 class Viewer {
@@ -63,7 +62,6 @@ class Viewer {
     matchMedia('(prefers-color-scheme: dark)').onchange = () => this.#paint();
     new ResizeObserver(() => requestAnimationFrame(() => this.#buildNodeLayout())).observe(this.#scroller);
     this.#buildNodeLayout();
-    if (this.#section === document.body.firstElementChild) this.#scroller.focus();
   }
 
   #find<Found extends HTMLElement>(selector: string): Found {
@@ -121,8 +119,8 @@ class Viewer {
     const inOrder = direction === 1 ? matches : matches.toReversed();
     const next = inOrder.find((index) => (index - this.#selected) * direction > 0) ?? inOrder[0];
     if (next !== undefined) this.#reveal(next);
-    this.#controls.status.value =
-      next === undefined ? 'no match' : `match ${matches.indexOf(next) + 1} of ${matches.length}`;
+    this.#find('output').textContent =
+      next === undefined ? 'No match.' : `Match ${matches.indexOf(next) + 1} of ${matches.length}.`;
   }
 
   #reveal(index: number): void {
@@ -151,7 +149,7 @@ class Viewer {
       height: `${height}px`,
       minHeight: '100%',
     });
-    this.#controls.status.value = `${indices.length} of ${rows.length} rows`;
+    this.#find('output').textContent = `${indices.length} of ${rows.length} rows.`;
     this.#select(this.#selected);
   }
 
@@ -178,8 +176,8 @@ class Viewer {
     if (row === undefined) return;
     const sent = this.#timeline.rows[row.sentIn ?? -1];
     const origin = sent === undefined ? [] : [`sent in event ${sent.event} at ${formatTime(sent.atUs)}`];
-    this.#find('.event h2').textContent = `Event ${row.event} at ${formatTime(row.atUs)}`;
-    this.#find('.event pre').textContent = [...origin, ...row.text.split('\n')].join('\n\n');
+    this.#find('.event b').textContent = `Event ${row.event} at ${formatTime(row.atUs)}`;
+    this.#find('.event pre').textContent = [...origin, row.text].join('\n');
   }
 
   #paint(): void {

@@ -1,0 +1,88 @@
+/** The parts of a page that describe many runs: verdict and table, and the bounds and advice of each scenario. */
+import type { Batch } from '../../run/index.ts';
+import { formatCount, pluralize } from '../format.ts';
+import { protocolLabel, verdictLabel } from '../run-text.ts';
+import { exercisedSections, section } from '../sections.ts';
+import type { ResultTable } from '../table.ts';
+import { type Markup, markup } from './markup.ts';
+import { colors, terminalText } from './terminal-text.ts';
+
+export interface Overview {
+  /** One batch per scenario. */
+  readonly batches: readonly Batch[];
+  /** Only programs under `chaos` have a table. */
+  readonly tables?: ReadonlyMap<Batch, ResultTable>;
+  /** Problems that belong to no scenario, and failures without a picture. */
+  readonly notes: readonly string[];
+}
+
+/** The address of a failure file's picture, if the page has one. */
+type LinkTo = (file: string) => string | undefined;
+
+export function answerOf({ batches, tables, notes }: Overview, linkTo: LinkTo): Markup {
+  const only = batches.length === 1 ? batches[0] : undefined;
+  const table = only && tables?.get(only);
+  const unexpected = batches.filter(({ asExpected }) => !asExpected);
+  const expected = batches.filter(({ asExpected }) => asExpected);
+  const title = only
+    ? markup`${verdictOf(only)} ${only.scenario} <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
+    : [pluralize(expected.length, 'scenario'), ' as expected', unexpected.length > 0 && `, ${unexpected.length} not`];
+  const rows = [...unexpected, ...expected].map(
+    (batch) =>
+      markup`<tr><th>${batch.scenario}<td>${protocolLabel(batch)}<td>${formatCount(batch.runs.length)}<td>${verdictOf(batch)}`,
+  );
+  return markup`<header>
+<h1>${title}</h1>
+${notes.map((note) => markup`<p class="warn">${note}</p>`)}
+${only && problemsOf(only, table)}
+${table && tableOf(table, linkTo)}
+${batches.length > 1 && markup`<div class="table"><table><tr><td><th>protocol<th>runs<th>verdict${rows}</table></div>`}
+</header>`;
+}
+
+export function boundsOf({ batches, tables }: Overview, linkTo: LinkTo): Markup {
+  const parts = batches.map((batch) => {
+    const table = tables?.get(batch);
+    const bounds = table ? factsOf(table, batch) : terminalText(exercisedSections(batch.runs, colors, false));
+    if (batches.length === 1) return bounds;
+    return markup`<details${(table !== undefined || !batch.asExpected) && ' open'}><summary>${batch.scenario}</summary>
+${problemsOf(batch, table)}${table && tableOf(table, linkTo)}${bounds}</details>`;
+  });
+  return markup`${parts}`;
+}
+
+function verdictOf(batch: Batch): Markup {
+  return markup`<span class="${batch.asExpected ? 'good' : 'bad'}">${batch.asExpected ? '✓' : '✗'}&nbsp;${verdictLabel(batch)}</span>`;
+}
+
+/** A table says more than "expected held". */
+function problemsOf({ problems }: Batch, table: ResultTable | undefined): Markup[] {
+  return problems
+    .filter(({ kind }) => table === undefined || kind !== 'verdict')
+    .map(({ description }) => markup`<p class="bad">${description}</p>`);
+}
+
+function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup {
+  const body = rows.map(({ name, runs, faults, cells }) => {
+    const findings = cells.map(({ text, mark, file }) => {
+      const link = file && linkTo(file);
+      return markup`<td class="${mark}">${link ? markup`<a href="${link}">${text}</a>` : text}`;
+    });
+    return markup`<tr><th>${name}<td class="faint">${runs}<td class="faint">${faults}${findings}`;
+  });
+  const titles = ['runs', 'faults', ...columns].map((column) => markup`<th>${column}`);
+  return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
+}
+
+function factsOf({ columns, rows, facts, advice }: ResultTable, { runs }: Batch): Markup {
+  const files = rows.flatMap(({ name, cells }) =>
+    cells.flatMap(({ file }, column) => (file === undefined ? [] : `${name}, ${columns[column]}: ${file}`)),
+  );
+  const items = advice.map(({ text, command }) => {
+    const parts = text.split('`').map((part, nth) => (nth % 2 === 0 ? part : markup`<code>${part}</code>`));
+    return markup`<li>${parts} ${command && markup`<code>${command}</code>`}`;
+  });
+  return markup`${terminalText(facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)))}
+<ul>${items}</ul>
+${terminalText([...section('warning', [...new Set(runs.flatMap(({ warnings }) => warnings))], colors.warn), ...section('files', files, colors.strong)])}`;
+}
