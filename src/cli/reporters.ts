@@ -150,9 +150,8 @@ function explorationPage(
       .filter(isMissed)
       .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
   ];
-  // Failures that only repeat an earlier one are drawn last.
-  const runs = [...failures]
-    .sort((a, b) => Number(b.isShown) - Number(a.isShown))
+  const runs = failures
+    .filter(({ isShown }) => isShown)
     .flatMap(({ file: saved }) => {
       const [file, { failure }] = [pathInFolder(out, saved.name), saved.recorded];
       const prepared = prepareFailure({ file, failure, text: failureText(failure) });

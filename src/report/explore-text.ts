@@ -136,6 +136,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
     ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
     ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
   ];
+  const runsWithoutTable = batches.flatMap(({ batch, testCase }) => (testCase.faultClasses === null ? batch.runs : []));
   const linesOfRun = ({ testCase, seed, why, output = [], spent }: RunWithoutResult) => [
     `${testCases[testCase]?.name} seed ${seed}: ${why}`,
     ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
@@ -148,7 +149,7 @@ function summaryLines(exploration: ExplorationSummary, colors: Colors): string[]
       runs.map(({ result }) => result),
       colors,
     ),
-    ...section('slow', slownessLines(runs.map(({ result }) => result)), colors.warn),
+    ...section('slow', slownessLines(runsWithoutTable), colors.warn),
     ...section('latency', latencyLines(exploration), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
     ...section('never', never, colors.warn),

@@ -9,6 +9,7 @@ import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, columnWidths, formatCount, pluralize } from './format.ts';
 import { checkedText, crashLines, section } from './sections.ts';
+import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {
   readonly title: string;
@@ -119,6 +120,7 @@ function adviceOf(survival: Survival): Advice[] {
     ...survival.classesWithoutEffect.map((name) => `${name} (no such fault happened)`),
     ...(isPowerLossHarmless(runs) ? ['recovery from lost writes (no power loss hit unsynced data)'] : []),
   ];
+  const slowness = slownessLines(runs);
   const advice = [
     leftOut(seedsWithoutResult, 'without a result'),
     rows.length > 1 &&
@@ -129,6 +131,7 @@ function adviceOf(survival: Survival): Advice[] {
     runs.some(({ crashes }) => crashes.length > 0) && {
       text: 'A crash is no failure while `restart` starts the program again. Check that these errors are by design.',
     },
+    slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     leftOut(vacuousSeeds, 'with too little to check'),
     untested.length > 0 && { text: `Not tested: ${untested.join('; ')}.` },
     rows.some(({ faults, runs, hasFailed }) => faults !== noFaults && !hasFailed && runs < minConvincingRuns) &&

@@ -25,7 +25,7 @@ export function answerOf({ batches, tables, notes }: Overview, linkTo: LinkTo): 
   const unexpected = batches.filter(({ asExpected }) => !asExpected);
   const expected = batches.filter(({ asExpected }) => asExpected);
   const title = only
-    ? markup`${verdictOf(only)} ${only.scenario} <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
+    ? markup`${verdictOf(only)}  ${only.scenario}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
     : [pluralize(expected.length, 'scenario'), ' as expected', unexpected.length > 0 && `, ${unexpected.length} not`];
   const rows = [...unexpected, ...expected].map(
     (batch) =>

@@ -67,7 +67,7 @@ function sectionOf(run: PicturedRun, nth: number, above?: Markup, below?: Markup
   return markup`<section class="run" id="run-${nth}" data-main="${mainRows(timeline).join()}" data-timeline="${gzipSync(JSON.stringify(timeline)).toString('base64')}">
 <div>${above}${storyOf(run)}</div>
 ${pictureOf(run)}
-<div>${below}</div>
+${below && markup`<div class="bounds">${below}</div>`}
 </section>`;
 }
 

@@ -26,6 +26,7 @@ body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 s
 h1 { font-size: 20px; margin: 0 0 4px; }
 h1 .faint, h2 .faint { font-size: 14px; font-weight: normal; }
 h2 { font-size: 16px; margin: 0; }
+h1, h2, article small { white-space: pre-wrap; }
 p, pre, figure { margin: 0; }
 header, .terminal, ul, details { margin: 6px 0 12px; }
 header { margin-top: 0; }
@@ -33,7 +34,7 @@ ul { padding-left: 18px; }
 li { margin-bottom: 4px; }
 a { color: inherit; }
 pre, code, .terminal { font: ${font}; line-height: 1.45; white-space: pre-wrap; }
-code { background: color-mix(in srgb, var(--rule) 30%, transparent); padding: 1px 3px; }
+code { display: inline-block; background: color-mix(in srgb, var(--rule) 30%, transparent); padding: 1px 3px; }
 small { display: block; font-size: 12px; }
 small, summary, ::placeholder, .faint { color: var(--faint); }
 input, select, button { font: inherit; font-size: 13px; max-width: 130px; }
@@ -53,6 +54,7 @@ td a { display: block; }
 section { padding: 12px 16px; }
 .plain { max-width: 860px; margin: auto; }
 .run { display: grid; gap: 8px 24px; grid-template-columns: minmax(0, 1fr); }
+.run .bounds { border-top: 1px solid var(--rule); }
 * + .run { border-top: 1px solid var(--rule); }
 form, .scroller, figcaption { display: none; }
 svg { max-width: 100%; height: auto; }
