@@ -13,11 +13,12 @@ const folder = mkdtempSync(join(tmpdir(), 'tutti-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const failing = [resolve('scenarios/chat-server.yaml'), '--mutant', 'ack-before-sync'];
 let failureFile = '';
+let replayed = '';
 
 beforeAll(async () => {
   await tutti(folder, ['explore', ...failing, '--seeds', '1', '--workers', '0', '--reporter', 'html']);
   failureFile = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
-  await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg']);
+  replayed = (await tutti(folder, ['replay', failureFile, '--html', 'run.html', '--svg', 'run.svg'])).out;
 }, 120_000);
 
 it('the picture of the README is what --svg writes', async () => {
@@ -62,8 +63,8 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
   }, 120_000);
 
   /** The test fails if the page logs anything, throws, or loads another file. */
-  async function open(file: string, width = 1280) {
-    const page = await browser.newPage({ viewport: { width, height: 700 } });
+  async function open(file: string, width = 1366) {
+    const page = await browser.newPage({ viewport: { width, height: 768 } });
     const url = pathToFileURL(join(folder, file)).href;
     const problems: string[] = [];
     page.on('console', (message) => problems.push(message.text()));
@@ -76,12 +77,26 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     return { page, drawn: () => page.evaluate<string>('texts.join("|")') };
   }
 
-  it.each([1280, 700])('the violation and the names of nodes are in view at %i pixels', async (width) => {
-    const { page, drawn } = await open('run.html', width);
+  it('the violation and the names of nodes are in view', async () => {
+    const { page, drawn } = await open('run.html');
     expect(await drawn()).toMatch(/✗ lost: c1-13 .*\|chat1\|c1$/);
     await page.selectOption('[name=level]', 'all');
     expect(await drawn()).toMatch(/timer heartbeat fires.*✗ lost: c1-13 .*\|chat1\|c1$/);
-    expect(await page.textContent('aside')).toMatch(/chat1 loses power .*without this: held/);
+  });
+
+  it('the story has the words of the terminal, and is in view', async () => {
+    const { page } = await open('failures/report.html');
+    const story = await page.locator('article').first().locator('h2, .terminal > div').allTextContents();
+    const timeline = story.filter((line) => /^. +\d+\.\d{3}s /.test(line));
+    expect(timeline.length).toBeGreaterThan(3);
+    for (const line of [story[0], ...timeline]) expect(replayed).toContain(line);
+    const { y, height } = (await page.locator('article').first().boundingBox())!;
+    expect(y + height).toBeLessThan(768);
+  });
+
+  it('fits the width of a phone', async () => {
+    const { page } = await open('failures/report.html', 390);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
   });
 
   it('follows a message', async () => {
@@ -94,6 +109,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('searches and steps by keyboard, and describes the event under the mouse', async () => {
     const { page } = await open('run.html');
+    await page.focus('.scroller');
     await page.keyboard.type('/loses power\n');
     expect(await page.textContent('.event')).toContain('not synced');
     for (const key of ['Escape', 'ArrowDown']) await page.keyboard.press(key);
@@ -104,7 +120,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('an exploration lists verdicts and faults, and prints each failure as a picture', async () => {
     const { page } = await open('failures/report.html');
-    expect(await page.textContent('table')).toMatch(/chat-server.*violated.*power-loss \d/s);
+    expect(await page.textContent('body')).toMatch(/violated +chat-server.*power-loss \d/s);
     await page.emulateMedia({ media: 'print' });
     expect([await page.isVisible('svg'), await page.isVisible('canvas')]).toEqual([true, false]);
   });
@@ -118,7 +134,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     writeFileSync(join(folder, 'hostile.ts'), protocol);
     await tutti(folder, ['run', './hostile.ts', '--seed', hostile, '--html', 'hostile.html', '--svg', 'hostile.svg']);
     const { page } = await open('hostile.html');
-    expect(await page.textContent('h1')).toContain(hostile);
+    expect(await page.textContent('h2')).toContain(hostile);
     expect(await page.locator('img').count()).toBe(0);
     const svg = (await open('hostile.svg')).page;
     expect(await svg.evaluate('document.querySelectorAll("img, parsererror").length')).toBe(0);

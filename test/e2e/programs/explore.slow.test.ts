@@ -21,7 +21,7 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
     for (const text of [out, read('summary.md')]) expect(text).toContain(file);
   }
   expect(out).toMatch(/\n {2}disconnects +\d+( +·)+\n/);
-  expect(read('failures/report.html')).toMatch(/<td>crashes<td>\d+.*<a class="bad" href="#run-0">/);
+  expect(read('failures/report.html')).toMatch(/<th>crashes<td.*<a href="#run-0">/);
 
   const [chaos, guarantees] = out.trimEnd().split('\n').slice(-2);
   expect(chaos).toBe('chaos: [disconnects]');

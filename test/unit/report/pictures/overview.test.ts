@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { answerOf, boundsOf } from '../../../../src/report/pictures/overview.ts';
+import type { ResultTable } from '../../../../src/report/table.ts';
+import { evaluateBatch } from '../../../../src/run/index.ts';
+import { resultWith, scenarioWith } from '../../../support/results.ts';
+
+const hostile = '<img src=x>\ufdd0"><img ';
+const batchOf = (scenario: string) =>
+  evaluateBatch(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
+const cells = ['drawn.json', 'other.json'].map((file) => ({ text: '1', mark: 'bad' as const, file }));
+const table: ResultTable = {
+  title: hostile,
+  columns: ['lost', 'stuck'],
+  rows: [{ name: 'crashes', runs: '2', faults: '5', cells }],
+  facts: [{ label: 'crashed', lines: [hostile] }],
+  advice: [{ text: `Claim \`${hostile}\`:`, command: hostile }],
+};
+const linkTo = (file: string) => (file === 'drawn.json' ? '#run-0' : undefined);
+
+it('a table links the cells that have a picture, and the bounds name the files of all', () => {
+  const batch = batchOf('chat');
+  const overview = { batches: [batch], tables: new Map([[batch, table]]), notes: [] };
+  expect(answerOf(overview, linkTo).text.match(/<a /g)).toHaveLength(1);
+  expect(boundsOf(overview, linkTo).text).toMatch(/drawn\.json.*other\.json/);
+});
+
+it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {
+  const batches = [batchOf(hostile), batchOf('feed')];
+  const overview = { batches, tables: new Map([[batches[0]!, table]]), notes: [hostile] };
+  const html = answerOf(overview, linkTo).text + boundsOf(overview, linkTo).text;
+  expect(html).toMatch(/2 scenarios as expected.*<th>crashes.*feed.*exercised/s);
+  expect(html).not.toContain('<img');
+});
