@@ -187,10 +187,14 @@ const guaranteesWithout = new Map<string, Partial<Guarantees>>([
 
 /** The changes to the guarantees with which all these failed runs hold. Undefined if none are known. */
 export function weakerGuarantees(
-  failed: readonly Pick<RunResult, 'guarantees' | 'violations' | 'failedChecks'>[],
+  failed: readonly Pick<RunResult, 'guarantees' | 'violations' | 'failedChecks' | 'counts'>[],
 ): Partial<Guarantees> | undefined {
   const checks = new Set(failed.flatMap((run) => [...run.failedChecks, ...run.violations.map(({ check }) => check)]));
-  const isExplained = failed.every(({ violations }) => violations.length > 0);
+  // A run that is stuck, or ends while messages are under way, may hide a loss.
+  const isExplained = failed.every(
+    ({ violations, counts }) =>
+      violations.length > 0 && !counts.excused.some(({ reason }) => reason === 'unfinished' || reason === 'stuck'),
+  );
   if (checks.size === 0 || !isExplained || [...checks].some((check) => !guaranteesWithout.has(check))) return undefined;
   // At-least-once would also forbid the losses that at-most-once has excused.
   if (checks.has('delivered-twice') && failed[0]!.guarantees.delivery === 'at-most-once') return undefined;

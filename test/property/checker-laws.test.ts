@@ -65,9 +65,9 @@ it('a history holds under the weaker guarantees that the advice names', () => {
   const law = fc.property(fc.constantFrom(...combinations), choiceBytes, (guarantees, bytes) => {
     const choices = new Choices(bytes);
     const events = withAnomalies(new System(guarantees, choices).run(), choices, 1 + choices.below(4));
-    const { findings, failedChecks } = verdictOf(events, guarantees);
+    const { findings, ...verdict } = verdictOf(events, guarantees);
     const violations = findings.map((finding) => ({ ...finding, event: 0, atUs: 0 }));
-    const weaker = weakerGuarantees([{ guarantees, violations, failedChecks }]);
+    const weaker = weakerGuarantees([{ ...verdict, guarantees, violations }]);
     if (weaker === undefined) return;
     for (const value of Object.values(weaker)) advised.add(String(value));
     expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);

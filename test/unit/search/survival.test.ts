@@ -131,12 +131,15 @@ describe('the table', () => {
     expect(advice.at(-1)).toMatch(/^.*tutti run chat.yaml --seed 9\n/);
   });
 
+  const unfinished = { ...resultWith().counts, excused: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
+
   it.each<[string, RunResult[], string | undefined]>([
     ['two senders', [withChecks('2', 'out-of-order', 'total-order')], 'order: per-sender'],
     ['one sender', [withChecks('2', 'out-of-order', 'sender-order')], 'order: none'],
     ['a hidden check', [withChecks('2', 'out-of-order', 'real-time', 'sender-order')], 'order: none'],
     ['duplicates', [withChecks('2', 'duplicated', 'delivered-twice')], 'delivery: at-least-once'],
     ['a loss in another run', [withChecks('2', 'duplicated', 'delivered-twice'), runOf('6', unsynced)], undefined],
+    ['an undecided loss', [{ ...withChecks('2', 'duplicated', 'delivered-twice'), counts: unfinished }], undefined],
     ['a stuck run', [withChecks('2', 'duplicated', 'delivered-twice'), resultWith({ verdict: 'stuck' })], undefined],
   ])('advises only a guarantee that no run breaks: %s', (_, runs, claim) => {
     expect(/claim `(.*?)`/.exec(textOf(runs))?.[1]).toBe(claim);

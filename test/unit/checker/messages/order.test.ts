@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { checkScript } from '../../../support/history-script.ts';
 import { accepts, checksOfKinds, describeHistories, rejects } from '../../../support/history-suite.ts';
 
 describeHistories('order', checksOfKinds('out-of-order'), [
@@ -56,3 +58,11 @@ describeHistories('order', checksOfKinds('out-of-order'), [
     'c1 broadcasts a; c2 broadcasts b; c1 learns a accepted; s1 applies b a at 1; c1 c2 c3 deliver b a at 1',
   ),
 ]);
+
+it('names a failed check that the finding hides', () => {
+  const history =
+    'c1 broadcasts a b; c2 broadcasts x; c1 delivers a x b at 1; c2 delivers x a b at 1; c3 delivers b a at 1';
+  const { violations, failedChecks } = checkScript(history, { observes: [] }).findings(false);
+  expect(violations[0]?.check).toBe('total-order');
+  expect(failedChecks).toContain('sender-order');
+});
