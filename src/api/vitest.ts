@@ -8,16 +8,7 @@ import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { Deadline } from '../failures/deadline.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import {
-  colorsAt,
-  counterexampleText,
-  explorationText,
-  foundTexts,
-  passText,
-  resultTable,
-  runText,
-  tableText,
-} from '../report/index.ts';
+import { colorsAt, counterexampleText, explorationText, foundTexts, passText, runText } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
@@ -169,12 +160,9 @@ function reportText({ summary: { results } }: Exploration, folder: string | fals
     return name;
   };
   const summary = summarize(results, save);
-  const colors = colorsAt(0);
-  const out = folder || '.';
-  const tables = summary.survival.map((survival) => tableText(resultTable(survival, out, unwritten), colors));
-  const options = { colors, out, unwritten };
+  const options = { colors: colorsAt(0), out: folder || '.', unwritten };
   const text = [...foundTexts(summary, options), explorationText(summary, options)].join('\n');
-  return [text, ...tables, ...notes].join('\n\n');
+  return [text, ...notes].join('\n\n');
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {

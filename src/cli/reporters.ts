@@ -7,7 +7,6 @@ import { failureText, prepareFailure } from '../failures/file.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
 import {
   annotations,
-  batchesSummary,
   commandLine,
   type ErrorJson,
   explorationReport,
@@ -20,7 +19,6 @@ import {
   reportChunks,
   resultTable,
   runLine,
-  tableText,
 } from '../report/index.ts';
 import { appendText } from '../scenario/files/write.ts';
 import { formatError } from '../scenario/index.ts';
@@ -92,19 +90,10 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
       const options = { colors, out: output.path, unwritten: output.failedFiles };
       if (request.showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
       terminal.print(explorationText(exploration, options));
-      terminal.print(
-        batchesSummary(
-          batches.map(({ batch }) => batch),
-          results.timing.wallMs,
-          colors,
-        ),
-      );
     }
     if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
     if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
     for (const line of annotationLines) terminal.print(line);
-    for (const survival of exploration.survival)
-      terminal.print(`\n${tableText(resultTable(survival, output.path), colors)}`);
     for (const error of results.errors) terminal.log(formatError(error));
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }

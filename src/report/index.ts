@@ -20,6 +20,6 @@ export {
   runText,
 } from './run-text.ts';
 export { changesSinceRecordingSection, checkedText } from './sections.ts';
-export { resultTable, tableText } from './table.ts';
+export { resultTable } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
 export { failureTitle, timelineLines, violationLines } from './violation.ts';

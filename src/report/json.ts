@@ -193,7 +193,7 @@ export function failureJson(
 }
 
 /** Includes the time for mutation checks and shrinking. */
-export function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
+function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
   const { timing, runs } = results;
   const events = runs.reduce((total, { result }) => total + result.events, 0);
   const perS = (count: number) => (timing.wallMs === 0 ? 0 : Math.round((count * 10_000) / timing.wallMs) / 10);

@@ -105,13 +105,13 @@ export function section(label: string, lines: readonly string[], color: (text: s
   );
 }
 
-/** A list, wrapped at the maximum width. */
-export function wrapItems(items: readonly string[], separator = ','): string[] {
+/** A list, wrapped between its items. */
+export function wrapItems(items: readonly string[], separator = ',', columns = maxColumns): string[] {
   const lines: string[] = [];
   items.forEach((item, index) => {
     const text = index === items.length - 1 ? item : `${item}${separator}`;
     const last = lines.at(-1);
-    if (last === undefined || last.length + 1 + text.length > maxColumns) lines.push(text);
+    if (last === undefined || last.length + 1 + text.length > columns) lines.push(text);
     else lines[lines.length - 1] = `${last} ${text}`;
   });
   return lines;

@@ -167,27 +167,30 @@ function adviceForCi({ testCase, runs, rows, passingSettings }: Survival): Advic
   };
 }
 
-/** Without the title and a final line end. A row has the file of its first failing cell. */
-export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
-  const figure = (text: string) => ({ text, mark: 'faint' }) as const;
+/**
+ * Without the title and a final line end. A row has one line for each file. `shownFiles` were printed before, and get
+ * no line of their own.
+ */
+export function tableText(
+  { columns, rows, facts, advice }: ResultTable,
+  colors: Colors,
+  shownFiles: readonly string[] = [],
+): string {
+  const figure = (text: string) => ({ text, mark: 'faint', file: undefined }) as const;
   const grid = [
-    { name: '', cells: ['runs', 'faults', ...columns].map(figure), file: '' },
-    ...rows.map(({ name, runs, faults, cells }) => ({
-      name,
-      cells: [figure(runs), figure(faults), ...cells],
-      file: cells.find(({ file }) => file !== undefined)?.file ?? '',
-    })),
+    { name: '', cells: ['runs', 'faults', ...columns].map(figure) },
+    ...rows.map(({ name, runs, faults, cells }) => ({ name, cells: [figure(runs), figure(faults), ...cells] })),
   ];
-  const [nameWidth = 0, ...widths] = columnWidths(
-    grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]),
-  );
-  const lines = grid.map(({ name, cells, file }) => {
-    const texts = cells.map(({ text, mark }, column) => colors[mark](text.padStart(widths[column]!)));
-    return `  ${[name.padEnd(nameWidth), ...texts, file].join('   ')}`.trimEnd();
+  const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
+  const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
+  const lines = grid.map(({ name, cells }) => {
+    const texts = cells.map(({ text, mark }, column) => colors[mark](text.padStart(widths[column + 1]!)));
+    const files = cells.flatMap(({ file }) => file ?? []);
+    const paths = files.filter((file) => !shownFiles.includes(file)).join(`\n${indent}`) || (files[0] ?? '');
+    return `  ${[name.padEnd(widths[0]!), ...texts, paths].join('   ')}`.trimEnd();
   });
   return [
     ...lines,
-    '',
     ...facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)),
     ...(advice.length === 0 ? [] : ['']),
     ...advice.map(({ text, command }) => (command === undefined ? text : `${text} ${command}`)),

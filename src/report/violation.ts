@@ -79,12 +79,18 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
   ];
 }
 
-/** The few elements that a shrunk failure needs, wrapped: `lost needs: c1 sends c1-7; db crashes`. */
+/** Elements are long, so that the usual width would fit only one. */
+const neededColumns = 110;
+
+const maxNeeded = 8;
+
+/** The few elements that a shrunk failure needs, wrapped: `lost needs: c1 sends c1-7; db crashes`. Many are counted. */
 export function neededLines(title: string, { elements, isMinimal }: Counterexample): string[] {
-  if (elements.length === 0) return [`${title} needs no fault and no operation`];
-  const items = elements.slice(0, maxNames).map(({ description }) => description);
-  if (elements.length > maxNames) items.push(`and ${formatCount(elements.length - maxNames)} more`);
-  return wrapItems([`${title} needs${isMinimal ? '' : ' at most'}: ${items[0]}`, ...items.slice(1)], ';');
+  const needs = `${title} needs${isMinimal ? '' : ' at most'}`;
+  const [first, ...others] = elements.map(({ description }) => description);
+  if (first === undefined) return [`${title} needs no fault and no operation`];
+  if (elements.length > maxNeeded) return [`${needs} ${pluralize(elements.length, 'element')}`];
+  return wrapItems([`${needs}: ${first}`, ...others], ';', neededColumns);
 }
 
 /** `3 replicas, 2 gateways and 5 clients`. */

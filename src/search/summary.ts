@@ -5,7 +5,7 @@
 
 import { getOrCreate } from '../contract/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { type Batch, evaluateBatch, type FailureReport, type RunResult } from '../run/index.ts';
+import { type Batch, evaluateBatch, type FailureReport } from '../run/index.ts';
 import { groupOf, shownFailures, unexpectedResults } from './failure-groups.ts';
 import {
   type Cell,
@@ -15,7 +15,7 @@ import {
   type RunRecord,
   type TestCase,
 } from './results.ts';
-import { resultsByFinding, rowOf, type Survival, survivalOf } from './survival.ts';
+import { resultsByFinding, type Survival, survivalOf } from './survival.ts';
 
 /** An unexpected failure that has a file. */
 export interface FoundFailure {
@@ -44,14 +44,6 @@ export interface ExplorationSummary {
   readonly coverage: Coverage;
   /** One for each batch of programs under `chaos`, unless it was aborted. */
   readonly survival: readonly Survival[];
-  /** The run with the slowest delivery in each row of a survival table, or in each other scenario. Slowest first. */
-  readonly slowestRuns: readonly SlowestRun[];
-}
-
-interface SlowestRun {
-  readonly testCase: TestCase;
-  readonly row: string | undefined;
-  readonly result: RunResult;
 }
 
 /** Returns the name of the file, which differs from the preferred name if another failure has that. */
@@ -82,7 +74,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       ? []
       : survivalOf(testCase, batch.runs, fileOf, seedsWithoutResult(testCase));
   });
-  return { results, batches, failures, coverage: coverageOf(results), survival, slowestRuns: slowestRunsOf(results) };
+  return { results, batches, failures, coverage: coverageOf(results), survival };
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
@@ -94,18 +86,6 @@ function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: b
     selfChecks: records.flatMap((ran) => (ran.selfCheck ? { ...ran.selfCheck, seed: labelOfRecord(ran) } : [])),
     byFinding: resultsByFinding,
   });
-}
-
-function slowestRunsOf({ testCases, runs }: ExplorationResults): readonly SlowestRun[] {
-  const byRow = new Map<string, SlowestRun>();
-  for (const { testCase: index, result } of runs) {
-    const testCase = testCases[index];
-    if (testCase === undefined || testCase.isRegression) continue;
-    const row = testCase.faultClasses === null ? undefined : rowOf(result, testCase);
-    const key = `${index} ${row}`;
-    if (result.latencyUs.max > (byRow.get(key)?.result.latencyUs.max ?? 0)) byRow.set(key, { testCase, row, result });
-  }
-  return [...byRow.values()].sort((one, other) => other.result.latencyUs.max - one.result.latencyUs.max);
 }
 
 /** A scenario has not passed while one of its seeds has no result. */

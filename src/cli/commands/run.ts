@@ -306,7 +306,8 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
   return (batch: Batch, one: ScenarioRuns, failures: readonly FoundFailure[]) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
-    const shrink = writtenFiles(failures, output).map((file) => commandLine({ command: 'shrink', file }));
+    const shown = failures.filter(({ isShown }) => isShown);
+    const shrink = writtenFiles(shown, output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
       ...section('shrink', shrink, colors.strong),

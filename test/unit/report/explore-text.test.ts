@@ -5,6 +5,7 @@ import {
   ExplorationProgress,
   explorationReport,
   explorationText,
+  foundTexts,
   jobSummary,
   junitText,
   RunProgress,
@@ -13,7 +14,7 @@ import {
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
-import { resultWith } from '../../support/results.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
@@ -37,34 +38,11 @@ const fine = summarize(
 const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong', remedy: null }];
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
-  return explorationText(exploration, { colors: colorsAt(0), out: 'failures', unwritten: new Set(unwritten) });
+  const options = { colors: colorsAt(0), out: 'failures', unwritten: new Set(unwritten) };
+  return [...foundTexts(exploration, options), explorationText(exploration, options)].join('\n');
 }
 
 describe('an exploration as text', () => {
-  it('says that seeds were skipped, only if the search has skipped them', () => {
-    const testCase = testCaseWith({ faultClasses: ['crashes'] });
-    const textOf = (given: Partial<ExplorationResults>) =>
-      text(summarize(explorationWith({ testCases: [testCase], runs: [ranAt(7), ranAt(9)], ...given })));
-    expect(textOf({})).toContain(
-      '2 of the seeds 8 to 10: each seed has its own fault classes, and excluded or red ones are skipped',
-    );
-    expect(textOf({ runs: [ranAt(7), ranAt(8)] })).not.toContain('skipped');
-    expect(textOf({ testCases: [testCaseWith()] })).not.toContain('skipped');
-    expect(textOf({ testCases: [testCase, testCase] })).not.toContain('skipped');
-    expect(textOf({ shard: { index: 1, of: 2 } })).not.toContain('skipped');
-    expect(textOf({ ended: 'interrupted' })).not.toContain('skipped');
-  });
-
-  it('names the slowest delivery of each fault class, also if all runs hold', () => {
-    const ran = (seedIndex: number, fault: string, max: number) =>
-      ranAt(seedIndex, { faults: new Map([[fault, 1]]), latencyUs: { p50: 1, p99: 1, max } });
-    const testCases = [testCaseWith({ faultClasses: ['disconnects', 'power-loss'] })];
-    const runs = [ran(2, 'disconnect', 3_000_000), ran(5, 'power-loss', 62_500_000)];
-    expect(text(summarize(explorationWith({ testCases, runs })))).toContain(
-      '  latency     up to 62.5s (power-loss, seed 6), 3s (disconnects, seed 3)',
-    );
-  });
-
   it('lists the errors with which programs crashed by themselves, the most common first', () => {
     const refused = (port: number) => ({ program: 'api', reason: `port ${port} is closed` });
     const runs = [
@@ -76,35 +54,42 @@ describe('an exploration as text', () => {
     );
   });
 
-  it('counts the messages of a failure that is not fully shrunk', () => {
-    const recorded = recordedAt(failing, ['crash-leader #1']);
-    const sends = [1, 2, 3, 4].map((nth) => ({
-      kind: 'operation' as const,
-      description: `c1 is asked to broadcast c1-${nth} in general (1s)`,
-      isMessage: true as const,
-    }));
-    const counterexample = {
-      elements: [{ kind: 'fault' as const, description: 'r1 crashes' }, ...sends],
-      sizeBeforeShrinking: 9,
-      runs: 4,
-      isMinimal: false,
-    };
-    const failure = { ...recorded.failure, counterexample };
+  it('only counts the many elements of a failure that is not fully shrunk, and the command that goes on', () => {
+    const recorded = recordedAt(
+      failing,
+      Array.from({ length: 40 }, (_, nth) => `crash-leader #${nth + 1}`),
+    );
+    const failure = { ...recorded.failure, counterexample: { ...recorded.failure.counterexample!, isMinimal: false } };
     expect(text(summarize(explorationWith({ runs: [failing], recorded: [{ ...recorded, failure }] })))).toMatch(
-      /to 5, which may not all be needed\n +r1 crashes\n +4 messages\n {2}repeat/,
+      /needs at most 40 elements\n.* npx tutti shrink failures\//,
     );
   });
 
-  it('says that parallel runs add up to more than the real time', () => {
-    const textOf = (wallMs: number) =>
-      text(summarize(explorationWith({ runs: [ranAt(0, { wallMs }), ranAt(1, { wallMs })] })));
-    expect(textOf(1_500)).toContain('in 2s (the runs add up to 3s)');
-    expect(textOf(1_000)).not.toContain('add up');
+  it('ends with the table and its advice, and names each file', () => {
+    const testCases = [testCaseWith({ faultClasses: ['disconnects', 'crashes'] })];
+    const recorded = (['disconnects', 'crashes'] as const).flatMap((row, at) =>
+      (['lost', 'duplicated'] as const).map((kind) => {
+        const violations = [{ ...violationOf(`${kind}/x`), kind }];
+        const faults = new Map([[at === 0 ? 'disconnect' : 'crash', 1]]);
+        const ran = ranAt((kind === 'lost' ? 2 : 19) + 2 * at, { violations, faults });
+        return { ...recordedAt(ran), ran, kind, cell: { row, column: kind } };
+      }),
+    );
+    const summary = summarize(explorationWith({ testCases, runs: recorded.map(({ ran }) => ran), recorded }));
+    const told = text(summary);
+    expect(told.match(/^ {2}✗ \w+/gm)).toEqual(['  ✗ lost', '  ✗ duplicated']);
+    for (const { file } of summary.failures) expect(told).toContain(file.name);
+    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*\n {2}tried .*$/);
   });
 
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
     expect(text(strange)).toBe(
       `
+  ✗ exactly-once/twice  c7 delivered general#41 twice   leader-crash, seed 2
+  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-2-0c9a1f.json
+
+  shrunk      exactly-once/twice in leader-crash needs: crash-leader #1 happens
+
 ✗  violated    leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
@@ -112,20 +97,15 @@ describe('an exploration as text', () => {
    checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message
   no result for seed 2
 
-leader-crash  exactly-once/twice  fails with 1 seed (2)
-  shrunk      from 120 elements to 1, and each one is needed
-              crash-leader #1 happens (without this: held)
-  repeat      npx tutti replay failures/leader-crash-rooms-exactly-once-2-0c9a1f.json
-
-  explored    3 runs of 2 scenarios, with 4 seeds each
-              36s of virtual time, 243,702 events
-  speed       1.5 runs and 121,851 events per second, by 2 workers, in 2s
   faults      crash 9, drop 636
-  latency     up to 412ms (leader-crash, seed 1), 412ms (steady, seed 1)
   sometimes   leader-changed 3
   never       rooms: torn
   mutant      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
-  no result   steady seed 2: out of memory, with 64 MB of heap`.slice(1),
+  no result   steady seed 2: out of memory, with 64 MB of heap
+
+  ✗ leader-crash  rooms
+  ✗ steady  rooms
+0 scenarios as expected, 2 not, 3 runs, 2s`.slice(1),
     );
   });
 
@@ -141,12 +121,6 @@ leader-crash  exactly-once/twice  fails with 1 seed (2)
     expect(text(strange, ['leader-crash-rooms-exactly-once-2-0c9a1f.json'])).toContain(
       'repeat      npx tutti run scenarios/leader-crash.yaml --seed 2\n',
     );
-  });
-
-  it('names the shard, and says that a shard has no mutation check', () => {
-    const part = summarize(explorationWith({ shard: { index: 2, of: 4 } }));
-    expect(text(part)).toContain('explored    1 run of 1 scenario: shard 2 of 4');
-    expect(text(part)).toContain('mutant      runs with shard 1');
   });
 });
 

@@ -32,8 +32,7 @@ describe('tutti explore', () => {
   it('exits with 0 and writes no files if every result is as expected', async () => {
     const { code, folder, printed, logged } = await explored(small);
     expect(code).toBe(0);
-    expect(printed[0]).toContain('explored    3 runs of 1 scenario');
-    expect(printed[1]).toContain('1 scenario as expected, 3 runs');
+    expect(printed[0]).toMatch(/^✓ +held .* 3 seeds /);
     expect(logged).toEqual([]);
     expect(readdirSync(folder)).toEqual(['a.yaml']);
   });
@@ -102,7 +101,7 @@ describe('tutti explore', () => {
     expect(names.sort()).toEqual(['junit-2-of-3.xml', 'report-2-of-3.json', 'runs-2-of-3.ndjson']);
     const report: Report = reportSchema.parse(JSON.parse(readFileSync(join(folder, 'out/report-2-of-3.json'), 'utf8')));
     expect(report.runs.map(({ seed }) => seed)).toEqual(['2']);
-    expect(printed.join()).toContain('shard 2 of 3');
+    expect(printed.join()).toMatch(/shard +2 of 3/);
   });
 
   it('writes annotations and a summary when it runs in GitHub Actions', async () => {
@@ -134,14 +133,14 @@ describe('tutti explore', () => {
   it('says which shard the environment sets', async () => {
     const { logged, printed } = await explored(small, {}, { TUTTI_SHARD: '3/3' });
     expect(logged).toEqual(['running shard 3 of 3, as set by TUTTI_SHARD']);
-    expect(printed[0]).toContain('shard 3 of 3');
+    expect(printed[0]).toMatch(/shard +3 of 3/);
     expect((await explored(small, {}, { JOB_COMPLETION_INDEX: '0' })).logged[0]).toContain('TUTTI_SHARDS is not');
   });
 
   it.each([{}, { for: '1h' }])('passes, and says that nothing ran, if a shard has no seeds: %o', async (request) => {
     const { code, printed } = await explored(small, { seeds: '2', shard: '3/3', ...request });
     expect(code).toBe(0);
-    expect(printed[0]).toMatch(/^ {2}explored {4}0 runs of 0 scenarios: shard 3 of 3\n/);
+    expect(printed[0]).toMatch(/shard +3 of 3\s+0 scenarios/);
   });
 
   it.each<readonly [string, ExploreRequest, string]>([
@@ -164,7 +163,7 @@ describe('tutti merge', () => {
     const out = join(folder, 'merged');
     expect(await mergeReports(join(folder, 'out'), { out }, terminal, {})).toBe(2);
     expect(logged).toEqual([`${join(folder, 'out')}: shard 2 of 2 is missing`]);
-    expect(printed[0]).toContain('explored    2 runs of 1 scenario');
+    expect(printed[0]).toMatch(/held .* 2 seeds /);
     const json = fakeTerminal();
     expect(await mergeReports(join(folder, 'out'), { out, json: true }, json.terminal, {})).toBe(2);
     expect(reportSchema.parse(JSON.parse(json.printed[0] ?? '')).errors).toMatchObject([
