@@ -9,7 +9,7 @@ import {
   type RoomId,
 } from '../contract/index.ts';
 import { formatDuration, formatFraction } from '../scenario/index.ts';
-import type { ClockChange, EntryOf, Links, TraceEntry } from '../simulator/index.ts';
+import type { ClockChange, EntryOf, Links, LostData, SocketCall, TraceEntry } from '../simulator/index.ts';
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
@@ -31,6 +31,12 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node} receives ${describePacket(entry.detail)} from ${other} with bits flipped`;
     case 'lost':
       return describeLoss(entry, node, other);
+    case 'socket':
+      return `${node} ${describeSocketCall(entry, other)}`;
+    case 'data-loss':
+      return `${node} loses ${describeLostData(entry.detail)}`;
+    case 'disk-damage':
+      return `the disk of ${node} ${entry.name === 'lying-sync' ? 'reports a sync, and makes nothing durable' : 'writes to the wrong sector'}`;
     case 'timer':
     case 'disk':
       return `${node}: ${describeAtNode(entry, nameOf)}`;
@@ -94,6 +100,36 @@ export function describeAtNode(entry: TraceEntry, nameOf: NameOf): string {
     default:
       return describeEvent(entry, nameOf);
   }
+}
+
+function describeSocketCall({ name, detail }: SocketCall, peer: string): string {
+  switch (name) {
+    case 'connect':
+      return `connects to ${peer}`;
+    case 'write':
+      return `writes ${countBytes(detail.bytes.length)} to ${peer}`;
+    case 'read':
+      return `reads ${countBytes(detail.length)} from ${peer}`;
+    case 'close':
+      return `closes its connection to ${peer}`;
+    case 'eof':
+      return `sees that ${peer} has closed the connection`;
+    case 'error':
+      return `gets ${detail.errno} on its connection to ${peer}`;
+  }
+}
+
+/** `12 bytes of data/log (not synced)` */
+export function describeLostData({ file, isNameLost, ranges }: LostData): string {
+  if (isNameLost) return `the new file ${file} (its directory was not synced)`;
+  let count = 0;
+  for (const { before, after } of ranges)
+    count += before.reduce((sum, byte, at) => sum + Number(byte !== after[at]), 0);
+  return `${countBytes(count)} of ${file} (not synced)`;
+}
+
+export function countBytes(count: number): string {
+  return count === 1 ? '1 byte' : `${count} bytes`;
 }
 
 function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<'disk'>): string {

@@ -69,13 +69,16 @@ export class Simulator {
     const runner = new HandlerRunner(queue, log);
     const timers = new Timers(queue, log);
     const completions = new DiskCompletions(queue, log);
-    const { durableChangeListener, onDiskDamage: onDamage } = options;
+    const { durableChangeListener, onDiskDamage } = options;
     const nodes = buildNodes(options, {
       decisions,
       counters: log.counters,
       completions,
       durableChangeListener,
-      onDamage,
+      onDamage: (node, name, file) => {
+        if (name === 'lying-sync' || name === 'misdirected-write') log.trace({ what: 'disk-damage', name }, node);
+        onDiskDamage?.(node, name, file);
+      },
     });
     const roles = [undefined, ...layout.map((spec) => spec.role)];
     const network = new Network(queue, log, { roles, model: options.network, packets: decisions.packets });

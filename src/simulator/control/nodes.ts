@@ -1,7 +1,7 @@
 import type { NodeId, NodeSpec } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { EventLog } from '../engine/event-log.ts';
-import type { ProgramEnding, Slowdown } from '../engine/trace.ts';
+import type { ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
 import type { ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
@@ -93,6 +93,7 @@ export class NodeControl {
       nowUs: () => this.#services.queue.nowUs,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
+      traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       exit: (restartUs: number, hasFailed: boolean) =>
         this.#stopAfter(
           node,
@@ -156,7 +157,7 @@ export class NodeControl {
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
-      node.disk.losePower();
+      node.disk.losePower(this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
       this.#log.observer.lostPower(id);
     }
   }

@@ -7,10 +7,11 @@
 import type { Disk } from '../../contract/index.ts';
 import { hashAppend, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
-import type { OperationKind } from '../engine/trace.ts';
+import type { LostData, OperationKind } from '../engine/trace.ts';
 import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskContext, PowerLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
+import { watchLosses } from './lost-data.ts';
 import { DiskFaultInjector, type DiskFaults, DiskOperations, type DiskOwner, noFaults } from './operations.ts';
 import { ProcessDisk } from './process-disk.ts';
 import type { Device, Volume } from './volume.ts';
@@ -104,7 +105,7 @@ export class SimDisk {
   }
 
   /** The cache is gone: each unsynced change is kept or lost. */
-  losePower(): void {
+  losePower(onLoss?: (lost: LostData) => void): void {
     if (this.#created === undefined) return;
     const { operations, faultInjector } = this.#created;
     operations.crash();
@@ -113,7 +114,9 @@ export class SimDisk {
       isKept: (decision) => this.#context.decisions.decide(decision, 1, (word) => uniformBelow(word, 2)) === 1,
       count: (counter) => this.#context.counters.count(counter),
     };
+    const losses = onLoss && this.#volume && watchLosses(this.#volume, this.#model.sectorBytes);
     this.#volume?.losePower(loss);
+    for (const lost of losses?.() ?? []) onLoss?.(lost);
   }
 
   /** Removes all data, and all operations in flight. `context.durableChangeListener` is not notified. */
@@ -128,15 +131,6 @@ export class SimDisk {
   /** All durable files, by name. */
   durable(): ReadonlyMap<string, Uint8Array> {
     return this.#volume?.bytesForChecker() ?? new Map();
-  }
-
-  /** All files as a process would read them, by name. */
-  cached(): ReadonlyMap<string, { readonly bytes: Uint8Array; readonly hasDurableName: boolean }> {
-    const durable = this.#volume?.durable();
-    const files = [...(this.#volume?.cached() ?? [])];
-    return new Map(
-      files.map(([name, file]) => [name, { bytes: file.cachedBytes(), hasDurableName: durable?.get(name) === file }]),
-    );
   }
 
   /** The size of all files, synced or not. */

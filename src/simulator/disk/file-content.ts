@@ -204,6 +204,11 @@ export class FileContent {
     return [...this.#truncations.map(({ operationId }) => diskDecision(operationId, 'kept')), ...sectors];
   }
 
+  /** Cheap, because the copy shares the sectors. */
+  copyOfCache(): SparseBytes {
+    return this.#cache.clone();
+  }
+
   cachedBytes(): Uint8Array {
     return this.#cache.read(0, maxContiguousBytes);
   }

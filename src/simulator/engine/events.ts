@@ -71,6 +71,11 @@ export const eventKinds = byName({
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
+  socket: duringEvent('socket'),
+  /** Follows a power loss, once for each damaged file. */
+  'data-loss': duringEvent('data-loss'),
+  /** A fault that returns no error. The completion of its disk operation follows. */
+  'disk-damage': duringEvent('disk-damage', { fault: 'node' }),
   /** A program has ended, and the `crash` follows. */
   'exit-reason': duringEvent('exit-reason'),
   violation: duringEvent('violation'),

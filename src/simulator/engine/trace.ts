@@ -30,6 +30,9 @@ export type Happening =
   | Unnamed<'operation', Operation>
   | Observation
   | DiskCompleted
+  | SocketCall
+  | Unnamed<'data-loss', LostData>
+  | Named<'disk-damage', 'lying-sync' | 'misdirected-write'>
   | Named<'timer' | 'signal', string>
   | Unnamed<'boot' | 'power-loss' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
   | Named<'crash', ProgramEnding | undefined>
@@ -72,6 +75,29 @@ interface DiskCompleted {
   readonly detail: DiskError['code'] | undefined;
   /** The file, and then the new name of a rename, or the offset and the bytes of a write. */
   readonly diskArguments: readonly DiskArgument[];
+}
+
+/**
+ * A call of a program on a TCP connection to the machine `other`. `eof` and `error` are results of a read or a write.
+ * `connect` is the end of the handshake, on the side that began it.
+ */
+export type SocketCall =
+  | Named<'socket', 'connect' | 'close' | 'eof', OnConnection>
+  | Named<'socket', 'write', OnConnection & { readonly bytes: Uint8Array }>
+  | Named<'socket', 'read', OnConnection & { readonly length: number }>
+  | Named<'socket', 'error', OnConnection & { readonly errno: string }>;
+
+interface OnConnection {
+  readonly connection: string;
+}
+
+/** The changes of one file that a power loss has undone. */
+export interface LostData {
+  readonly file: string;
+  /** The name is gone, or refers to an older file again: its directory was not synced. */
+  readonly isNameLost: boolean;
+  /** The parts that differ, as a process would read them. `after` may be shorter. */
+  readonly ranges: readonly { readonly before: Uint8Array; readonly after: Uint8Array }[];
 }
 
 /** Why a program ends, other than by an injected crash. */

@@ -2,8 +2,9 @@
  * The simulated kernel of a node that runs a program. It gets packets, timers and disk completions whenever the node
  * has power, even while the process is down, paused or slow. Those faults delay only the tasks of the process.
  */
-import type { AnyPacket, Host, Process } from '../../contract/index.ts';
+import type { AnyPacket, Host, NodeId, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
+import type { SocketCall } from '../engine/trace.ts';
 
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** Called at the end of each event, after the tasks of the process. */
@@ -33,6 +34,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   hasFaultHappened(): boolean;
   /** Traces why the process has ended, such as `exit code 3`. */
   reportExitReason(reason: string): void;
+  /** Undefined unless the run is traced. The digest ignores these calls. */
+  readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.
    */

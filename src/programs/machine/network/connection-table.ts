@@ -1,12 +1,14 @@
 /** The TCP connections of one machine, and the routing of their segments: over the simulated network, or locally. */
-import type { Host, NodeId } from '../../../contract/index.ts';
+import type { NodeId } from '../../../contract/index.ts';
+import type { MachineHost } from '../../../simulator/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
 import { type Packet, resetFor, type Syn } from './packets.ts';
-import { type Medium, TcpConnection } from './tcp.ts';
+import { type Medium, TcpConnection, type TcpEnvironment } from './tcp.ts';
 
 /** The simulator's network, timers and randomness for one machine. */
-export interface NetworkHost extends Pick<Host<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs'> {
+export interface NetworkHost
+  extends Pick<MachineHost<Packet>, 'id' | 'send' | 'setTimer' | 'clearTimer' | 'monotonicUs' | 'traceSocket'> {
   /**
    * A decision that depends on the seed, `name` and the call count. `draw` maps a random uint32 to the result.
    * Shrinking sets the result to 0.
@@ -115,18 +117,21 @@ export class ConnectionTable {
   }
 
   #addRemote(id: string, peer: NodeId, isOutgoing: boolean): TcpConnection {
-    const connection = this.#create(id, 'ethernet', (packet) => {
+    const send = (packet: Packet) => {
       if (this.#link !== 'silent') this.#host.send(peer, packet);
-    });
+    };
+    const { traceSocket } = this.#host;
+    const connection = this.#create(id, 'ethernet', send, traceSocket && ((call) => traceSocket(call, peer)));
     this.#remote.set(id, { id, peer, isOutgoing, connection });
     return connection;
   }
 
-  #create(id: string, medium: Medium, send: (packet: Packet) => void): TcpConnection {
+  #create(id: string, medium: Medium, send: TcpEnvironment['send'], trace?: TcpEnvironment['trace']): TcpConnection {
     const host = this.#host;
     const connection: TcpConnection = new TcpConnection(id, {
       medium,
       send,
+      trace,
       nowUs: () => host.monotonicUs(),
       // Only Ethernet splits reads and coalesces writes at random. Loopback has segments of 64 KiB, and its receive
       // buffer coalesces writes anyway.

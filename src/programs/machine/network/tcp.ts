@@ -3,6 +3,7 @@
  * handled elsewhere. The closing states are derived from the sender and the receiver. TIME-WAIT is left out, because
  * connection ids are never reused.
  */
+import type { SocketCall } from '../../../simulator/index.ts';
 import type { Failure } from '../failure.ts';
 import type { SocketOptions, SocketStatus } from './calls.ts';
 import { type Packet, resetFor, type Syn } from './packets.ts';
@@ -20,6 +21,8 @@ export type TcpTimer = 'retransmit' | 'window-probe' | 'keep-alive' | 'fin-timeo
 export interface TcpEnvironment {
   readonly medium: Medium;
   send(packet: Packet): void;
+  /** Undefined if the run is not traced, and within a machine. */
+  readonly trace: ((call: SocketCall) => void) | undefined;
   nowUs(): number;
   /** Calls `timeout` of the connection after the delay. */
   setTimer(timer: TcpTimer, delayUs: number): void;
@@ -107,7 +110,9 @@ export class TcpConnection {
   takeError(): Failure | undefined {
     const errno = this.#errno;
     this.#errno = undefined;
-    return errno === undefined ? undefined : { errno };
+    if (errno === undefined) return undefined;
+    this.#environment.trace?.({ what: 'socket', name: 'error', detail: { connection: this.id, errno } });
+    return { errno };
   }
 
   /** As on Linux, bytes and a FIN that arrived before an error are read first. */
@@ -115,7 +120,11 @@ export class TcpConnection {
     if (!this.isReadable) return { errno: 'EAGAIN' };
     const bytes = this.#receiver.read(Math.min(maxBytes, this.#readLimitBytes));
     this.#isAckPending ||= this.#receiver.needsWindowUpdate;
-    return bytes.length > 0 || this.#receiver.isAtEof ? bytes : (this.takeError() ?? bytes);
+    const { length } = bytes;
+    if (length > 0)
+      this.#environment.trace?.({ what: 'socket', name: 'read', detail: { connection: this.id, length } });
+    else if (maxBytes > 0 && this.#receiver.isAtEof) this.#trace('eof');
+    return length > 0 || this.#receiver.isAtEof ? bytes : (this.takeError() ?? bytes);
   }
 
   peek(maxBytes: number): Uint8Array | Failure {
@@ -126,6 +135,13 @@ export class TcpConnection {
     if (this.state === 'closed' || this.#sender.isShutDown) return this.takeError() ?? { errno: 'EPIPE' };
     if (this.state !== 'established') return { errno: 'EAGAIN' };
     const count = this.#sender.write(bytes);
+    if (count > 0) {
+      this.#environment.trace?.({
+        what: 'socket',
+        name: 'write',
+        detail: { connection: this.id, bytes: Buffer.copyBytesFrom(bytes, 0, count) },
+      });
+    }
     // On Linux, back-to-back writes may arrive in one read: the reader may lag, or the kernel may cork them.
     this.#coalescesWrites ??= this.#environment.decide('join', (word) => word & 1) !== 0;
     if (!this.#coalescesWrites) this.#transmit();
@@ -134,12 +150,14 @@ export class TcpConnection {
 
   shutdown(): Failure | undefined {
     if (this.state !== 'established') return { errno: 'ENOTCONN' };
+    if (!this.isOrphan) this.#trace('close');
     this.#sender.isShutDown = true;
     return undefined;
   }
 
   /** Sends a FIN after the buffered bytes, or a RST if received bytes are unread (RFC 2525, 2.17). */
   close(): void {
+    if (this.state === 'established') this.#trace('close');
     this.isOrphan = true;
     if (this.state !== 'established' || this.#receiver.unreadBytes > 0 || this.#options.resetsOnClose) this.abort();
     else this.shutdown();
@@ -232,6 +250,7 @@ export class TcpConnection {
 
   #receiveSegment(packet: Packet): void {
     const isProgress = this.#sender.acknowledge(packet.acknowledged, packet.windowEnd) || this.state !== 'established';
+    if (this.state === 'syn-sent') this.#trace('connect');
     this.state = 'established';
     this.#roundTrip.acknowledged(packet.acknowledged);
     this.#unanswered = 0;
@@ -285,6 +304,10 @@ export class TcpConnection {
       windowEnd: this.#receiver.advertiseWindow(),
       summary,
     };
+  }
+
+  #trace(name: 'connect' | 'close' | 'eof'): void {
+    this.#environment.trace?.({ what: 'socket', name, detail: { connection: this.id } });
   }
 
   #end(errno: string | undefined): void {

@@ -1,0 +1,34 @@
+/** Compares the files of a disk before and after a power loss, for the trace. */
+import type { LostData } from '../engine/trace.ts';
+import { SparseBytes } from './sparse-bytes.ts';
+import type { Volume } from './volume.ts';
+
+/** Call this before the power loss, and the returned function after it. */
+export function watchLosses(volume: Volume, sectorBytes: number): () => readonly LostData[] {
+  const files = Array.from(volume.cached(), ([file, content]) => ({ file, content, before: content.copyOfCache() }));
+  return () => {
+    const surviving = volume.cached();
+    return files.flatMap(({ file, content, before }) => {
+      const after = surviving.get(file)?.copyOfCache() ?? new SparseBytes(sectorBytes);
+      const ranges = changedRanges(before, after, sectorBytes);
+      return ranges.length === 0 ? [] : { file, isNameLost: surviving.get(file) !== content, ranges };
+    });
+  };
+}
+
+/** Each range has an intact sector on both sides, so that it contains a message id that crosses its edge. */
+function changedRanges(before: SparseBytes, after: SparseBytes, sectorBytes: number): LostData['ranges'] {
+  const isChanged = ([sector, bytes]: readonly [number, Uint8Array]) =>
+    bytes !== after.sectors.get(sector) && Buffer.compare(bytes, after.sector(sector)) !== 0;
+  const changed = [...before.sectors].filter(isChanged).map(([sector]) => sector);
+  const ranges: { from: number; to: number }[] = [];
+  for (const sector of changed.sort((a, b) => a - b)) {
+    const last = ranges.at(-1);
+    if (last !== undefined && sector <= last.to) last.to = sector + 2;
+    else ranges.push({ from: Math.max(0, sector - 1), to: sector + 2 });
+  }
+  return ranges.map(({ from, to }) => {
+    const read = (bytes: SparseBytes) => bytes.read(from * sectorBytes, (to - from) * sectorBytes);
+    return { before: read(before), after: read(after) };
+  });
+}
