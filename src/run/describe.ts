@@ -198,7 +198,7 @@ function firstLine(output: string): string {
 }
 
 /** A packet's own `summary` if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
-function describePacket({ kind, summary, ...rest }: AnyPacket): string {
+export function describePacket({ kind, summary, ...rest }: AnyPacket): string {
   if (typeof summary === 'string') return summary;
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)

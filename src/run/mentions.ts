@@ -3,7 +3,7 @@
  * in compressed or encrypted bytes is not found.
  */
 import type { AnyPacket, Message, MessageId } from '../contract/index.ts';
-import { diskArgumentsOf, packetOf, type TraceEntry } from '../simulator/index.ts';
+import type { TraceEntry } from '../simulator/index.ts';
 
 /** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
 const restOfId = String.raw`[\w~+-]|\.\d`;
@@ -17,37 +17,14 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
 }
 
 /** A packet of the simulated TCP. */
-export interface TcpPacket extends AnyPacket {
+interface TcpPacket extends AnyPacket {
   readonly connection: string;
   readonly sequence: number;
   readonly summary: string;
 }
 
-export interface Segment extends TcpPacket {
+interface Segment extends TcpPacket {
   readonly bytes: Uint8Array;
-}
-
-/** The entries that mention the message. An id that straddles two TCP segments counts for the second one. */
-export function entriesAbout(entries: readonly TraceEntry[], messageId: MessageId): readonly TraceEntry[] {
-  const keyOf = ({ node, what }: TraceEntry, { connection }: Segment, offset: number) =>
-    `${node} ${what === 'receive'} ${connection} ${offset}`;
-  const bytesByEnd = new Map<string, Uint8Array>();
-  for (const entry of entries) {
-    const segment = segmentOf(entry);
-    if (segment !== undefined)
-      bytesByEnd.set(keyOf(entry, segment, segment.sequence + segment.bytes.length), segment.bytes);
-  }
-  return entries.filter((entry) => {
-    if (mentions(entry.detail, messageId) || mentions(diskArgumentsOf(entry), messageId)) return true;
-    const segment = segmentOf(entry);
-    if (segment === undefined) return false;
-    const before = bytesByEnd.get(keyOf(entry, segment, segment.sequence));
-    if (before === undefined || mentions(before, messageId)) return false;
-    const joined = new Uint8Array(before.length + segment.bytes.length);
-    joined.set(before);
-    joined.set(segment.bytes, before.length);
-    return mentions(joined, messageId);
-  });
 }
 
 export function isTcpPacket(packet: AnyPacket): packet is TcpPacket {
@@ -56,11 +33,6 @@ export function isTcpPacket(packet: AnyPacket): packet is TcpPacket {
 
 export function isSegment(packet: AnyPacket): packet is Segment {
   return isTcpPacket(packet) && 'bytes' in packet && packet.bytes instanceof Uint8Array;
-}
-
-export function segmentOf(entry: TraceEntry): Segment | undefined {
-  const packet = packetOf(entry);
-  return packet !== undefined && isSegment(packet) ? packet : undefined;
 }
 
 /** Returns a function that lists the messages in some bytes, in order. It finds only those sent in `entries`. */

@@ -35,7 +35,7 @@ it('the picture of the manual is what --svg writes', () => {
   const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
   if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('src/report/pictures/example.svg', svg);
   expect(svg).toBe(readFileSync('src/report/pictures/example.svg', 'utf8'));
-  expect(svg).toMatch(/loses power: \d+ bytes of changes are lost/);
+  expect(svg).toMatch(/loses power/);
 });
 
 it('a picture never replaces the failure file', async () => {
@@ -103,7 +103,7 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
     const { page, drawn } = await open('run.html');
     expect(await drawn()).toContain('asked to broadcast probe');
     await page.selectOption('[name=message]', 'c1-13');
-    expect(await drawn()).toMatch(/sends c1-13.*gets c1-13.*loses power/);
+    expect(await drawn()).toMatch(/send c1-13.*delivers c1-13.*loses power/);
     expect(await drawn()).not.toContain('asked to broadcast probe');
   });
 

@@ -51,7 +51,10 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['checker/logs', ['contract', 'checker', 'scenario', 'scenario/values']],
   ['programs', ['contract', 'simulator', 'scenario', 'api/user.ts']],
   ['run', beforeRun],
-  ['report/timeline', [...beforeRun, 'run', 'programs/routine-output.ts']],
+  [
+    'report/timeline',
+    [...beforeRun, 'run', 'programs/routine-output.ts', 'programs/machine/network/traffic/describe-bytes.ts'],
+  ],
   ['search/chaos', [...beforeRun, 'run']],
   ['scenario/loader', [...beforeRun, 'run', 'search/chaos', 'scenario/files', 'programs', 'report/timeline']],
   ['failures', [...beforeSearch, 'search/chaos', 'report/timeline']],

@@ -41,6 +41,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const steps = new Map(timeline.map((step) => [`${step.event} ${step.detail}`, step]));
   /** Packets that the network has duplicated, and whether they have arrived. Any further arrival is a `copy`. */
   const copied = new Map<string, boolean>();
+  const writesInTimeline = new Set<string>();
   const offline = new Set<NodeId>();
   for (const entry of entries) {
     const { what, event, cause, atUs, node, other } = entry;
@@ -49,6 +50,13 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     if (what === 'send' || what === 'duplicate' || what === 'straggler') {
       if (eventRow !== undefined) eventRow.text += `\n${description}`;
       if (what !== 'send') copied.set(`${event} ${other} ${contentOf(entry)}`, false);
+      continue;
+    }
+    // The rows of its packets stand for a socket call, and the row of a power loss for its damage.
+    if (what === 'socket' || what === 'data-loss') {
+      const isInTimeline = steps.has(`${event} ${description}`);
+      if (isInTimeline && entry.name === 'write') writesInTimeline.add(`${event} ${other}`);
+      else if (isInTimeline && eventRow !== undefined) eventRow.rank = 'cause';
       continue;
     }
     const request = operationOf(entry)?.kind;
@@ -66,12 +74,11 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
     const isTimer = what === 'timer';
     const isRoutine = isTimer || (isPacket && messageIds.length === 0);
     // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
+    const send =
+      isPacket && describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf);
     const isSendInTimeline =
-      isRoutine &&
       isPacket &&
-      steps.has(
-        `${cause} ${describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf)}`,
-      );
+      (steps.has(`${cause} ${send}`) || (entry.detail.kind === 'data' && writesInTimeline.has(`${cause} ${node}`)));
     const unsynced = what === 'power-loss' ? `; ${context.unsynced.get(event)}` : '';
     const label = isPacket
       ? packetLabel(entry, kind, messageIds)

@@ -5,8 +5,8 @@ import { type Execution, type ExecutionOptions, execute, type RunOptions } from 
 import type { RunResult, TimelineStep } from '../../run/result.ts';
 import { maxExplainedEvents, runWithDetails } from '../../run/run.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
-import { timelineOf as sliceOf } from './timeline.ts';
-import type { TimelineFinding } from './types.ts';
+import type { TimelineFinding } from './story.ts';
+import { sliceOf } from './timeline.ts';
 
 /** The record of one execution, as plain data. */
 export interface Trace {
@@ -37,7 +37,7 @@ export class TraceRecorder implements Tracer {
  */
 export function timelineOf(
   trace: Trace,
-  result: Pick<RunResult, 'violations' | 'stuck' | 'undecidedCheck' | 'guarantees' | 'events' | 'virtualUs'>,
+  result: Pick<RunResult, 'violations' | 'stuck' | 'undecidedCheck' | 'events' | 'virtualUs'>,
   violation: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
   const { nodes } = trace;
@@ -53,10 +53,6 @@ export function timelineOf(
   return sliceOf({
     finding,
     entries: trace.entries.filter(({ event }) => event <= finding.event),
-    damage: new Map(),
-    removals: new Map(),
-    showsAllFaults: false,
-    isQueue: result.guarantees.to === 'one',
     nameOf: (id) => nodes[id]?.name ?? 'the environment',
     isClient: (id) => nodes[id]?.isClient === true,
   });

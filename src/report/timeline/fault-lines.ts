@@ -1,141 +1,175 @@
-/** The lines of a failure's timeline that show faults, recoveries, and the commands of operators. */
-import type { NodeId } from '../../contract/index.ts';
-import { describeEvent } from '../../run/describe.ts';
-import { isTcpPacket } from '../../run/mentions.ts';
-import { eventKinds, isFault, operationOf, sidesOf, type TraceEntry } from '../../simulator/index.ts';
-import type { Connections } from './connections.ts';
-import { exitReasons } from './output-lines.ts';
-import { type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
+/** Rule 2: the faults, and programs that exit by themselves. The nearer to the path a fault is, the higher its rank. */
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import { patternOf } from '../../programs/routine-output.ts';
+import { describeEvent, describeLostData } from '../../run/describe.ts';
+import { indexOfId } from '../../run/mentions.ts';
+import {
+  eventKinds,
+  isFault,
+  isPacketEntry,
+  type LostData,
+  operationOf,
+  sidesOf,
+  type TraceEntry,
+} from '../../simulator/index.ts';
+import { formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
 
-/** Up to this many faults are all shown, even if they seem unrelated to the failure. */
-const fewFaults = 6;
+/** One line stands for a fault and its end. */
+export interface FaultLine extends Line {
+  readonly endAt: number | undefined;
+  readonly kind: keyof typeof ranksByKind;
+  /** Whether a program has exited without a signal. */
+  readonly isOwnExit?: boolean;
+}
 
-/** If an unshrunk run has many faults, leaves out faults of single packets and of clients that are not involved. */
-export function faultLines(
-  failure: TracedFailure,
-  involved: ReadonlySet<NodeId>,
-  connections: Connections,
-): readonly Line[] {
-  // `damage` describes silent data loss or corruption on a disk, by event number.
-  const { entries, damage, showsAllFaults, isClient } = failure;
-  const faults = entries.filter(
-    (entry) => (isFault(entry) && !isLostToOutage(entry)) || (entry.what === 'disk' && damage.has(entry.event)),
+/** The ranks of the nearest faults of each kind. An outage ends a process or its connections. */
+const ranksByKind = {
+  outage: [Rank.essential, Rank.essential, Rank.useful],
+  damage: [Rank.important, Rank.useful],
+  other: [Rank.important, Rank.useful],
+};
+const unranked = Number.POSITIVE_INFINITY;
+
+/** Up to this many faults are all worth a line, as in a shrunk failure. */
+const fewFaults = 5;
+
+/** A fault of a server off the path counts as this much farther away. So far away, a mere delay loses one rank. */
+const farUs = 1_000_000;
+
+/** `moments` are the entries that the story cannot do without. `nodes` are the nodes on its path. */
+export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
+  const { entries, finding, isClient } = story;
+  const { exits, faults } = faultsOf(story);
+  const timesUs = [...moments, ...exits.map(({ at }) => at)].map((at) => entries[at]!.atUs);
+  if (timesUs.length === 0) timesUs.push(finding.atUs);
+  const hits = ({ at }: FaultLine, test: (node: NodeId) => boolean) =>
+    sidesOf(entries[at]!).every((side) => side.some(test));
+  const distanceOf = (fault: FaultLine) => {
+    const { at, endAt = at } = fault;
+    const gapsUs = timesUs.map((us) => Math.max(0, entries[at]!.atUs - us, us - entries[endAt]!.atUs));
+    return Math.min(...gapsUs) + (hits(fault, (node) => nodes.has(node)) ? 0 : farUs);
+  };
+  const nearest = faults
+    .filter((fault) => !isPacketEntry(entries[fault.at]!) && hits(fault, (node) => nodes.has(node) || !isClient(node)))
+    .map((fault) => ({ fault, distanceUs: distanceOf(fault) }))
+    .sort((a, b) => a.distanceUs - b.distanceUs);
+  const ranks = new Map(
+    groupBy(nearest, ({ fault }) => fault.kind).flatMap((ofKind) =>
+      ofKind.map(({ fault, distanceUs }, nth) => {
+        const rank = ranksByKind[fault.kind][nth] ?? unranked;
+        return [fault, fault.kind === 'other' && distanceUs >= farUs ? rank + 1 : rank];
+      }),
+    ),
   );
-  const showsAll = showsAllFaults || faults.length <= fewFaults;
-  const matters = (node: NodeId) => showsAll || involved.has(node) || !isClient(node);
-  const shown = new Set(faults.filter(({ what }) => showsAll || eventKinds[what].fault !== 'packet'));
-  const reasons = exitReasons(entries);
-  const lines: Line[] = [];
-  const booted = new Set<NodeId>();
-  const offline = new Set<NodeId>();
-  const violatedNodes = nodesWithViolation(failure);
-  const mustReconnect = new Set<NodeId>();
-  for (const entry of entries) {
-    const { what, node } = entry;
-    if (!sidesOf(entry).every((side) => side.some(matters))) continue;
-    const add = (role: Line['role']) =>
-      lines.push({ entry, role, text: describeFault(reasons.get(entry) ?? entry, failure) });
-    const kind = operationOf(entry)?.kind;
-    if (shown.has(entry)) {
-      add('fault');
-      if (kind === 'disconnect') offline.add(node);
-      if (kind !== 'disconnect' && !eventKinds[what].endsProcess) continue;
-      for (const each of violatedNodes)
-        if (booted.has(each) && (node === each || !isClient(node))) mustReconnect.add(each);
-    } else if (what === 'boot' && !booted.has(node)) booted.add(node);
-    else if (what === 'operation' ? kind === 'connect' && offline.delete(node) : recoveries.includes(what))
-      add('recovery');
-    else if (mustReconnect.has(node) && isTcpAccept(entry) && !connections.startsWithMessageUpload(entry)) {
-      // A connection for an HTTP request that uploads a message does not count as a reconnect.
-      mustReconnect.delete(node);
-      add('recovery');
-    }
+  const worst = faults.length <= fewFaults ? Rank.useful : unranked;
+  return [...exits, ...faults.map((fault) => ({ ...fault, rank: Math.min(worst, ranks.get(fault) ?? unranked) }))];
+}
+
+/** A program that exits again and again with the same error has one line. */
+function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonly faults: readonly FaultLine[] } {
+  const { entries } = story;
+  const reasons = new Map<NodeId, TraceEntry>();
+  const signalled = new Set<NodeId>();
+  const exits: { readonly line: FaultLine; readonly key: string }[] = [];
+  const faults: FaultLine[] = [];
+  for (const [at, entry] of entries.entries()) {
+    const { what, name, node } = entry;
+    if (what === 'exit-reason') reasons.set(node, entry);
+    if (what === 'signal') signalled.add(node);
+    if (what === 'boot') signalled.delete(node);
+    if (!isFault(entry) || isConsequence(entry) || isMirror(entry, entries[at - 1])) continue;
+    const reason = what === 'crash' && name === 'exit' ? reasons.get(node) : undefined;
+    const line = faultLine(story, at, reason ?? entry);
+    if (reason === undefined || signalled.has(node)) faults.push(line);
+    else exits.push({ line, key: `${node} ${patternOf(String(reason.detail))}` });
   }
-  return waitsForWorker(failure) ? withoutEarlierReconnects(lines) : lines;
+  const distinct = groupBy(exits, ({ key }) => key).map((same, nth, all) => {
+    const { line } = same[0]!;
+    const repeats = same.length === 1 ? '' : ` (${same.length} times so far)`;
+    return {
+      ...line,
+      isOwnExit: true,
+      rank: nth === 0 || nth === all.length - 1 ? Rank.essential : Rank.useful,
+      text: line.text + repeats,
+    };
+  });
+  return { exits: distinct, faults };
 }
 
-/** A job queue's worker does not resume reading where it left off, so only its current connection matters. */
-function withoutEarlierReconnects(lines: readonly Line[]): readonly Line[] {
-  const latest = new Map(lines.filter(({ entry }) => isTcpAccept(entry)).map((line) => [line.entry.node, line]));
-  return lines.filter((line) => !isTcpAccept(line.entry) || latest.get(line.entry.node) === line);
-}
-
-/** The kinds of entries that can end a fault. */
-const recoveries: readonly TraceEntry['what'][] = [
-  'boot',
-  'resume',
-  'slowdown-end',
-  'link-restored',
-  'disk-fault',
-  'clock',
-];
-
-/** Whether a partition or a grey link dropped the packet. That outage's line stands for all its packets. */
-function isLostToOutage({ what, name }: TraceEntry): boolean {
+/** The line of a partition stands for the packets that it drops. */
+function isConsequence({ what, name }: TraceEntry): boolean {
   return what === 'lost' && (name === 'cut' || name === 'grey-drop');
 }
 
-/** Whether the node learns that its peer has accepted its connection. */
-export function isTcpAccept({ what, detail }: TraceEntry): boolean {
-  return what === 'receive' && detail.kind === 'syn-ack' && isTcpPacket(detail);
+/** A fault of links in both directions has two entries in a row. */
+function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
+  if (eventKinds[entry.what].fault !== 'link' || other?.what !== entry.what || other.atUs !== entry.atUs) return false;
+  return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
 }
 
-function describeFault(entry: TraceEntry, { nameOf, damage }: TracedFailure): string {
-  const node = nameOf(entry.node);
+export function faultLine(story: Story, at: number, described = story.entries[at]!): FaultLine {
+  const { entries, nameOf } = story;
+  const entry = entries[at]!;
   const operation = operationOf(entry);
-  if (operation?.kind === 'disconnect') return `${node} goes offline${'isSilent' in operation ? ' silently' : ''}`;
-  if (operation?.kind === 'connect') return `${node} is back online`;
-  if (entry.what === 'boot') return `${node} restarts`;
-  if (entry.what === 'receive') return `${node} has a new connection to ${nameOf(entry.other)}`;
-  const isPacket = entry.other !== 0; // The node at the packet's other end.
-  const loss = isPacket ? undefined : damage.get(entry.event);
-  return `${describeEvent(entry, nameOf)}${loss === undefined ? '' : `: ${loss}`}`;
+  const { endsProcess } = eventKinds[entry.what];
+  const endAt = endOf(story, at);
+  const start =
+    operation?.kind === 'disconnect'
+      ? `${nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`
+      : describeEvent(described, nameOf) + (isMirror(entry, entries[at + 1]) ? ' and back' : '');
+  const end =
+    endAt === undefined ? '' : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(entries[endAt]!.atUs)}`;
+  const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
+  const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
+  const kind = isOutage ? 'outage' : isDamage ? 'damage' : 'other';
+  return { at, endAt, kind, rank: unranked, text: start + end + describeLosses(story, at), isFault: true };
 }
 
-/** This many lines stay unfolded at each end of a long series of faults. */
-const seriesEnd = 4;
-
-/** Folds the middle of each long series of faults into one line that counts them by kind. */
-export function foldFaults(lines: readonly Line[]): readonly Line[] {
-  return foldSeries(
-    lines,
-    ({ role }) => role !== undefined,
-    (faults) => {
-      const kinds = faults.map(({ entry }) => kindOf(entry));
-      const counts = [...new Set(kinds)].map((kind) => `${kind} ${kinds.filter((each) => each === kind).length}`);
-      return `${faults.length} more faults (${counts.join(', ')}); shrinking shows which are needed`;
-    },
-  );
-}
-
-/** Folds only programs that exit by themselves and restart, again and again. Injected faults all stay. */
-export function foldCrashLoops(lines: readonly Line[]): readonly Line[] {
-  return foldSeries(
-    lines,
-    ({ entry }) => entry.what === 'boot' || kindOf(entry) === 'exit',
-    (exits) => `${exits.length} more exits, each followed by a restart`,
-  );
-}
-
-function foldSeries(
-  lines: readonly Line[],
-  isInSeries: (line: Line) => boolean,
-  describe: (faults: readonly Line[]) => string,
-): readonly Line[] {
-  const groups: Line[][] = [];
-  for (const line of lines) {
-    const group = groups.at(-1);
-    if (group !== undefined && isInSeries(line) && isInSeries(group[0]!)) group.push(line);
-    else groups.push([line]);
+/** The data that a power loss has taken. A file that had the followed message comes first. */
+function describeLosses({ entries, followed: [id] }: Story, powerLossAt: number): string {
+  const losses: LostData[] = [];
+  for (
+    let next = entries[powerLossAt + 1];
+    next?.what === 'data-loss';
+    next = entries[powerLossAt + 1 + losses.length]
+  ) {
+    losses.push(next.detail);
   }
-  return groups.flatMap((group) => {
-    const middle = group.slice(seriesEnd, -seriesEnd).filter(({ role }) => role === 'fault');
-    if (middle.length < 3) return group;
-    return [...group.slice(0, seriesEnd), { ...middle[0]!, text: describe(middle) }, ...group.slice(-seriesEnd)];
-  });
+  const withMessage = losses.find((loss) => id !== undefined && loses(loss, id));
+  const shown = withMessage ?? losses[0];
+  if (shown === undefined) return '';
+  const others = losses.length === 1 ? '' : `; ${losses.length} files are damaged`;
+  return `; it has lost ${describeLostData(shown)}${withMessage ? `, with ${id}` : ''}${others}`;
 }
 
-function kindOf({ what, name, detail }: TraceEntry): string {
-  if (what === 'operation') return detail.kind;
-  return what === 'crash' && name === 'exit' ? name : what;
+export function loses({ ranges }: LostData, id: MessageId): boolean {
+  return ranges.some(({ before, after }) => indexOfId(before, id) >= 0 && indexOfId(after, id) < 0);
+}
+
+function endOf({ entries }: Story, faultAt: number): number | undefined {
+  const isEnd = endTestOf(entries[faultAt]!);
+  for (let at = faultAt; isEnd !== undefined && at < entries.length; at++) if (isEnd(entries[at]!)) return at;
+  return undefined;
+}
+
+/** Undefined for a fault without a duration. */
+function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefined {
+  const { what, node, name, detail } = fault;
+  const isAtNode = (entry: TraceEntry, ...kinds: readonly string[]) =>
+    entry.node === node && kinds.includes(entry.what);
+  const orHealed = (test: (entry: TraceEntry) => boolean) => (entry: TraceEntry) =>
+    entry.what === 'heal' || test(entry);
+  if (eventKinds[what].endsProcess) return (entry) => isAtNode(entry, 'boot');
+  if (eventKinds[what].fault === 'link')
+    return orHealed(
+      (entry) => entry.what === 'link-restored' && JSON.stringify(entry.detail) === JSON.stringify(detail),
+    );
+  if (what === 'pause' || what === 'degrade')
+    return orHealed(
+      (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
+    );
+  if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
+    return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);
+  if (operationOf(fault)?.kind !== 'disconnect') return undefined;
+  return (entry) => isAtNode(entry, 'boot') || (entry.node === node && operationOf(entry)?.kind === 'connect');
 }

@@ -1,114 +1,105 @@
-/** The output of processes in a timeline, without the lines that a server prints at each start. */
+/** Rule 3, within a node: what its process prints and reports next to the story. */
 import type { NodeId } from '../../contract/index.ts';
 import { isRoutine, patternOf } from '../../programs/routine-output.ts';
-import { describeEvent } from '../../run/describe.ts';
-import { entriesAbout } from '../../run/mentions.ts';
-import { type EntryOf, isObservation, operationOf, type TraceEntry } from '../../simulator/index.ts';
-import { type ErrorReplies, type Line, nodesWithViolation, type TracedFailure, waitsForWorker } from './types.ts';
+import { describeEvent, printable } from '../../run/describe.ts';
+import { isEvent } from '../../run/event-list.ts';
+import { isTcpPacket, mentions } from '../../run/mentions.ts';
+import { isObservation, isPacketEntry, operationOf, type TraceEntry } from '../../simulator/index.ts';
+import { broadcastOf, describeReport } from './path-lines.ts';
+import { deliveredId, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { shorten } from './transfer-text.ts';
 
-/** This many of the latest output lines of the involved processes are shown. */
-const maxPrinted = 3;
+const alarming = /err|warn|fail|fatal|panic|exception|corrupt|truncat|invalid|drop|discard|refus|time.?out/i;
 
-/** For a rejected message, the output during its requests: later output is about other messages. */
-export function latestOutput(
-  failure: TracedFailure,
-  involved: ReadonlySet<NodeId>,
-  { rejection, reasons }: ErrorReplies,
-): readonly TraceEntry[] {
-  const { entries, finding } = failure;
-  // If the violation is an exit, its description already gives the reason, so the exit reason would repeat it.
-  const last = entries.filter(({ event }) => event === finding.event);
-  const repeated = last.some(({ what }) => what === 'violation')
-    ? last.filter(({ what }) => what === 'exit-reason')
-    : [];
-  const exits = [...exitReasons(entries).values()];
-  const hidden = new Set<TraceEntry>([...startupOutput(failure), ...exits, ...repeated]);
-  const known = [...reasons, ...exits.map(({ detail }) => detail)];
-  const isNews = (text: string) => !isRoutine(text) && !known.some((reason) => text.endsWith(reason));
-  return entries
-    .filter(isOutput)
-    .filter((entry) => involved.has(entry.node) && !hidden.has(entry))
-    .filter(({ event }) => rejection === undefined || (event >= rejection.from && event <= rejection.to))
-    .slice(-maxPrinted)
-    .filter((entry) => isNews(textOf(entry).trim().split('\n', 1)[0]!));
-}
+const ranksOfOutput = [Rank.important, Rank.useful, Rank.background];
 
 /**
- * For a job queue, whose messages are jobs: the first line that a worker prints when it last receives the unfinished
- * job. It often says why the worker drops the job.
+ * Leaves out what a node has already printed before the first message. The best lines name a followed message or sound
+ * like a problem, and are near one of the `moments`.
  */
-export function workerOutputOnReceivingJob(failure: TracedFailure): readonly TraceEntry[] {
-  const { entries, finding } = failure;
-  if (!waitsForWorker(failure) || finding.messageId === undefined) return [];
-  const receipts = entriesAbout(entries, finding.messageId).filter(({ what }) => what === 'receive');
-  return nodesWithViolation(failure).flatMap((worker) => {
-    const receipt = receipts.findLast(({ node }) => node === worker);
-    return entries.find((entry) => isOutput(entry) && entry.event === receipt?.event) ?? [];
+export function outputLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
+  const { entries, followed, nameOf } = story;
+  const workloadAt = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
+  const printed = entries.flatMap((entry, at) => {
+    if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
+    const { node, atUs } = entry;
+    const distanceUs = Math.min(...moments.map((moment) => Math.abs(entries[moment]!.atUs - atUs)));
+    return entry.detail[0].split('\n').flatMap((line) => {
+      const weight = followed.some((id) => mentions(`${line} `, id)) ? 0 : alarming.test(line) ? 1 : 2;
+      const isStackFrame = /^\s+(at|File) /.test(line);
+      return line.trim() === '' || isStackFrame || isRoutine(line) ? [] : { at, node, line, weight, distanceUs };
+    });
   });
+  const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
+  const best = groupBy(printed, ({ node, line }) => `${node} ${patternOf(line)}`)
+    .filter(([first]) => first!.at > workloadAt)
+    .map((same) => same.sort(byRelevance)[0]!)
+    .sort(byRelevance);
+  return best.slice(0, ranksOfOutput.length).map(({ at, node, line, weight }, nth) => ({
+    at,
+    rank: weight < 2 ? ranksOfOutput[nth]! : Rank.background,
+    text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
+  }));
 }
 
-/**
- * The last line that names the file of a disk operation, in the output just after the operation, or else just before.
- * Buffered output arrives as one entry with many lines.
- */
-export function outputAboutFile(
-  operation: TraceEntry,
-  path: string,
-  { entries, nameOf }: TracedFailure,
-): readonly Line[] {
-  const { node, cause } = operation;
-  const file = path.slice(path.lastIndexOf('/') + 1);
-  const output = entries.filter(isOutput).filter((entry) => entry.node === node && entry.event >= cause);
-  const before = output.filter((entry) => entry.event === cause);
-  for (const entry of output.slice(0, before.length + 1).reverse()) {
-    const line = textOf(entry)
-      .split('\n')
-      .findLast((each) => each.split(/[^\w.-]+|\.+(?!\w)/).includes(file));
-    if (line === undefined) continue;
-    const shown = entry.what === 'observe' ? { ...entry, detail: [line] as const } : entry;
-    return [{ entry, text: describeEvent(shown, nameOf) }];
+const stateReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed', 'resumed', 'truncated', 'restored'];
+
+/** The victim's last delivery, connection and membership, and the last change of a room or a leader. */
+export function stateLines(story: Story): readonly Line[] {
+  const { entries, finding, victim, nameOf } = story;
+  const last = (rank: number, test: (entry: TraceEntry) => boolean) =>
+    indicesOf(story, test)
+      .slice(-1)
+      .map((at) => {
+        const entry = entries[at]!;
+        const id = deliveredId(entry);
+        return {
+          at,
+          rank,
+          text: id === undefined ? describeEvent(entry, nameOf) : `${nameOf(entry.node)} ${describeReport(entry, id)}`,
+        };
+      });
+  const isMembership = (entry: TraceEntry) => {
+    const operation = operationOf(entry);
+    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === finding.room;
+  };
+  const isProgress = (entry: TraceEntry) => entry.node === victim && deliveredId(entry) !== undefined;
+  return [
+    ...last(
+      Rank.essential,
+      (entry) =>
+        isProgress(entry) &&
+        entry.event === finding.event &&
+        deliveredId(entry) === (finding.related ?? deliveredId(entry)),
+    ),
+    ...last(Rank.important, (entry) => isProgress(entry) && finding.kind === 'stuck'),
+    ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry)),
+    ...last(Rank.important, (entry) => isObservation(entry, 'custom') && entry.detail[1] === finding.room),
+    ...last(
+      Rank.useful,
+      ({ what, node, name }) => what === 'observe' && node === victim && stateReports.includes(name),
+    ),
+    ...last(Rank.useful, ({ name }) => name === 'becameLeader'),
+  ];
+}
+
+const maxCauses = 8;
+
+/** For a finding that is not about delivery, such as an exception: the violating event, and the events that caused it. */
+export function causeLines(story: Story): readonly Line[] {
+  const { entries, finding, nameOf } = story;
+  const chain: number[] = [];
+  for (let at = entries.length - 1, wanted = finding.event; at >= 0 && chain.length < maxCauses; at--) {
+    const entry = entries[at]!;
+    if (!isEvent(entry) || entry.event !== wanted) continue;
+    wanted = entry.cause;
+    const isTcp = isPacketEntry(entry) && isTcpPacket(entry.detail);
+    if (!isTcp && (entry.what !== 'timer' || chain.length === 0)) chain.push(at);
   }
-  return [];
-}
-
-/** For each exit of a program, the entry with its reason. */
-export function exitReasons(entries: readonly TraceEntry[]): ReadonlyMap<TraceEntry, EntryOf<'exit-reason'>> {
-  const byExit = new Map<TraceEntry, EntryOf<'exit-reason'>>();
-  const byNode = new Map<NodeId, EntryOf<'exit-reason'>>();
-  for (const entry of entries) {
-    const { what, name, node } = entry;
-    if (what === 'exit-reason') byNode.set(node, entry);
-    else if (what === 'crash' && name === 'exit' && byNode.has(node)) byExit.set(entry, byNode.get(node)!);
-  }
-  return byExit;
-}
-
-/**
- * The output of servers before the first message, and its repetitions by a restarted server that has not accepted a
- * connection yet. Other lines of a restart stay: they often report a damaged file. So does all output of a run that
- * fails before its first message.
- */
-function startupOutput({ entries, isClient }: TracedFailure): readonly TraceEntry[] {
-  const firstSent = entries.find((entry) => operationOf(entry)?.kind === 'broadcast')?.event ?? 0;
-  const known = new Set<string>();
-  const starting = new Set<NodeId>();
-  return entries.filter((entry) => {
-    const { what, node, event } = entry;
-    if (what === 'boot') starting.add(node);
-    if (what === 'send' && entry.detail.kind === 'syn-ack') starting.delete(node);
-    if (!isObservation(entry, 'printed') || isClient(node)) return false;
-    const pattern = `${node} ${patternOf(textOf(entry))}`;
-    if (event < firstSent) known.add(pattern);
-    return event < firstSent || (starting.has(node) && known.has(pattern));
-  });
-}
-
-type Output = EntryOf<'exit-reason'> | Extract<EntryOf<'observe'>, { readonly name: 'printed' }>;
-
-function isOutput(entry: TraceEntry): entry is Output {
-  return entry.what === 'exit-reason' || isObservation(entry, 'printed');
-}
-
-function textOf({ what, detail }: Output): string {
-  return what === 'observe' ? detail[0] : detail;
+  const isViolation = ({ what, event }: TraceEntry) => what === 'violation' && event === finding.event;
+  return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((at, nth) => ({
+    at,
+    rank: nth < 2 ? Rank.essential : Rank.important,
+    text: describeEvent(entries[at]!, nameOf),
+  }));
 }

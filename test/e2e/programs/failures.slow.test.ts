@@ -149,29 +149,3 @@ it('shrinking ends although each new seed fails too, with as many faults as befo
   expect(small.violation.description).toContain('skew and jitter');
   expect(small.counterexample?.isMinimal).toBe(true);
 });
-
-it('a timeline follows an id that straddles two packets', () => {
-  const client = `const { user } = require('tutti/user');
-    const socket = require('net').connect(80, 'server');
-    user.on('broadcast', ({ room, text }) => {
-      setTimeout(() => socket.write(text.slice(0, 2)), 100);
-      setTimeout(() => socket.write(text.slice(2)), 200);
-      setTimeout(() => (user.delivered(room, text), user.delivered(room, text)), 300);
-    });`;
-  const run = simulateWith({ workload: { broadcasts: 1 } }, { 'client.cjs': client });
-  expect(() => expect(run).toHold({ failureFolder: false })).toThrow(/server receives .+ from c1/);
-});
-
-it('a timeline shows that a client first connected after the message that it missed', () => {
-  const files = {
-    'server.cjs': `require('net').createServer().listen(80);`,
-    'client.cjs': `const { user } = require('tutti/user');
-      setTimeout(() => require('net').connect(80, 'server'), 1000);
-      user.on('broadcast', ({ room, text }) => {
-        user.accepted(text);
-        if (text.startsWith('probe')) setTimeout(() => user.delivered(room, text), 2000);
-      });`,
-  };
-  const run = simulateWith({ workload: { broadcasts: 1 } }, files);
-  expect(() => expect(run).toHold({ failureFolder: false })).toThrow('c1 connects to server for the first time');
-});

@@ -17,20 +17,21 @@ const decodeWebSocket = webSocketDecoder((payload) => describeMessages(payload, 
 const decoders = [decodeHttp, decodeResp, decodePostgres, ...brokerDecoders, decodeWebSocket];
 
 /** Never throws, whatever the bytes. */
-export function describeBytes({ buffer, byteOffset, length }: Uint8Array): string {
+export function describeBytes({ buffer, byteOffset, length }: Uint8Array, limit = maxCharacters): string {
   const bytes = Buffer.from(buffer, byteOffset, length).toString('latin1', 0, maxBytes);
-  const text = describeMessages(bytes, decoders) ?? (isText(bytes) ? describeSocketIo(bytes) : `${length} bytes`);
+  const text =
+    describeMessages(bytes, decoders, limit) ?? (isText(bytes) ? describeSocketIo(bytes) : `${length} bytes`);
   const printable = Buffer.from(text, 'latin1')
     .toString()
     .replaceAll('\0', '\\0')
     .replace(/\p{Cc}/gu, ' ');
-  return shorten(printable, maxCharacters, '…');
+  return shorten(printable, limit, '…');
 }
 
-function describeMessages(bytes: string, candidates: readonly Decoder[]): string | undefined {
+function describeMessages(bytes: string, candidates: readonly Decoder[], limit = maxCharacters): string | undefined {
   for (const decode of candidates) {
     let text = '';
-    for (let at = 0; at < bytes.length && text.length < maxCharacters; ) {
+    for (let at = 0; at < bytes.length && text.length < limit; ) {
       const message = decode(bytes.slice(at));
       if (message === undefined) break;
       text += text !== '' && message.text !== '' ? `; ${message.text}` : message.text;

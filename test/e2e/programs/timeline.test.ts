@@ -1,0 +1,115 @@
+/** Timelines of real programs: the trace must show what each program did, whatever the kernel did meanwhile. */
+import { describe, expect, it } from 'vitest';
+import { TraceRecorder, timelineOf } from '../../../src/report/timeline/causes.ts';
+import { runWithDetails } from '../../../src/run/index.ts';
+import { isTcpPacket } from '../../../src/run/mentions.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+function failure(files: Record<string, string>, keys: object, seed = 1) {
+  const programs = {
+    server: { run: './server.cjs' },
+    client: { run: './client.cjs', role: 'client', count: 2, after: ['server'] },
+  };
+  const scenario = { programs, topology: { rooms: ['general'] }, heal: { within: '2s' }, ...keys };
+  const { runOptions } = runAlone(temporaryFolder(files), '', { scenario, seed });
+  const tracer = new TraceRecorder();
+  const { result, execution } = runWithDetails(runOptions, { tracer });
+  const trace = tracer.traceOf(execution);
+  const text = timelineOf(trace, result)
+    .map((step) => step.text)
+    .join('\n');
+  return { text, trace, result, runOptions };
+}
+
+describe('a client that writes its messages in the wrong order', () => {
+  const files = {
+    'client.cjs': `const { user } = require('tutti/user');
+      const socket = require('net').connect(3000, 'server').setNoDelay();
+      const outbox = [], mine = new Set();
+      user.on('broadcast', ({ text }) => {
+        mine.add(text);
+        if (outbox.unshift(text + '\\n') === 1) setTimeout(() => outbox.splice(0).forEach((line) => socket.write(line)), 100);
+      });
+      require('readline').createInterface({ input: socket }).on('line', (text) => {
+        if (mine.has(text)) user.accepted(text);
+        user.delivered('general', text);
+      });`,
+    'server.cjs': `const sockets = new Set();
+      require('net').createServer((socket) => {
+        sockets.add(socket);
+        require('readline').createInterface({ input: socket }).on('line', (line) => sockets.forEach((each) => each.write(line + '\\n')));
+      }).listen(3000);`,
+  };
+  const operations = [{ at: '1s', client: 'c1', broadcast: 'general', count: 2, every: '10ms', size: '16B' }];
+  const keys = { operations, guarantees: { persisted: false }, network: { latency: 'wan' } };
+
+  it('is blamed, also if the segments arrive in the right order', () => {
+    let hasSwappedSegments = false;
+    for (let seed = 1; seed <= 12 && !hasSwappedSegments; seed++) {
+      const { text, trace } = failure(files, keys, seed);
+      const arrival = trace.entries.find(({ what, detail }) => what === 'receive' && detail.kind === 'data');
+      hasSwappedSegments = arrival?.what === 'receive' && isTcpPacket(arrival.detail) && arrival.detail.sequence !== 0;
+      expect(text).toMatch(/c1 sends c1-s2 to server\nc1 sends c1-s1 to server/);
+      expect(text.match(/server receives .*/g)?.join()).toMatch(/^[^1]*c1-s2.*c1-s1/);
+    }
+    expect(hasSwappedSegments).toBe(true);
+  });
+
+  it('has the same digest without a trace', () => {
+    const { result, runOptions } = failure(files, keys);
+    expect(runWithDetails(runOptions, {}).result.digest).toBe(result.digest);
+  });
+});
+
+describe('a message that leaves the disk', () => {
+  /** The server stores the first message, runs `code`, and never delivers anything. */
+  const filesWith = (code: string) => ({
+    'client.cjs': `const { user } = require('tutti/user');
+      user.on('broadcast', ({ text }) => fetch('http://server:3000', { method: 'POST', body: text }).then(() => user.accepted(text), () => {}));`,
+    'server.cjs': `const fs = require('fs');
+      const sync = (path) => fs.fsyncSync(fs.openSync(path, 'r'));
+      fs.mkdirSync('data', { recursive: true });
+      sync('.');
+      require('http').createServer((request, response) => request.on('data', (text) => {
+        if (text.includes('c1-s1')) {
+          fs.writeFileSync('data/log', 'header ' + text);
+          ${code};
+        }
+        response.end();
+      })).listen(3000);`,
+  });
+  const operations = [{ at: '1s', client: 'c1', broadcast: 'general' }];
+
+  it.each([
+    ['truncates data/log', `fs.truncateSync('data/log', 3)`],
+    ['deletes old/log', `fs.renameSync('data', 'old'); fs.unlinkSync('old/log')`],
+    ['renames new to data/log', `fs.writeFileSync('new', 'empty'); fs.renameSync('new', 'data/log')`],
+    ['overwrites a part of data/log', `fs.writeSync(fs.openSync('data/log', 'r+'), 'xx', 7)`],
+  ])('shows that the server %s', (operation, code) => {
+    expect(failure(filesWith(code), { operations }).text).toMatch(new RegExp(`server ${operation}.*had c1-s1`));
+  });
+
+  it('blames no operation if the file is replaced by a copy', () => {
+    const { text } = failure(filesWith(`fs.writeFileSync('new', text); fs.renameSync('new', 'data/log')`), {
+      operations,
+    });
+    expect(text).toContain('server writes c1-s1 to data/log');
+    expect(text).not.toContain('had c1-s1');
+  });
+
+  it.each([
+    ['its bytes', `sync('data')`, /without a sync[\s\S]*loses power.*bytes of data\/log.*c1-s1/],
+    [
+      'its name',
+      `sync('data/log')`,
+      /creates data\/log[\s\S]*syncs data\/log[\s\S]*loses power.*directory was not synced.*c1-s1/,
+    ],
+  ])('shows that a power loss takes %s', (_, code, story) => {
+    const keys = { operations, faults: [{ at: '2s', 'power-loss': 'server', restart: '10ms' }] };
+    let text = '';
+    for (let seed = 1; seed <= 12 && !text.includes('has lost'); seed++)
+      ({ text } = failure(filesWith(code), keys, seed));
+    expect(text).toMatch(story);
+  });
+});
