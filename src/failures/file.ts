@@ -1,7 +1,7 @@
 /** Failure files: their schema, writing, reading, and loading the scenario and protocol to replay them. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
 import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
@@ -411,7 +411,8 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
 export function findProgramsFolder({ folder, scenario }: Failure, file: string): string | undefined {
   if (folder === undefined) return undefined;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
-  return join(findBaseFolder(file, join(folder, programs.find((program) => program?.run)?.run ?? '')) ?? '.', folder);
+  const run = programs.find((program) => program?.run !== undefined && !isAbsolute(program.run))?.run ?? '';
+  return join(findBaseFolder(file, join(folder, run)) ?? '.', folder);
 }
 
 /** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */
