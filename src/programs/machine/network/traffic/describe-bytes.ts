@@ -2,7 +2,10 @@
  * Summarizes the application messages in a TCP segment, for traces. Each segment is recognized by its content alone,
  * whatever its port. A segment that begins within a message shows as text or as its size.
  */
+import { decodeAmqp } from './amqp.ts';
 import { type Decoder, isText, shorten } from './decoder.ts';
+import { decodeKafka } from './kafka.ts';
+import { decodeMongodb } from './mongodb.ts';
 import { decodeMqtt } from './mqtt.ts';
 import { decodeNats } from './nats.ts';
 import { decodePostgres } from './postgres.ts';
@@ -14,7 +17,17 @@ const maxBytes = 4_096;
 
 const brokerDecoders = [decodeMqtt, decodeNats];
 const decodeWebSocket = webSocketDecoder((payload) => describeMessages(payload, brokerDecoders));
-const decoders = [decodeHttp, decodeResp, decodePostgres, ...brokerDecoders, decodeWebSocket];
+/** MongoDB is first: its messages begin with any byte, which other decoders would take for a type. */
+const decoders = [
+  decodeMongodb,
+  decodeHttp,
+  decodeResp,
+  decodePostgres,
+  decodeKafka,
+  decodeAmqp,
+  ...brokerDecoders,
+  decodeWebSocket,
+];
 
 /** Never throws, whatever the bytes. */
 export function describeBytes({ buffer, byteOffset, length }: Uint8Array, limit = maxCharacters): string {
