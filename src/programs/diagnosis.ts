@@ -152,7 +152,7 @@ function outputOf(
 }
 
 function crashLoopOf({ id, name, status }: ProgramNode): Cause {
-  const reason = `${name} is in a crash loop: it exited ${status.exitCount} times, last with ${status.exitReason}`;
+  const reason = `${name} is in a crash loop: it exited ${status.exitCount} times, last with ${status.exitDescription}`;
   return { cause: 'crash-loop', nodes: [id], reason };
 }
 
@@ -164,7 +164,7 @@ function childCrashLoopOf({ id, name, status }: ProgramNode): Cause {
 function findExit(suspects: readonly ProgramNode[]): Cause | undefined {
   const node = suspects.find(({ status }) => !status.isRunning && status.hasUsedNetwork);
   if (node === undefined) return undefined;
-  const reason = `${node.name} ended with ${node.status.exitReason}, and was not started again (see \`restart\`)`;
+  const reason = `${node.name} ended with ${node.status.exitDescription}, and was not started again (see \`restart\`)`;
   return { cause: 'exited', nodes: [node.id], reason };
 }
 

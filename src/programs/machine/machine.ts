@@ -181,14 +181,14 @@ export class ProgramMachine implements Machine<Packet> {
     if (mayExit) return;
     const hasFailed = signal === undefined && exit.code !== 0;
     // Without a supervisor, the crash is a violation.
-    if (hasFailed && restartUs !== undefined) diagnostics.crashed(exit);
+    if (hasFailed && restartUs !== undefined) diagnostics.crashed();
     if (restartUs === undefined) this.#reportFailure(exit);
     else this.#host.exit(restartUs, hasFailed);
   }
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */
   #reportFailure({ code, error }: Exit): void {
-    const { exitReason, output, warnings } = this.#options.diagnostics;
+    const { exitDescription, warnings } = this.#options.diagnostics;
     const notYetListening = this.#options.hosts.notYetListeningTargetOf(this.#host.id);
     if (code !== 0 && notYetListening !== undefined) {
       warnings.add(
@@ -197,12 +197,11 @@ export class ProgramMachine implements Machine<Packet> {
     }
     if (error !== undefined) {
       if (error.isReported !== true)
-        recordContractViolation('threw', `throws ${exitReason}`, this.#withRealPaths(error));
+        recordContractViolation('threw', `throws ${exitDescription}`, this.#withRealPaths(error));
     } else if (code !== 0) {
-      const last = output.length === 0 ? '' : ` after it printed "${output.at(-1)}"`;
       recordContractViolation(
         'threw',
-        `ends with ${exitReason}${last}; with \`restart\` it would be started again`,
+        `ends with ${exitDescription}; with \`restart\` it would be started again`,
         undefined,
       );
     }

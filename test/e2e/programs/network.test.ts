@@ -45,7 +45,7 @@ it('connections survive a disconnect only if it is silent', () => {
     runChat({ fault: `{ at: 1500ms, disconnect: c1, for: 5s, silent: ${silent} }` });
   const { verdict, digest } = disconnect(true);
   expect([verdict, disconnect(true).digest]).toEqual(['held', digest]);
-  expect(disconnect(false).violations[0]?.description).toContain('c1 throws read ECONNRESET');
+  expect(disconnect(false).violations[0]?.description).toContain('c1 throws Error: read ECONNRESET');
 });
 
 it('a protocol cannot disconnect silently', () => {

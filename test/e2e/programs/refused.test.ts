@@ -38,19 +38,19 @@ describe('a program that', () => {
     [
       'loads an addon',
       `process.dlopen({ exports: {} }, '/x/y.node');`,
-      /^1: server throws the native addon of \/x\/y.node is not allowed/,
+      /^1: server throws Error: the native addon of \/x\/y.node is not allowed/,
     ],
-    ['throws while it loads', `const a = 1;\nthrow new Error('no settings');`, /^2: server throws no settings$/],
-    ['has a syntax error', `const a = 1;\nconst b = = 2;`, /^2: server throws Unexpected token '='$/],
+    ['throws while it loads', `const a = 1;\nthrow new Error('no settings');`, /^2: server throws Error: no settings$/],
+    ['has a syntax error', `const a = 1;\nconst b = = 2;`, /^2: server throws SyntaxError: Unexpected token '='$/],
     [
       'requires a missing package',
       `require('left-pad-for-all');`,
-      /^1: server throws Cannot find module 'left-pad-for-all'$/,
+      /^1: server throws Error: Cannot find module 'left-pad-for-all'$/,
     ],
     [
       'opens a missing file',
       `require('node:fs').readFileSync('/x.json');`,
-      /^1: server throws ENOENT: no such file .* '\/x.json'$/,
+      /^1: server throws Error: ENOENT: no such file .* '\/x.json'$/,
     ],
     [
       'ends with an error',
@@ -60,7 +60,7 @@ describe('a program that', () => {
     [
       'listens on a port that is taken',
       `const { createServer } = require('node:http');\ncreateServer().listen(80);\ncreateServer().listen(80);`,
-      /^3: server throws listen EADDRINUSE: address already in use :::80$/,
+      /^3: server throws Error: listen EADDRINUSE: address already in use :::80$/,
     ],
     [
       'never returns',

@@ -1,0 +1,101 @@
+/**
+ * The few lines of a program's output that a report quotes: the last lines, the first line of the last burst, and the
+ * last error with the top of its stack. The result does not depend on how the program splits its output into writes.
+ */
+import { stripVTControlCharacters } from 'node:util';
+
+const maxLastLines = 4;
+const maxLinesAfterError = 3;
+const maxLineLength = 200;
+/** A longer pause ends a burst of output. */
+const maxPauseUs = 10_000;
+/** An older line does not explain a later one, or an exit. */
+const maxAgeUs = 1_000_000;
+
+/** Matches where the name of an error begins, after any prefix. */
+const errorStart = new RegExp(
+  [
+    // Go and Rust
+    /^(panic: |fatal error: |thread .* panicked )/,
+    // Node, and the exception groups of Python
+    /(?<=^|^ +\| )[\w.$]*(Error|Exception)( \[\w+\])?: /,
+    // Java
+    /(?<=^Exception in thread ".*" |^Caused by: )[\w$]+\.[\w.$]+(: |$)/,
+    // Postgres
+    /\b(FATAL|PANIC): /,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+);
+/** The first line without indentation after this one names the exception. */
+const pythonTraceback = 'Traceback (most recent call last):';
+/** The frames of Node, Java and Go. There are too many to keep as last lines. */
+const stackFrame = /^\s+at |^\t|^created by |^(panic|\S+\.\S+)\(.*\)$/;
+const goroutineHeader = /^goroutine \d+ .*:$/;
+
+/** Stands for lines that are left out. */
+const omission = '…';
+
+interface Line {
+  readonly text: string;
+  readonly nth: number;
+  readonly atUs: number;
+}
+
+export class LastWords {
+  #lineCount = 0;
+  #latestUs = Number.NEGATIVE_INFINITY;
+  #lastLines: readonly Line[] = [];
+  #firstOfBurst: Line | undefined;
+  #error: { readonly text: string; readonly lines: Line[] } | undefined;
+  #isInTraceback = false;
+
+  add(output: string, atUs: number): void {
+    for (const line of stripVTControlCharacters(output).split('\n')) {
+      const text = line.slice(0, maxLineLength).trimEnd();
+      if (/\w/.test(text) && !goroutineHeader.test(text)) this.#addLine({ text, nth: ++this.#lineCount, atUs });
+    }
+  }
+
+  /** Oldest first. */
+  quote(): readonly string[] {
+    const earlier = [this.#firstOfBurst ?? [], this.#error?.lines ?? []]
+      .flat()
+      .filter((line) => isRecent(line, this.#latestUs));
+    const lines = [...new Map([...earlier, ...this.#lastLines].map((line) => [line.text, line])).values()].sort(
+      (one, other) => one.nth - other.nth,
+    );
+    return lines.flatMap((line, index) => {
+      const isBeforeGap = !this.#lastLines.includes(line) && (lines[index + 1]?.nth ?? 0) > line.nth + 1;
+      return isBeforeGap ? [line.text, omission] : [line.text];
+    });
+  }
+
+  /** The error that was printed just before this time. It has no prefix, such as a time or a pid that runs differ in. */
+  errorBefore(atUs: number): string | undefined {
+    return this.#error && isRecent(this.#error.lines[0]!, atUs) ? this.#error.text : undefined;
+  }
+
+  /** The line that was printed just before this time. */
+  lineBefore(atUs: number): string | undefined {
+    const line = this.#lastLines.at(-1);
+    return line && isRecent(line, atUs) ? line.text : undefined;
+  }
+
+  #addLine(line: Line): void {
+    const { text, atUs } = line;
+    if (atUs - this.#latestUs > maxPauseUs) this.#firstOfBurst = line;
+    this.#latestUs = atUs;
+    const isIndented = /^\s/.test(text);
+    const errorAt = this.#isInTraceback && !isIndented ? 0 : text.search(errorStart);
+    if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
+    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line] };
+    else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
+    if (errorAt < 0 && stackFrame.test(text)) return;
+    this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
+  }
+}
+
+function isRecent(line: Line, atUs: number): boolean {
+  return atUs - line.atUs <= maxAgeUs;
+}
