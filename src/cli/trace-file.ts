@@ -1,85 +1,113 @@
-import { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
+/** The files of `--trace` and `--pcap`. They are written while the run happens, and survive a crash of this process. */
+import { traceEndLine, traceHeaderLine, traceLine } from '../report/index.ts';
 import { describeEvent, nodeNamesOf, type RunOptions, type RunResult } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
 import { openStream } from '../scenario/files/write.ts';
 import type { ScenarioError } from '../scenario/index.ts';
+import type { SystemUnderTest, Tracer } from '../simulator/index.ts';
 import { fileProblem } from './errors.ts';
-import { toolVersion as nameAndVersion } from './terminal.ts';
+import type { OptionValues } from './options.ts';
+import { toolVersion } from './terminal.ts';
 
-export const traceOption = { value: 'file', help: 'write every event of the run to a file, as JSON lines' } as const;
+export const traceOptions = {
+  trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
+  pcap: { value: 'file', help: 'write the TCP traffic of its programs to a file, for Wireshark' },
+} as const;
 
-/** The file of `--trace`, if any, with the name of its option. */
-export function traceFiles({ trace }: { readonly trace?: string | undefined }): (readonly ['trace', string])[] {
-  return trace === undefined ? [] : [['trace', trace]];
+type TraceRequest = OptionValues<typeof traceOptions>;
+
+/** The requested files, each with the name of its option. */
+export function traceFiles(request: TraceRequest): (readonly [keyof TraceRequest, string])[] {
+  return (['trace', 'pcap'] as const).flatMap((option) => {
+    const file = request[option];
+    return file === undefined ? [] : [[option, file] as const];
+  });
 }
-
-/** Characters to collect before writing. */
-const maxPendingCharacters = 1 << 18;
 
 export interface TracedRun extends Pick<RunOptions, 'scenario' | 'system' | 'schedule'> {
   readonly mutant: string | undefined;
   readonly seed: string;
 }
 
-/** Writes the trace of one run while it happens, so that it survives a crash of this process. */
 export interface TraceFile {
-  begin(run: TracedRun): NonNullable<RunOptions['tracer']>;
-  /** Writes the last line and closes the file. */
+  begin(run: TracedRun): Tracer;
+  /** Writes the last line and closes the files. */
   end(result: RunResult): void;
-  /** Returns the first write error. Nothing is written after one. */
+  /** Returns the first write error. Nothing is written to a file after its error. */
   close(): ScenarioError | undefined;
 }
 
-/** @throws FileError if the file cannot be written. */
-export function openTrace(path: string): TraceFile {
+/**
+ * Undefined if no file is requested.
+ *
+ * @throws InputError if the system has no traffic to capture; FileError if a file cannot be written.
+ */
+export function openTrace(request: TraceRequest, { name, captureTraffic }: SystemUnderTest): TraceFile | undefined {
+  if (traceFiles(request).length === 0) return undefined;
+  if (request.pcap !== undefined && captureTraffic === undefined) {
+    const message = `${name} is a protocol, and its packets are not TCP; only programs have traffic for Wireshark`;
+    throw InputError.of('--pcap', message, 'use --trace or --html to see its packets');
+  }
+  const lines = request.trace === undefined ? undefined : openBuffered(request.trace, 'the trace is incomplete');
+  const capture = request.pcap === undefined ? undefined : openBuffered(request.pcap, 'the capture is incomplete');
+  const writeLine = (line: string) => lines?.write(Buffer.from(`${line}\n`));
+  const close = () => [lines?.close(), capture?.close()].find((problem) => problem !== undefined);
+  return {
+    begin({ mutant = null, seed, ...run }) {
+      const nodes = nodeNamesOf(run);
+      const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
+      writeLine(traceHeaderLine({ toolVersion, scenario: run.scenario.name, protocol: name, mutant, seed, nodes }));
+      const traffic = capture && captureTraffic?.(nodes, capture.write);
+      return {
+        record(entry) {
+          if (lines !== undefined) writeLine(traceLine(entry, nameOf, describeEvent));
+          traffic?.record(entry);
+        },
+      };
+    },
+    end(result) {
+      writeLine(traceEndLine(result));
+      // Closes before results are printed, because printing to a closed pipe ends the process.
+      close();
+    },
+    close,
+  };
+}
+
+const maxPendingBytes = 1 << 18;
+
+/** Never splits a record between two writes, so an interrupt leaves only whole records. */
+function openBuffered(path: string, consequence: string) {
   const file = openStream(path);
-  let pending = '';
+  const pending: Uint8Array[] = [];
+  let pendingBytes = 0;
   let isOpen = true;
   let problem: ScenarioError | undefined;
   const attempt = (action: () => void) => {
     try {
       if (problem === undefined) action();
     } catch (error) {
-      problem = fileProblem(error, 'the trace is incomplete');
+      problem = fileProblem(error, consequence);
     }
   };
   const flush = () => {
-    // Cleared first: an interrupt may end this function, and no line must be written twice.
-    const lines = pending;
-    pending = '';
-    attempt(() => file.write(lines));
-  };
-  const write = (line: string) => {
-    pending += `${line}\n`;
-    if (pending.length > maxPendingCharacters) flush();
-  };
-  const close = () => {
-    if (!isOpen) return problem;
-    isOpen = false;
-    flush();
-    attempt(() => file.close());
-    return problem;
+    // Cleared first: an interrupt may end this function, and no record must be written twice.
+    const records = pending.splice(0);
+    pendingBytes = 0;
+    attempt(() => file.write(Buffer.concat(records)));
   };
   return {
-    begin({ mutant = null, seed, ...run }) {
-      const { scenario, system } = run;
-      const nodes = nodeNamesOf(run);
-      const nameOf = (node: number) => nodes[node - 1] ?? 'the environment';
-      const header = {
-        toolVersion: nameAndVersion,
-        scenario: scenario.name,
-        protocol: system.name,
-        mutant,
-        seed,
-        nodes,
-      };
-      write(traceHeaderLine(header));
-      return { record: (entry: TraceEntry) => write(traceLine(entry, nameOf, describeEvent)) };
+    write(record: Uint8Array): void {
+      pending.push(record);
+      pendingBytes += record.length;
+      if (pendingBytes > maxPendingBytes) flush();
     },
-    end(result) {
-      write(traceEndLine(result));
-      // Closes before results are printed, because printing to a closed pipe ends the process.
-      close();
+    close(): ScenarioError | undefined {
+      if (!isOpen) return problem;
+      isOpen = false;
+      flush();
+      attempt(() => file.close());
+      return problem;
     },
-    close,
   };
 }

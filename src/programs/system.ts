@@ -11,7 +11,7 @@ import { LinuxGuest } from './linux/linux-guest.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
-import { addressOf, codec, Hosts, type Packet } from './machine/network/index.ts';
+import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
@@ -49,6 +49,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     // Database ids have gaps.
     positions: 'sparse',
     enforcesHandlerLimit: true,
+    captureTraffic: (names, write) => new Capture(names, write),
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout({ clients }) {

@@ -16,6 +16,7 @@ import type {
   Topology,
 } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
+import type { Tracer } from './engine/trace.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
 
@@ -44,6 +45,8 @@ export interface SystemUnderTest extends Declarations {
   readonly violationsAtLoad?: readonly ContractViolation[];
   /** Its handlers wait for other threads, and enforce the limit of processor time on those. */
   readonly enforcesHandlerLimit?: boolean;
+  /** Set if its packets are TCP segments. The tracer writes them as a pcapng file. `names` are those of the nodes. */
+  readonly captureTraffic?: (names: readonly string[], write: (block: Uint8Array) => void) => Tracer;
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
   /** Each execution calls this once, so the result may hold state of the run. */

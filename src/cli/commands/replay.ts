@@ -18,7 +18,7 @@ import {
 import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
 import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
-import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
+import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
@@ -31,7 +31,7 @@ const replayOptions = {
     follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
   }),
   ...optionGroup('Output:', {
-    trace: traceOption,
+    ...traceOptions,
     ...pictureOptions,
     json: jsonOption,
   }),
@@ -69,7 +69,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, prepared.protocolSpecifier]);
   terminal.progress(`${file}  replaying`);
-  const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options.trace));
+  const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
   const listing =
     until === undefined && follow === undefined ? undefined : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
@@ -86,11 +86,11 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
 }
 
 /** @throws InputError if the trace is incomplete. */
-function replayWithTrace({ failure, prepared }: PreparedFailure, path: string | undefined): Replay {
-  if (path === undefined) return replay(failure, prepared);
+function replayWithTrace({ failure, prepared }: PreparedFailure, options: ReplayRequest): Replay {
+  const trace = openTrace(options, prepared.system);
+  if (trace === undefined) return replay(failure, prepared);
   const { scenario, system, mutant, schedule } = replayOptionsOf(failure, prepared);
   const seed = describeSeed(schedule);
-  const trace = openTrace(path);
   try {
     const replayed = replay(failure, prepared, trace.begin({ scenario, system, schedule, mutant, seed }));
     trace.end(replayed.result);

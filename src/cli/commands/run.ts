@@ -50,7 +50,7 @@ import {
 } from '../pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
 import { type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
-import { openTrace, traceFiles, traceOption } from '../trace-file.ts';
+import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
 
@@ -66,7 +66,7 @@ const runOptions = {
     keepGoing: { short: 'k', help: 'continue after a violation, and report all of them' },
   }),
   ...optionGroup('Files of a single run:', {
-    trace: traceOption,
+    ...traceOptions,
     ...pictureOptions,
   }),
 } as const;
@@ -132,7 +132,7 @@ export async function runScenarios(
   };
   const output = new OutputFolder(options.out ?? defaultFolder, addError);
   checkOutputs(scenarios, runs, options, output);
-  const trace = options.trace === undefined ? undefined : openTrace(options.trace);
+  const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
   const interrupts = await watchInterruptsDuringRuns();
   const startedMs = performance.now();

@@ -93,7 +93,7 @@ export function removeIfPossible(path: string): void {
 
 export interface FileStream {
   /** @throws FileError */
-  write(text: string): void;
+  write(data: string | Uint8Array): void;
   /** @throws FileError if the data could not be synced. */
   close(): void;
 }
@@ -102,7 +102,7 @@ export interface FileStream {
 export function openStream(path: string): FileStream {
   const file = withFileErrors(path, 'written', () => openSync(path, 'w'));
   return {
-    write: (text) => withFileErrors(path, 'written', () => writeFileSync(file, text)),
+    write: (data) => withFileErrors(path, 'written', () => writeFileSync(file, data)),
     close: () => withFileErrors(path, 'written', () => syncAndClose(file)),
   };
 }

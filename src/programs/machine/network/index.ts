@@ -4,6 +4,7 @@
  *     system call → stack → tcp → connection-table → simulated network → connection-table → tcp → socket → event
  */
 export { addressOf } from './addresses.ts';
+export { Capture } from './capture/capture.ts';
 export { Hosts } from './hosts.ts';
 export { codec, type Packet } from './packets.ts';
 export { NetworkStack } from './stack.ts';
