@@ -1,5 +1,5 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
-import type { NodeId } from '../contract/index.ts';
+import type { NodeId, Violation } from '../contract/index.ts';
 import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import type { Diagnostics } from './machine/diagnostics.ts';
 import { withoutRoutine } from './routine-output.ts';
@@ -87,6 +87,20 @@ export class ProgramDiagnosis implements Diagnosis {
       message: name === status.name ? description : `program ${status.name}: ${description}`,
       path: isWrongSender ? ['workload', 'senders'] : ['programs', status.name],
     };
+  }
+
+  /** A program may exit and leave the retry to its supervisor. But an uncaught exception without an I/O error is a bug. */
+  findFatalExit(): Violation | undefined {
+    const violations = this.#programs.flatMap(({ id, name, isClient, status: { uncaught, finalExit } }) => {
+      const crash = uncaught ?? (isClient ? finalExit : undefined);
+      if (crash === undefined) return [];
+      const description =
+        crash === uncaught
+          ? `${name} crashes with ${crash.error}, without an error of its disk or of a connection that it opened`
+          : `${name} ends with ${crash.error}, and is not started again (see \`restart\`)`;
+      return { ...crash, property: 'contract', check: 'threw', description, nodes: [id] };
+    });
+    return violations.sort((one, other) => one.event - other.event)[0];
   }
 
   remarks(): Remarks {

@@ -38,7 +38,12 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
-  const { violations, failedChecks, counts, persistence, hasDelivered } = checker.findings(phases.isFinished);
+  const { failedChecks, counts, persistence, hasDelivered, ...found } = checker.findings(phases.isFinished);
+  const limit = limitReached(end, scenario, simulator);
+  const stuck = phases.stuck?.reason;
+  const hasFailed = found.violations.length > 0 || limit !== undefined || stuck !== undefined;
+  const fatalExit = hasFailed ? undefined : execution.diagnosis.findFatalExit();
+  const violations = fatalExit === undefined ? found.violations : [fatalExit];
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
@@ -49,8 +54,6 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     nemesis,
   });
-  const limit = limitReached(end, scenario, simulator);
-  const stuck = phases.stuck?.reason;
   // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });

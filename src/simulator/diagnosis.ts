@@ -2,7 +2,7 @@
  * What a system knows about its own failures in one run. The run sees only symptoms, such as an unanswered probe, and
  * asks here for their cause. No check of a guarantee reads this.
  */
-import type { NodeId } from '../contract/index.ts';
+import type { NodeId, Violation } from '../contract/index.ts';
 
 export interface Symptom<Cause extends string = string> {
   readonly cause: Cause;
@@ -36,6 +36,8 @@ export interface Diagnosis {
     description: string,
     isListedSender: boolean,
   ): { readonly message: string; readonly path: readonly string[] } | undefined;
+  /** An exit that fails the run although every message arrived. */
+  findFatalExit(): Violation | undefined;
   remarks(): Remarks;
   usage(): readonly ProgramUsage[];
 }
@@ -67,6 +69,7 @@ export const noDiagnosis: Diagnosis = {
   lastOutput: () => [],
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
+  findFatalExit: () => undefined,
   usage: () => [],
   remarks: () => ({ warnings: [], crashes: [] }),
 };

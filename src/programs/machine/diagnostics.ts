@@ -1,5 +1,5 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
-import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest.ts';
 import { LastWords } from './last-words.ts';
@@ -16,6 +16,10 @@ export interface OpenConnection {
   readonly id: string;
   readonly peer: NodeId;
   readonly isOutgoing: boolean;
+}
+
+export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
+  readonly error: string;
 }
 
 export class Diagnostics implements ProgramStatus {
@@ -43,6 +47,12 @@ export class Diagnostics implements ProgramStatus {
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
+  /** Whether the process has had a disk error, or has lost a connection that it opened. */
+  hasHadIoError = false;
+  /** The first crash with an uncaught exception or a fatal signal that no I/O error explains. */
+  uncaught: Crash | undefined;
+  /** The exit after which no supervisor starts it again. */
+  finalExit: Crash | undefined;
   hasUsedNetwork = false;
   isRunning = false;
   connections: () => readonly OpenConnection[] = () => [];
@@ -76,6 +86,8 @@ export class Diagnostics implements ProgramStatus {
   started(): void {
     this.usage.started();
     this.isRunning = true;
+    this.hasHadIoError = false;
+    this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
     this.#hasSucceeded = false;
   }
@@ -115,7 +127,10 @@ export class Diagnostics implements ProgramStatus {
   }
 
   /** The latest exit was a failure that no signal of the scenario had asked for. */
-  crashed(): void {
+  crashed({ error, signal }: Exit, crash: Crash): void {
+    const isUncaught =
+      error !== undefined || signal !== undefined || this.#lastWordsOfProcess.hasStackBefore(crash.atUs);
+    if (isUncaught && !this.hasHadIoError) this.uncaught ??= crash;
     if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(`${this.exitDescription}`);
   }
 }

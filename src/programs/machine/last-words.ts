@@ -47,7 +47,7 @@ export class LastWords {
   #latestUs = Number.NEGATIVE_INFINITY;
   #lastLines: readonly Line[] = [];
   #firstOfBurst: Line | undefined;
-  #error: { readonly text: string; readonly lines: Line[] } | undefined;
+  #error: { readonly text: string; readonly lines: Line[]; hasStack: boolean } | undefined;
   #isInTraceback = false;
 
   add(output: string, atUs: number): void {
@@ -76,6 +76,11 @@ export class LastWords {
     return this.#error && isRecent(this.#error.lines[0]!, atUs) ? this.#error.text : undefined;
   }
 
+  /** Whether that error came with a stack, as an uncaught exception does. */
+  hasStackBefore(atUs: number): boolean {
+    return this.errorBefore(atUs) !== undefined && this.#error!.hasStack;
+  }
+
   /** The line that was printed just before this time. */
   lineBefore(atUs: number): string | undefined {
     const line = this.#lastLines.at(-1);
@@ -87,11 +92,15 @@ export class LastWords {
     if (atUs - this.#latestUs > maxPauseUs) this.#firstOfBurst = line;
     this.#latestUs = atUs;
     const isIndented = /^\s/.test(text);
-    const errorAt = this.#isInTraceback && !isIndented ? 0 : text.search(errorStart);
+    const endsTraceback = this.#isInTraceback && !isIndented;
+    const errorAt = endsTraceback ? 0 : text.search(errorStart);
     if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
-    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line] };
+    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], hasStack: endsTraceback };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
-    if (errorAt < 0 && stackFrame.test(text)) return;
+    if (errorAt < 0 && stackFrame.test(text)) {
+      if (this.#error !== undefined) this.#error.hasStack = true;
+      return;
+    }
     this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
   }
 }

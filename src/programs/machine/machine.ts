@@ -7,6 +7,7 @@ import type { Machine, MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
+import { isFailure } from './failure.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
 import type { Exit, Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessSpec, ThrownError } from './guest.ts';
@@ -56,7 +57,10 @@ export class ProgramMachine implements Machine<Packet> {
       ...options.diskImage,
       disk: host.device,
       wallClockUs: host.wallClockUs,
-      notify,
+      notify: (event) => {
+        if (event.type === 'file-answer' && isDiskError(event.result)) diagnostics.hasHadIoError = true;
+        notify(event);
+      },
     });
     const { socketFiles } = this.#files;
     this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles });
@@ -172,18 +176,29 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   #onExit(exit: Exit): void {
+    const host = this.#host;
     const { diagnostics, mayExit } = this.#options;
     const signal = [...this.#signals].find(([name]) => name === exit.signal || shutdownSignals.includes(name));
     const restartUs = signal?.[1] ?? this.#options.restartUs;
     this.#endProcess();
-    diagnostics.exited(exit, restartUs !== undefined, this.#host.nowUs());
-    this.#host.reportExitReason(`${diagnostics.exitReason}`);
+    diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
+    host.reportExitReason(`${diagnostics.exitReason}`);
     if (mayExit) return;
     const hasFailed = signal === undefined && exit.code !== 0;
-    // Without a supervisor, the crash is a violation.
-    if (hasFailed && restartUs !== undefined) diagnostics.crashed();
-    if (restartUs === undefined) this.#reportFailure(exit);
-    else this.#host.exit(restartUs, hasFailed);
+    const where = exit.error && callSite(this.#withRealPaths(exit.error));
+    const crash = {
+      error: `${diagnostics.exitDescription}`,
+      event: host.event(),
+      atUs: host.nowUs(),
+      ...(where && { where }),
+    };
+    if (restartUs === undefined) {
+      diagnostics.finalExit = crash;
+      this.#reportFailure(exit);
+      return;
+    }
+    if (hasFailed) diagnostics.crashed(exit, crash);
+    host.exit(restartUs, hasFailed);
   }
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */
@@ -213,4 +228,8 @@ export class ProgramMachine implements Machine<Packet> {
     const mounted = new RegExp(`(?<=^|[\\s(])(?:file://)?${mountPoint}(?=/)`, 'g');
     return { ...error, stack: error.stack.replace(mounted, () => sourceRoot) };
   }
+}
+
+function isDiskError(result: unknown): boolean {
+  return isFailure(result) && (result.errno === 'EIO' || result.errno === 'ENOSPC');
 }

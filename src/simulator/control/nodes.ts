@@ -91,6 +91,7 @@ export class NodeControl {
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'kernel', name, connection), 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
+      event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),

@@ -30,6 +30,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the digest ignores it. */
   nowUs(): number;
+  /** The number of the current event. Only for reports. */
+  event(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
   /** Traces why the process has ended, such as `exit code 3`. */

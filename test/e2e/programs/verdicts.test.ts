@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateBatch } from '../../../src/run/evaluate-expectations.ts';
 import { signatureOf } from '../../../src/run/result.ts';
-import { lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 
 describe('reports of clients', () => {
   it('may have ids with holes, as strings', () => {
@@ -173,6 +173,29 @@ describe('a work queue', () => {
       },
     ]);
     expect(run.timeline.at(-1)?.text).toBe('no client has got c1-3');
+  });
+});
+
+describe('a program that exits by itself', () => {
+  it('is a finding if it throws without an I/O error, although `restart` hides that from clients', () => {
+    const run = runChat('throw-once', oneSender);
+    expect(run.violations).toMatchObject([
+      { check: 'threw', description: expect.stringMatching(/^server crashes with TypeError/) },
+    ]);
+    expect(run.violations[0]?.where).toMatch(/server.cjs:\d+/);
+  });
+
+  it('is only counted if it throws after it has lost its server', () => {
+    const run = runChat('throw-offline', { ...oneSender, ...lateCrash });
+    expect([run.verdict, run.crashes]).toEqual(['held', [{ program: 'client', reason: 'Error: lost the server' }]]);
+  });
+
+  it('is a finding if it is a client that ends for good, although another does its work', () => {
+    const { restart: _, ...client } = chatProgram('client', 'queue roles exit-offline');
+    const programs = { server: chatProgram('server', 'queue'), client: { ...client, role: 'client', count: 3 } };
+    const faults = [{ at: '3s', disconnect: 'c3', for: '100ms' }];
+    const run = runChat('', { programs, faults, guarantees: { to: 'one' }, ...oneSender });
+    expect(outcomeOf(run)).toMatch(/^c3 ends with exit code 0.*, and is not started again/);
   });
 });
 

@@ -18,7 +18,7 @@ interface NetworkOptions {
   readonly host: NetworkHost;
   readonly hosts: Hosts;
   readonly socketFiles: SocketFiles;
-  readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };
+  readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean; hasHadIoError: boolean };
   /** Queues an event for the process. */
   notify(event: SocketEvent): void;
 }
@@ -196,12 +196,17 @@ export class NetworkStack {
     if (socket.connection?.state === 'syn-sent') return { errno: 'EALREADY' };
     if (socket.connection !== undefined || socket.isListening) return { errno: 'EISCONN' };
     const connection = 'path' in to ? this.#connectToPath(socket, to.path) : this.#connectToPort(socket, to);
+    const { diagnostics } = this.#options;
+    diagnostics.hasHadIoError ||= isFailure(connection) && 'port' in to;
     if (isFailure(connection)) return connection;
-    this.#options.diagnostics.hasUsedNetwork = true;
+    diagnostics.hasUsedNetwork = true;
     connection.setOptions(socket.options);
     socket.connection = connection;
     socket.notifyWhen.writable = true;
-    this.#table.watch(connection, () => this.#notify(socket));
+    this.#table.watch(connection, () => {
+      diagnostics.hasHadIoError ||= this.#sockets.has(socket.id) && connection.status.isAtEof;
+      this.#notify(socket);
+    });
     return undefined;
   }
 
