@@ -160,7 +160,8 @@ function readExisting(file: string): Failure | undefined {
 function isSmaller(existing: Failure, { counterexample, fingerprint, violation }: Failure): boolean {
   if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
-  return existing.counterexample?.isMinimal === true && !counterexample.isMinimal;
+  if (existing.counterexample === undefined || counterexample.isMinimal) return false;
+  return existing.counterexample.isMinimal || existing.counterexample.elements.length < counterexample.elements.length;
 }
 
 function* possibleFileNames(file: string): Generator<string> {

@@ -110,7 +110,16 @@ export function runPage(run: RunToDraw): string {
 /** Each picture costs a few runs, and up to 1 MB. */
 const maxPictures = 20;
 
-export function reportPage(runs: readonly RunToDraw[], { notes, ...overview }: Overview): string {
+/** After an interrupt nothing is executed again, so the page only names the commands that show the runs. */
+export function reportPage(
+  runs: readonly RunToDraw[],
+  { notes, ...overview }: Overview,
+  isInterrupted: boolean,
+): string {
+  if (isInterrupted) {
+    const skipped = runs.map(({ command }) => `Not drawn: ${command} --html run.html`);
+    return pageOf([], { ...overview, notes: ['The command was interrupted.', ...notes, ...skipped] });
+  }
   const missing = runs
     .slice(maxPictures)
     .map(({ command }) => `Not drawn, because a page has at most ${maxPictures} pictures: ${command}`);

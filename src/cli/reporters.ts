@@ -97,11 +97,15 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
     for (const error of results.errors) terminal.log(formatError(error));
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
-  const page = reportFileName('report', 'html', results.shard);
-  if (request.reporters.has('html') && !output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   const summary = environment.GITHUB_STEP_SUMMARY ?? '';
   if (request.reporters.has('github') && summary !== '') {
     appendSummary(summary, jobSummary(exploration, errors(), output.path), terminal);
+  }
+  // Last, because its pictures execute the failures again.
+  if (request.reporters.has('html')) {
+    const page = reportFileName('report', 'html', results.shard);
+    output.write(page, explorationPage(exploration, errors(), output.path));
+    if (!output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   }
   return exitCode();
 }
@@ -118,9 +122,6 @@ function writeFiles(
   if (wanted.has('ndjson')) output.writeChunks(runsFileName(shard), joinLines(runLines(exploration)));
   if (wanted.has('junit'))
     output.write(reportFileName('junit', 'xml', shard), junitText(exploration, errors(), output.path));
-  if (wanted.has('html')) {
-    output.write(reportFileName('report', 'html', shard), explorationPage(exploration, errors(), output.path));
-  }
   // Last, because it lists files that could not be written.
   if (wanted.has('json')) output.writeChunks(reportFileName('report', 'json', shard), json());
 }
@@ -132,7 +133,6 @@ function explorationPage(
   out: string,
 ): string {
   const notes = [
-    ...(results.ended === 'interrupted' ? ['The exploration was interrupted.'] : []),
     ...errors.map(({ file, message }) => `${file}: ${message}`),
     ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
     ...results.mutationChecks
@@ -154,7 +154,11 @@ function explorationPage(
       survival.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
-  return reportPage(runs, { batches: batches.map(({ batch }) => batch), notes, tables });
+  return reportPage(
+    runs,
+    { batches: batches.map(({ batch }) => batch), notes, tables },
+    results.ended === 'interrupted',
+  );
 }
 
 function* runLines({ results }: ExplorationSummary): Generator<string> {

@@ -113,10 +113,12 @@ class RunClock {
 
 /** Passes each event to several tracers, in the order in which they were added. */
 class Tracers implements Tracer {
+  lastEvent = 0;
   readonly #tracers: Tracer[] = [];
 
   add(tracer: Tracer): void {
     this.#tracers.push(tracer);
+    this.lastEvent = Math.max(this.lastEvent, tracer.lastEvent ?? Number.POSITIVE_INFINITY);
   }
 
   record(entry: TraceEntry): void {
@@ -146,7 +148,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
       traced++;
       tracer?.record(entry);
     };
-    return executeOnce(options, { ...executionOptions, tracer: tracer && { record } });
+    return executeOnce(options, { ...executionOptions, tracer: tracer && { record, lastEvent: tracer.lastEvent } });
   });
 }
 
@@ -179,7 +181,8 @@ function executeOnce(
   const needsEventNames = recordDecisions || ScheduledFaults.needEvents(schedule.faults ?? []);
   const tracers = new Tracers();
   if (tracer !== undefined) tracers.add(tracer);
-  const isTraced = tracer !== undefined || needsEventNames || needsEvents(scenario.faults);
+  const faultsNeedEvents = needsEventNames || needsEvents(scenario.faults);
+  const isTraced = tracer !== undefined || faultsNeedEvents;
   const simulator: Simulator = createSimulator(options, executionOptions, {
     plan,
     checking,
@@ -212,7 +215,8 @@ function executeOnce(
     expectsFindings: scenario.expect.kind !== 'held',
     reportsReads: observationsOf(system).has('readReturned'),
   });
-  tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
+  if (faultsNeedEvents)
+    tracers.add({ record: (entry) => nemesis.onEvent(entry, phases.workloadStartUs === undefined) });
   phases.start();
   for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });

@@ -199,6 +199,7 @@ export class Simulator {
     const { limits, enforcesHandlerLimit } = this.#options;
     const { handlerMs } = limits;
     for (; this.#endReason === undefined; this.#options.betweenEventBatches?.()) {
+      this.#log.dropFinishedTracer();
       if (runWithTimeLimit((isOver) => this.#runBatch(isOver), handlerMs, enforcesHandlerLimit) === 'done') continue;
       this.#endReason = this.#runner.endTimedOut(handlerMs) ? 'violation' : 'event-timeout';
     }

@@ -8,7 +8,7 @@ import { ExplorationProgress, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import { type TestCase, unsharded } from '../../search/results.ts';
+import { type ExplorationResults, type TestCase, unsharded } from '../../search/results.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -112,8 +112,9 @@ export async function exploreScenarios(
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
+  let results: ExplorationResults;
   try {
-    const results = await explore(plan, {
+    results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,
@@ -135,11 +136,11 @@ export async function exploreScenarios(
         },
       },
     });
-    return writeReports(results, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
   }
+  return writeReports(results, { reporters, json, output, terminal, environment });
 }
 
 function runName({ seed }: RunRequest, { name, isRegression }: TestCase): string {

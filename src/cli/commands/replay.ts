@@ -74,14 +74,14 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
     until === undefined && follow === undefined ? undefined : listEvents(openedFailure, result, listingOptions);
   const exitCode = replayExitCode(result);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
-  writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
-  if (json) {
-    terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
-    return exitCode;
+  if (!json) {
+    if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
+    const { colors } = terminal;
+    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps }));
   }
-  if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
-  const { colors } = terminal;
-  terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps }));
+  // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
+  writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
+  if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
   return exitCode;
 }
 

@@ -168,7 +168,7 @@ export async function runScenarios(
   }
   const { isInterrupted } = deadline;
   try {
-    if (outcome.toDraw[0] !== undefined) writePictures(outcome.toDraw[0], options, terminal);
+    if (outcome.toDraw[0] !== undefined && !isInterrupted) writePictures(outcome.toDraw[0], options, terminal);
   } catch (error) {
     addError(fileProblem(error));
   }
@@ -269,8 +269,7 @@ function writeReportPage(
   output: OutputFolder,
   terminal: Terminal,
 ): void {
-  const notes = [...errors.map(formatError), ...(isInterrupted ? ['The command was interrupted.'] : [])];
-  output.write(reportName, reportPage(toDraw, { batches, notes }));
+  output.write(reportName, reportPage(toDraw, { batches, notes: errors.map(formatError) }, isInterrupted));
   if (!output.failedFiles.has(reportName)) terminal.log(`wrote ${output.pathOf(reportName)}`);
 }
 

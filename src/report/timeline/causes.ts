@@ -19,6 +19,7 @@ export interface Trace {
 
 /** The `tracer` of an execution. It keeps the first `maxExplainedEvents` events. */
 export class TraceRecorder implements Tracer {
+  readonly lastEvent = maxExplainedEvents;
   readonly #entries: TraceEntry[] = [];
 
   record(entry: TraceEntry): void {

@@ -23,7 +23,7 @@ export class EventLog {
   reports = 0;
   readonly observer: RunObserver;
   readonly digest: RunDigest;
-  readonly tracer: Tracer | undefined;
+  tracer: Tracer | undefined;
   readonly counters = new Counters(() => this.event);
   readonly #queue: EventQueue;
 
@@ -62,6 +62,10 @@ export class EventLog {
   #beginEvent(kind: EventKind, node: NodeId, other: number, contentHash: number): void {
     this.event++;
     this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
+  }
+
+  dropFinishedTracer(): void {
+    if (this.event > (this.tracer?.lastEvent ?? this.event)) this.tracer = undefined;
   }
 
   /** Adds an entry to the trace within the current event. */

@@ -123,6 +123,8 @@ export type EntryOf<What extends Happening['what']> = Extract<TraceEntry, { read
 
 /** Receives every trace entry of a run, in order. A normal run has no tracer. */
 export interface Tracer {
+  /** Soon after this event it gets no more entries, so that the rest of a long run has its full speed. */
+  readonly lastEvent?: number | undefined;
   record(entry: TraceEntry): void;
 }
 
