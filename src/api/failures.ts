@@ -57,7 +57,7 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
 }
 
 /**
- * Reduces a failure to the faults and user actions that it needs. Takes hundreds of runs, by default at most 6,000.
+ * Reduces a failure to the faults and user actions that it needs. Takes tens of runs, by default at most 1,000.
  * With `tutti/vitest`, it ends at the timeout of the test that calls it.
  *
  * @throws InputError as `replay` does, and if the run does not fail.

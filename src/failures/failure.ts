@@ -5,22 +5,15 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
-import { runWithCausalTrace } from '../report/timeline/causes.ts';
 import {
   brokenRuleOf,
   type FailureReport,
-  failureReportOf,
   type RunOptions,
   type RunResult,
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';
-import {
-  type PreparedScenario,
-  runOptionsOf,
-  scenarioForSchedule,
-  withPreferredViolationKind,
-} from '../scenario/loader/prepare.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../scenario/loader/prepare.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 
@@ -112,22 +105,6 @@ export function failureOf(
 export interface ExplainedFailure {
   readonly failure: Failure;
   readonly report: FailureReport;
-}
-
-/** Repeats a run that has failed, once for both its file and its report. Undefined if it passes now. */
-export function recordFailure(
-  given: PreparedScenario,
-  schedule: Schedule,
-  { violations: [first] }: Pick<RunResult, 'violations'>,
-  toolVersion: string,
-  onProgress?: RunOptions['onProgress'],
-): ExplainedFailure | undefined {
-  // A run may have several kinds of violation, such as lost and duplicated. Report the same kind as before.
-  const prepared = withPreferredViolationKind(scenarioForSchedule(given, schedule), first);
-  const options: RunOptions = { ...runOptionsOf(prepared, schedule), keepGoing: false, onProgress };
-  const ran = runWithCausalTrace(options, { checkpoints: { every: 1 } });
-  const failure = failureOfRun(prepared, schedule, toolVersion, ran);
-  return failure && { failure, report: failureReportOf(ran.result) };
 }
 
 /** The failure of the first finding in `result`. Undefined if the run did not fail. */

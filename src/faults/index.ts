@@ -3,4 +3,4 @@ export { catalogue, classOfFault, faultCounterNames, randomFaultRates, usageOf }
 export { EventNames, needsEvents } from './events.ts';
 export type { SimulatorControl } from './kinds/control.ts';
 export { longestFaultUs } from './kinds/index.ts';
-export { Nemesis, ruleIdsOf, ScheduledFaults } from './nemesis.ts';
+export { type InjectedFault, Nemesis, ruleIdsOf, ScheduledFaults } from './nemesis.ts';

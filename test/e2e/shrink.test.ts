@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { replay } from '../../src/api/index.ts';
 import type { Protocol } from '../../src/contract/index.ts';
 import { Deadline } from '../../src/failures/deadline.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
@@ -43,15 +44,13 @@ describe('a shrunk failure', () => {
     const some = shrink(prepared, failure, { runs: 5 });
     expect(some?.counterexample?.isMinimal).toBe(false);
     expect(some?.violation.signature).toBe(failure.violation.signature);
-    const atOnce = shrink(prepared, failure, { deadline: new Deadline().within(0) });
-    expect(atOnce?.counterexample).toMatchObject({ runs: 1, isMinimal: false });
     const deadline = new Deadline();
     const stopped = shrink(prepared, failure, { deadline, onRunProgress: (runs) => runs > 3 && deadline.interrupt() });
     expect(stopped?.counterexample?.isMinimal).toBe(false);
     expect(stopped?.violation.signature).toBe(failure.violation.signature);
   });
 
-  it('stays without the elements that were removed with new seeds', () => {
+  it('loses most elements in few runs, although it needs its timing', () => {
     const newest = new WeakMap<object, number>();
     const inOrder = relay('in-order', (host, packet) => {
       if (packet.kind !== 'say') return;
@@ -66,16 +65,27 @@ describe('a shrunk failure', () => {
     );
     const failure = failureOfSeed(prepared, '2', 'tutti 0') as Failure;
     const { counterexample } = shrink(prepared, failure, { runs: 60 }) as Failure;
-    expect(counterexample?.isMinimal).toBe(false);
     expect(counterexample?.elements.length).toBeLessThan((counterexample?.sizeBeforeShrinking ?? 0) / 2);
   });
 
   it('is the original failure if it is stopped at once', () => {
     const { prepared, failure } = failing(forgets, '1');
-    const { counterexample, violation } = shrink(prepared, failure, { deadline: new Deadline().within(0) }) as Failure;
-    expect(violation).toEqual(failure.violation);
-    expect(counterexample).toMatchObject({ runs: 1, isMinimal: false });
-    expect(counterexample?.elements.length).toBe(counterexample?.sizeBeforeShrinking);
+    expect(shrink(prepared, failure, { deadline: new Deadline().within(0) })).toBe(failure);
+  });
+
+  it('can be saved and replayed after each improvement, and shrunk further from there', () => {
+    const { prepared, failure } = failing(forgets, '1');
+    const texts: string[] = [];
+    const small = shrink(prepared, failure, { progress: (smaller) => texts.push(failureText(smaller.failure())) });
+    const steps = texts.map((text) => readFailure(text, 'step.json') as Failure);
+    expect(steps.length).toBeGreaterThan(2);
+    for (const step of steps) expect(replay(step).outcome).toBe('reproduced');
+    const continued = shrink(prepareWith(prepared, steps[1]!.scenario)!, steps[1]!);
+    expect(continued?.counterexample).toMatchObject({
+      isMinimal: true,
+      sizeBeforeShrinking: small?.counterexample?.sizeBeforeShrinking,
+    });
+    expect(continued?.found).toEqual(small?.found);
   });
 
   it('does not include runs that only reached a limit of the shrinker', () => {

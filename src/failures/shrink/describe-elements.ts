@@ -10,19 +10,18 @@ import {
   faultName,
   idOf,
   type PacketDecision,
+  type ProcessDecision,
   packetName,
 } from '../../simulator/random/index.ts';
 import { elementOf, operationName, type ScheduleElement } from './elements.ts';
-import { traceUntilHeal } from './shrinker.ts';
-import type { Candidate, FailingCandidate } from './trials.ts';
+import type { RecordedRun } from './trials.ts';
 
-/** Describes what an element does in the run. */
-export type DescribeElement = (element: ScheduleElement) => string;
-
-/** Without a `trace`, runs the candidate to see the effects of its faults. */
-export function describeElements(candidate: Candidate & Pick<FailingCandidate, 'trace'>): DescribeElement {
-  const { schedule } = candidate;
-  const { execution, entries } = candidate.trace ?? traceUntilHeal(candidate);
+/** Returns a function that says what an element does in this run. */
+export function describeElements({
+  schedule,
+  execution,
+  trace: { entries },
+}: RecordedRun): (element: ScheduleElement) => string {
   const nodeName = (id: number) => execution.simulator.nodes[id]?.name ?? 'the environment';
   const { workloadStartUs = 0 } = execution.phases;
   const descriptions = new Map<string, string>();
@@ -45,15 +44,11 @@ export function describeElements(candidate: Candidate & Pick<FailingCandidate, '
     describeOperation(operationName(timed), timed.node, timed.operation, workloadStartUs + timed.atUs);
   for (const [name, { node, operation, atUs }] of execution.requests.ofBursts)
     describeOperation(name, nodeName(node), operation, atUs);
-  const segments = candidate.prepared.scenario.programs && segmentsById(entries, nodeName);
+  const segments = segmentsById(entries, nodeName);
   // Several overrides may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
     const element = elementOf(decision);
-    if (!descriptions.has(element.name))
-      descriptions.set(
-        element.name,
-        (segments && describeOfProgram(decision, value, segments)) ?? describeDecision(decision, value),
-      );
+    if (!descriptions.has(element.name)) descriptions.set(element.name, describeDecision(decision, value, segments));
   }
   return ({ name }) => descriptions.get(name) ?? name;
 }
@@ -74,48 +69,21 @@ function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): Readonl
   return segments;
 }
 
-/** Undefined if the decision has the same meaning as for a protocol. */
-function describeOfProgram(
-  decision: Decision,
-  value: number | string,
-  segments: ReadonlyMap<string, string>,
-): string | undefined {
-  if (decision.about === 'packet') {
-    const segment = segments.get(packetName(decision));
-    return segment && describePacketDecision(segment, decision.what, value);
-  }
-  if (decision.about !== 'kernel' && decision.about !== 'random') return undefined;
-  const { node, name } = decision;
-  switch (name) {
-    case 'join':
-      return `TCP on ${node} puts consecutive writes into one packet`;
-    case 'split':
-      return `a read on ${node} returns only a part of the bytes that have arrived`;
-    case 'program':
-      return `the random numbers of ${node} are as in this run`;
-    case 'threads':
-      return `the threads of ${node} take turns as in this run`;
-    default:
-      return `a task in the thread pool of ${node} (${name}) takes as long as in this run`;
-  }
-}
-
 /** A pattern describes all decisions that it matches. */
-function describeDecision(decision: Decision, value: number | string): string {
+function describeDecision(decision: Decision, value: number | string, segments: ReadonlyMap<string, string>): string {
   switch (decision.about) {
     case 'packet': {
       const { from, to, kind, key, nth, what } = decision;
       const packet = `${key === undefined ? kind : `${kind} ${key}`} from ${from} to ${to}`;
       if (nth === '*') return describePacketDecision(`every ${packet}`, what, value);
-      return describePacketDecision(nth === 1 ? packet : `${packet} (the ${ordinal(nth)})`, what, value);
+      const numbered = nth === 1 ? packet : `${packet} (the ${ordinal(nth)})`;
+      return describePacketDecision(segments.get(packetName(decision)) ?? numbered, what, value);
     }
     case 'disk':
       return describeDiskDecision(decision, value);
-    case 'random': {
-      const { node, name, nth } = decision;
-      const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(nth)} "${name}"`;
-      return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
-    }
+    case 'kernel':
+    case 'random':
+      return describeDraw(decision, value);
     case 'timer':
       return `the timer ${decision.name} of ${decision.node} fires after other events of its microsecond`;
     case 'clock':
@@ -127,6 +95,23 @@ function describeDecision(decision: Decision, value: number | string): string {
       return decision.about === 'burst' && decision.nth !== '*'
         ? `message ${decision.nth} of a burst from ${decision.client}, which is never sent`
         : `${idOf(decision)} = ${value}`;
+  }
+}
+
+function describeDraw({ node, name, nth }: ProcessDecision, value: number | string): string {
+  switch (name) {
+    case 'join':
+      return `TCP on ${node} puts consecutive writes into one packet`;
+    case 'split':
+      return `a read on ${node} returns only a part of the bytes that have arrived`;
+    case 'program':
+      return `the random numbers of ${node} are as in this run`;
+    case 'threads':
+      return `the threads of ${node} take turns as in this run`;
+    default: {
+      const which = nth === '*' ? `whenever it draws "${name}"` : `as its ${ordinal(nth)} "${name}"`;
+      return `${node} draws ${(Number(value) / 4294967296).toFixed(3)} ${which}`;
+    }
   }
 }
 

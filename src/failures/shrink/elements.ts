@@ -18,8 +18,6 @@ export interface ScheduleElement {
   readonly kind: 'fault' | 'operation' | 'random';
   /** Elements of a category are first removed together: `loss`, `latency`, `crash-replica`, `broadcast`. */
   readonly category: string;
-  /** For packets: `c1>s1`. */
-  readonly link?: string;
   /** For a fault of a rule. */
   readonly fault?: FaultId;
   /** For an element that is only a decision, or a few about one packet. */
@@ -54,8 +52,7 @@ export function elementOf(decision: Decision): ScheduleElement {
       return { kind: 'operation', category: 'broadcast', decision, name: idOf(decision) };
     case 'packet': {
       const { kind, category } = packetElements[decision.what];
-      const link = `${decision.from}>${decision.to}`;
-      return { kind, category, link, decision, name: `${packetName(decision)} ${category}` };
+      return { kind, category, decision, name: `${packetName(decision)} ${category}` };
     }
     case 'disk': {
       const kind = decision.what === 'latency' || decision.what === 'order' ? 'random' : 'fault';
@@ -73,6 +70,10 @@ export function elementOf(decision: Decision): ScheduleElement {
 
 export function elementOfFault(fault: FaultId): ScheduleElement {
   return { kind: 'fault', category: ruleName(fault), fault, name: faultName(fault) };
+}
+
+export function isChoice({ kind }: ScheduleElement): boolean {
+  return kind === 'random';
 }
 
 /** Whether this is a fault that only makes clients send messages. Each of those is an operation. */
@@ -96,10 +97,6 @@ export function elementsOf({ faults = [], operations = [], overrides }: Schedule
   }
   for (const { decision } of overrides) add(elementOf(decision));
   return [...elements.values()];
-}
-
-export function countFaultsAndOperations(schedule: Schedule): number {
-  return elementsOf(schedule).filter(({ kind }) => kind !== 'random').length;
 }
 
 /** Removes elements with all decisions about them. */

@@ -1,4 +1,4 @@
-/** Shrinks in a worker thread, so that the main thread can handle an interrupt and keep the smallest failure so far. */
+/** Shrinks in a worker thread, so that the main thread can end it at once and keep the smallest failure so far. */
 
 import { Worker } from 'node:worker_threads';
 import type { Deadline } from '../deadline.ts';
@@ -13,38 +13,34 @@ export interface ShrinkTask {
   readonly protocol: string | undefined;
   /** The most runs that shrinking may take. */
   readonly runs: number | undefined;
-  /** Ends shrinking with the smallest failure so far. */
-  readonly deadline: Deadline;
 }
 
-/** From the worker: progress, and at the end the text of the failure file. Null if the run no longer fails. */
-export type ShrinkMessage = { readonly progress: ShrinkProgress } | { readonly text: string | null };
+/** `text` is the file of the smaller failure. */
+export type Improvement = Omit<ShrinkProgress, 'failure'> & { readonly text: string };
+
+/** The last message has the text of the result, unless the run no longer fails. */
+export type ShrinkMessage = { readonly improvement: Improvement } | { readonly text: string | undefined };
 
 const deadlinePollMs = 100;
 
 /** The text of the shrunk failure file. Undefined if the run no longer fails, or at the deadline without a reduction. */
 export function shrinkInWorker(
-  task: ShrinkTask,
-  progress: (input: ShrinkProgress) => void,
+  { deadline, ...task }: ShrinkTask & { readonly deadline: Deadline },
+  onImprovement: (improvement: Improvement) => void,
 ): Promise<string | undefined> {
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task, stdout: false });
-  let hasReduced = false;
+  const poll = setInterval(() => deadline.hasPassed && void worker.terminate(), deadlinePollMs);
+  let smallest: string | undefined;
   return new Promise((resolve, reject) => {
-    const hasNothingToKeep = () => !hasReduced && task.deadline.hasPassed;
-    // The first run ignores the deadline, and may take minutes.
-    const poll = setInterval(() => {
-      if (hasNothingToKeep()) void worker.terminate();
-    }, deadlinePollMs);
     worker.on('message', (message: ShrinkMessage) => {
-      if ('progress' in message) {
-        hasReduced = true;
-        progress(message.progress);
-      } else resolve(hasNothingToKeep() ? undefined : (message.text ?? undefined));
+      if ('text' in message) return resolve(message.text);
+      smallest = message.improvement.text;
+      onImprovement(message.improvement);
     });
     worker.on('error', reject);
     worker.on('exit', (code) => {
       clearInterval(poll);
-      if (task.deadline.hasPassed) resolve(undefined);
+      if (deadline.hasPassed) resolve(smallest);
       else reject(new Error(`the worker that shrinks ended with exit code ${code}`));
     });
   });

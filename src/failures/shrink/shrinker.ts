@@ -1,125 +1,113 @@
-/** The smallest failing candidate so far, and ways to reduce it further. */
+/**
+ * The loop of the shrinker. A pass offers edits of the smallest failing run, and each trial combines the edits that
+ * promise the greatest gain. A trial that no longer fails makes its edits more suspect.
+ */
+import { burstPattern, isOfFault } from '../../simulator/random/index.ts';
+import { candidateOf, type Edit, type Pass } from './edit.ts';
+import { isBurst, isChoice, withoutElements } from './elements.ts';
+import { type FailedRemoval, nextRemoval } from './next-removal.ts';
+import { removeChoices, removeElements } from './removals.ts';
+import { simplifyDetails } from './simpler-schedule.ts';
+import { reduceScenario } from './smaller-scenario.ts';
+import type { Candidate, FailingRun, Trials } from './trials.ts';
 
-import { execute } from '../../run/execution.ts';
-import type { Execution } from '../../run/index.ts';
-import { runOptionsOf } from '../../scenario/loader/prepare.ts';
-import type { Simulator, TraceEntry } from '../../simulator/index.ts';
-import type { Schedule } from '../../simulator/random/index.ts';
-import { countFaultsAndOperations, elementsOf, type ScheduleElement, withoutElements } from './elements.ts';
-import type { Candidate, FailingCandidate, TrialRunner } from './trials.ts';
+/** A pass ends after this many trials in a row that remove nothing. */
+const maxMisses = 30;
 
-/** A candidate may take twice the events of the best one, plus this many. */
-const extraEvents = 500;
+/** After this many trials in a row that remove nothing, one trial has a new seed. */
+const missesPerSeed = 3;
+
+/** The last passes take about one trial for each element, so they follow only if at most this many are left. */
+const fewElements = 64;
 
 export class Shrinker {
-  #failing: FailingCandidate;
-  /** Cached elements of the failing candidate. */
-  #elements: readonly ScheduleElement[] | undefined;
-  readonly #trials: TrialRunner;
-  readonly #onImprovement: (smaller: FailingCandidate) => void;
+  /** The smallest failing run so far. */
+  best: FailingRun;
+  readonly #trials: Trials;
+  readonly #onImprovement: (smaller: FailingRun) => void;
+  #seeds = 0;
 
-  constructor(failing: FailingCandidate, trials: TrialRunner, onImprovement: (smaller: FailingCandidate) => void) {
-    this.#failing = failing;
+  constructor(first: FailingRun, trials: Trials, onImprovement: (smaller: FailingRun) => void) {
+    this.best = first;
     this.#trials = trials;
     this.#onImprovement = onImprovement;
   }
 
-  get failing(): FailingCandidate {
-    return this.#failing;
+  /** Returns whether each remaining element is known to be needed. */
+  run(): boolean {
+    do {
+      this.#reduce(removeElements);
+      this.#reduce(removeChoices);
+      if (this.best.elements.length > fewElements) return false;
+      this.#reduce(reduceScenario);
+      this.#reduce(simplifyDetails);
+    } while (this.#removeOneElement());
+    return this.best.elements.every(({ name }) => this.verdictWithout(name) !== undefined);
   }
 
-  get elements(): readonly ScheduleElement[] {
-    this.#elements ??= elementsOf(this.#failing.schedule);
-    return this.#elements;
+  /** How the smallest run ends without this element. Undefined if that was not tried. */
+  verdictWithout(name: string): string | undefined {
+    return this.#trials.verdict(this.#without(name));
   }
 
-  /** Whether the budget of runs is used up. */
-  get isOver(): boolean {
-    return this.#trials.isOver;
-  }
-
-  /** Adopts the candidate if it fails. Missing parts are taken from the best so far. */
-  tryCandidate({
-    prepared = this.failing.prepared,
-    schedule = this.failing.schedule,
-    alignedTo,
-  }: Partial<Candidate>): boolean {
-    return this.#adopt(this.#reproduce({ prepared, schedule, alignedTo }));
-  }
-
-  /** Adopts the candidate only if it fails with fewer faults and operations. One with a seed may draw new faults. */
-  tryIfShorter(candidate: Candidate): boolean {
-    const failing = this.#reproduce(candidate);
-    const sizeOf = ({ schedule }: Candidate) => countFaultsAndOperations(schedule);
-    return failing !== undefined && sizeOf(failing) < sizeOf(this.#failing) && this.#adopt(failing);
-  }
-
-  /** Like `tryCandidate` without a limit on events, which costs more. */
-  tryWithoutEventLimit(schedule: Schedule): boolean {
-    return this.#adopt(this.#trials.reproduce({ prepared: this.failing.prepared, schedule }, Number.POSITIVE_INFINITY));
-  }
-
-  /** Removes the elements together, if the run still fails without them. */
-  drop(elements: readonly ScheduleElement[]): boolean {
-    if (elements.length === 0) return false;
-    return this.tryCandidate({
-      schedule: withoutElements(this.failing.schedule, new Set(elements.map(({ name }) => name))),
-    });
+  #reduce(pass: Pass): void {
+    let failed: FailedRemoval[] = [];
+    const applied = new Set<string>();
+    const isNeeded = (name: string) =>
+      failed.some((names) => names.has(name) && [...names].every((other) => other === name || applied.has(other)));
+    for (let misses = 0; misses < maxMisses && !this.#trials.isOver; ) {
+      const edits = pass(this.best, isNeeded).filter(({ name }) => !applied.has(name));
+      const chosen = nextRemoval(edits, failed);
+      if (chosen.length === 0) return;
+      const candidate = candidateOf(this.best, chosen);
+      if (this.#adopt(candidate && this.#trials.reproduce(candidate))) {
+        for (const { name } of chosen) applied.add(name);
+        misses = 0;
+        continue;
+      }
+      failed.push(new Set(chosen.map(({ name }) => name)));
+      if (++misses % missesPerSeed === 0 && pass === removeElements && this.#tryNewSeed(nextRemoval(edits, []))) {
+        // The failed trials were about another instance of the race.
+        failed = [];
+        misses = 0;
+      }
+    }
   }
 
   /**
-   * Removes as many of the chosen elements as possible: first all but the last few, then halves, smaller parts and
-   * single elements, from the end of the schedule (delta debugging, Zeller & Hildebrandt 2002, with complements only).
+   * One instance of a race may need many messages and faults by coincidence, so that none can be removed. If the race
+   * is frequent, other timing shows it with fewer.
    */
-  reduce(isChosen: (element: ScheduleElement) => boolean): void {
-    const chosen = () => this.elements.filter(isChosen);
-    this.#keepLast(chosen());
-    for (let size = Math.max(1, Math.ceil(chosen().length / 2)); ; size = Math.floor(size / 2)) {
-      let end = chosen().length;
-      while (end > 0 && !this.#trials.isOver) {
-        this.drop(chosen().slice(Math.max(0, end - size), end));
-        // Removing elements may remove later ones too.
-        end = Math.min(end - size, chosen().length);
-      }
-      if (size <= 1 || this.#trials.isOver) return;
-    }
+  #tryNewSeed(edits: readonly Edit[]): boolean {
+    const candidate = candidateOf(this.best, edits);
+    if (candidate === undefined || !this.best.elements.some(isChoice)) return false;
+    const { schedule } = candidate;
+    const overrides = schedule.overrides.filter(({ decision }) => isOfFault(decision));
+    // With a seed, a burst sends all its messages, even those that shrinking has removed.
+    if (schedule.faults?.some(isBurst)) overrides.push({ decision: burstPattern, value: 0 });
+    const base = { seed: String(++this.#seeds) };
+    const other = this.#trials.reproduce({ ...candidate, schedule: { ...schedule, base, overrides } });
+    // The seed may have drawn new faults.
+    return other !== undefined && sizeOf(other) < sizeOf(this.best) && this.#adopt(other);
   }
 
-  /** Keeps none, 1, 3, 7 and so on. Most failures need few elements, and runs with few elements are short. */
-  #keepLast(chosen: readonly ScheduleElement[]): void {
-    for (let kept = 0; kept < chosen.length / 2; kept = 2 * kept + 1) {
-      if (this.drop(chosen.slice(0, chosen.length - kept))) return;
-    }
+  /** Earlier trials were about a larger run, so they do not prove that an element is still needed. */
+  #removeOneElement(): boolean {
+    return this.best.elements.some(({ name }) => this.#adopt(this.#trials.reproduce(this.#without(name))));
   }
 
-  #reproduce(candidate: Candidate): FailingCandidate | undefined {
-    return this.#trials.reproduce(candidate, 2 * this.#failing.result.events + extraEvents);
+  #without(name: string): Candidate {
+    return { prepared: this.best.prepared, schedule: withoutElements(this.best.schedule, new Set([name])) };
   }
 
-  #adopt(failing: FailingCandidate | undefined): boolean {
-    if (failing === undefined) return false;
-    if (failing === this.#failing) return true;
-    this.#failing = failing;
-    this.#elements = undefined;
-    this.#onImprovement(failing);
+  #adopt(run: FailingRun | undefined): boolean {
+    if (run === undefined) return false;
+    this.best = run;
+    this.#onImprovement(run);
     return true;
   }
 }
 
-/** Traces a run until the heal. A stuck run would wait for a long time after that. */
-export function traceUntilHeal({ prepared, schedule }: Candidate): {
-  readonly execution: Execution;
-  readonly entries: readonly TraceEntry[];
-} {
-  const entries: TraceEntry[] = [];
-  let running: Simulator | undefined;
-  const record = (entry: TraceEntry) => {
-    entries.push(entry);
-    if (entry.what === 'heal') running?.stop();
-  };
-  const execution = execute(
-    { ...runOptionsOf(prepared, schedule), keepGoing: false },
-    { tracer: { record }, onStart: ({ simulator }) => (running = simulator) },
-  );
-  return { execution, entries };
+function sizeOf({ elements }: FailingRun): number {
+  return elements.filter((element) => !isChoice(element)).length;
 }

@@ -1,9 +1,9 @@
 /** Records the trace of an execution, and makes the timeline of any of its findings from that trace. */
 import type { Violation } from '../../contract/index.ts';
 import { copiesBeforeLossOf } from '../../run/copies-before-loss.ts';
-import { type Execution, type ExecutionOptions, execute, type RunOptions } from '../../run/execution.ts';
+import { type Execution, execute, type RunOptions } from '../../run/execution.ts';
 import type { RunResult, TimelineStep } from '../../run/result.ts';
-import { maxExplainedEvents, runWithDetails } from '../../run/run.ts';
+import { maxExplainedEvents } from '../../run/run.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
 import type { TimelineFinding } from './story.ts';
 import { sliceOf } from './timeline.ts';
@@ -60,16 +60,6 @@ export function timelineOf(
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;
-
-/** Executes a run, and finds the causes of its first finding in the same execution. */
-export function runWithCausalTrace(
-  options: RunOptions,
-  executionOptions: Pick<ExecutionOptions, 'checkpoints'>,
-): ReturnType<typeof runWithDetails> {
-  const tracer = new TraceRecorder();
-  const { result, execution } = runWithDetails(options, { ...executionOptions, tracer });
-  return { result: { ...result, ...causesIn(tracer.traceOf(execution), execution, options, result) }, execution };
-}
 
 /** Executes a run again, to find the causes of its first finding. */
 export function causesOf(options: RunOptions, result: RunResult): Causes {

@@ -13,6 +13,7 @@ import type { Deadline } from '../../failures/deadline.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
 import { describeElements } from '../../failures/shrink/describe-elements.ts';
 import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
+import { recordRun } from '../../failures/shrink/trials.ts';
 import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { InputError } from '../../scenario/errors.ts';
@@ -175,7 +176,7 @@ function failureOfDeviations(
   const schedule = scheduleOf(deviations, healAtUs);
   const failure = failureOf(searched, schedule, toolVersion);
   if (failure === undefined) throw new Error(`a run that failed does not fail again: ${JSON.stringify(schedule)}`);
-  const describe = describeElements({ prepared: searched, schedule });
+  const describe = describeElements(recordRun({ prepared: searched, schedule }));
   const faults = (schedule.faults ?? []).values();
   const elements = deviations.map(({ outage, overrides: [first] }, nth): CounterexampleElement => {
     const others = deviations.filter((_, other) => other !== nth);

@@ -8,16 +8,13 @@ import { relay } from '../../../fixtures/protocols/relay.ts';
 import { overrideOf } from '../../../support/decisions.ts';
 import { failing, forgets } from '../../../support/failures.ts';
 
-it('aborts a trial in progress, but not the first one, and keeps no verdict of it', () => {
+it('aborts a trial in progress, and keeps no verdict of it', () => {
   const { prepared, failure } = failing(forgets, '1');
   const deadline = new Deadline();
-  const trials = new Trials(failure, { runs: 10, deadline, onRunProgress: () => deadline.interrupt() });
+  const trials = new Trials(failure, { deadline, onRunProgress: () => deadline.interrupt() });
   const other = { prepared, schedule: scheduleOfSeed('2') };
-  expect(trials.reproduce({ prepared, schedule: failure.schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
-  // The deadline passes again during the next trial.
-  deadline.interruptFlag[0] = 0;
-  expect(trials.reproduce(other, Number.POSITIVE_INFINITY)).toBeUndefined();
-  expect([trials.runs, trials.verdict(other)]).toEqual([1, undefined]);
+  expect(trials.reproduce(other)).toBeUndefined();
+  expect([trials.runs, trials.verdict(other)]).toEqual([0, undefined]);
 });
 
 it('says that a candidate runs too long if the event limit of the shrinker ends it', () => {
@@ -35,7 +32,7 @@ it('says that a candidate runs too long if the event limit of the shrinker ends 
   const busy = { prepared, schedule: scheduleOfSeed('1') };
   const schedule = { ...busy.schedule, overrides: [overrideOf('random s1/1 throws #1', 0)] };
   const trials = new Trials(failureOf(prepared, schedule, 'tutti 0')!, { runs: 10 });
-  expect(trials.reproduce({ prepared, schedule }, Number.POSITIVE_INFINITY)).toBeDefined();
-  expect(trials.reproduce(busy, Number.POSITIVE_INFINITY)).toBeUndefined();
+  expect(trials.reproduce({ prepared, schedule })).toBeDefined();
+  expect(trials.reproduce(busy)).toBeUndefined();
   expect(trials.verdict(busy)).toBe('runs too long');
 });

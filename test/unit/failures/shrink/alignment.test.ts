@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Alignment } from '../../../../../src/failures/shrink/programs/alignment.ts';
-import { seriesOf } from '../../../../../src/simulator/random/decision.ts';
-import { Decisions } from '../../../../../src/simulator/random/index.ts';
-import { decisionOf, overrideOf } from '../../../../support/decisions.ts';
+import { Alignment } from '../../../../src/failures/shrink/alignment.ts';
+import { seriesOf } from '../../../../src/simulator/random/decision.ts';
+import { Decisions } from '../../../../src/simulator/random/index.ts';
+import { decisionOf, overrideOf } from '../../../support/decisions.ts';
 
 type Run = readonly (readonly [id: string, atUs: number])[];
 

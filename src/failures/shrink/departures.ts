@@ -1,12 +1,13 @@
 /**
  * Finds out when each message left its client. A client with a send queue transmits a message long after it was asked
- * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses the race that it caused.
+ * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses its race with another message
+ * or a fault.
  */
-import type { MessageId, NodeId } from '../../../contract/index.ts';
-import { getOrCreate } from '../../../contract/maps.ts';
-import { isSegment, messageFinder } from '../../../run/mentions.ts';
-import type { TraceEntry } from '../../../simulator/index.ts';
-import type { Schedule, ScheduledOperation } from '../../../simulator/random/index.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
+import { isSegment, mentions, messageFinder } from '../../run/mentions.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import type { FaultTime, Schedule, ScheduledOperation } from '../../simulator/random/index.ts';
 
 export interface Departure {
   /** The time of the first packet with the message, from the start of the workload. */
@@ -57,4 +58,44 @@ export function withSameDepartures(smaller: Schedule, original: Schedule, depart
   });
   operations.sort((one, other) => one.atUs - other.atUs);
   return { ...smaller, operations, healAtUs: Math.max(healAtUs, operations.at(-1)?.atUs ?? 0) };
+}
+
+/** The start of a name for the event in which a message leaves its client. Only trials know these names. */
+const departureOf = 'departure of ';
+
+/** The time of a fault at `atUs`, relative to the last departure of these messages before it. */
+export function afterDeparture(
+  atUs: number,
+  messages: readonly MessageId[],
+  departures: Departures,
+): FaultTime | undefined {
+  const [nearest] = messages
+    .map((id) => ({ after: departureOf + id, delayUs: atUs - (departures.get(id)?.atUs ?? Number.POSITIVE_INFINITY) }))
+    .filter(({ delayUs }) => delayUs > 0)
+    .sort((one, other) => one.delayUs - other.delayUs);
+  return nearest;
+}
+
+/** Recognizes the departures that the faults of a schedule wait for. */
+export class DepartureWatch {
+  readonly #awaited: Set<MessageId>;
+  #departed: MessageId | undefined;
+
+  constructor({ faults = [] }: Schedule) {
+    const events = faults.flatMap(({ when }) =>
+      'after' in when && when.after.startsWith(departureOf) ? when.after : [],
+    );
+    this.#awaited = new Set(events.map((event) => event.slice(departureOf.length)));
+  }
+
+  record({ what, detail }: TraceEntry): void {
+    this.#departed = what === 'send' ? [...this.#awaited].find((id) => mentions(detail, id)) : undefined;
+  }
+
+  /** The name of the latest event, if it is an awaited departure. Only the first call after the event gets it. */
+  takeEventName(): string | undefined {
+    return this.#departed !== undefined && this.#awaited.delete(this.#departed)
+      ? departureOf + this.#departed
+      : undefined;
+  }
 }

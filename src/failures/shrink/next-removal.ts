@@ -1,7 +1,8 @@
 /**
  * Chooses what to remove next, so that each run removes as much as can be expected. This is probabilistic delta
  * debugging (Wang et al., "Probabilistic Delta Debugging", ESEC/FSE 2021, section 3), with a prior and a weight for
- * each item.
+ * each item. The gain is the logarithm of the factor by which a run shrinks. So the first trials keep only a few items,
+ * and are short.
  */
 
 export interface Removable {
@@ -15,6 +16,9 @@ export interface Removable {
 /** The names of items whose joint removal made the failure disappear. So the failure needs at least one of them. */
 export type FailedRemoval = ReadonlySet<string>;
 
+/** Independence is only an assumption, so an item is tried until it has failed on its own. */
+const almostCertain = 0.99;
+
 /** The items with the greatest expected gain. None if each item is known to be needed. */
 export function nextRemoval<Item extends Removable>(
   items: readonly Item[],
@@ -26,21 +30,23 @@ export function nextRemoval<Item extends Removable>(
   const suspects = failedRemovals.map((names) => [...names].filter((name) => probabilities.has(name)));
   for (const names of suspects) {
     const ofAny = 1 - names.reduce((product, name) => product * (1 - probabilityOf(name)), 1);
-    for (const name of names) probabilities.set(name, probabilityOf(name) / ofAny);
+    for (const name of names) probabilities.set(name, Math.min(probabilityOf(name) / ofAny, almostCertain));
   }
   const risk = ({ name, weight }: Item) => probabilityOf(name) / weight;
   const chosen: Item[] = [];
   const notChosen = suspects.map((names) => new Set(names));
   let best = { count: 0, gain: 0 };
-  let [weight, success] = [0, 1];
+  const total = items.reduce((sum, item) => sum + item.weight, 1);
+  let [left, success] = [total, 1];
   for (const item of items.toSorted((one, other) => risk(one) - risk(other))) {
     // The probabilities assume independence, and so allow a removal that includes a failed one.
     if (notChosen.some((names) => names.size === 1 && names.has(item.name))) continue;
     chosen.push(item);
     for (const names of notChosen) names.delete(item.name);
-    weight += item.weight;
+    left -= item.weight;
     success *= 1 - probabilityOf(item.name);
-    if (weight * success > best.gain) best = { count: chosen.length, gain: weight * success };
+    const gain = success * Math.log(total / left);
+    if (gain > best.gain) best = { count: chosen.length, gain };
   }
   return chosen.slice(0, best.count);
 }

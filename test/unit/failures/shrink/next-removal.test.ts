@@ -1,10 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import {
-  type FailedRemoval,
-  nextRemoval,
-  type Removable,
-} from '../../../../../src/failures/shrink/programs/next-removal.ts';
+import { type FailedRemoval, nextRemoval, type Removable } from '../../../../src/failures/shrink/next-removal.ts';
 
 /** Removes items until nothing can be removed. A removal succeeds if it spares all needed items. */
 function reduce(given: readonly Removable[], needed: ReadonlySet<string>) {

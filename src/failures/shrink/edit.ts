@@ -1,0 +1,87 @@
+/** The one representation of all that shrinking tries. Any edits of a run can be combined into one candidate. */
+import type { RoomSpec } from '../../contract/index.ts';
+import { ruleIdsOf } from '../../faults/index.ts';
+import { clientName } from '../../scenario/index.ts';
+import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
+import { type FaultId, faultName, isOfFault, ruleName, type Schedule } from '../../simulator/random/index.ts';
+import { afterDeparture, withSameDepartures } from './departures.ts';
+import { withoutElements } from './elements.ts';
+import type { Removable } from './next-removal.ts';
+import type { Candidate, FailingRun } from './trials.ts';
+
+export type ScenarioData = PreparedScenario['data'];
+
+/** A candidate whose scenario is not parsed yet. */
+export interface Draft {
+  readonly data: ScenarioData;
+  /** Replaces `topology.rooms`, which has many notations. */
+  readonly rooms?: readonly RoomSpec[];
+  readonly schedule: Schedule;
+}
+
+export interface Edit extends Removable {
+  /** Names of elements. */
+  readonly removes?: readonly string[];
+  readonly change?: (draft: Draft) => Partial<Draft>;
+}
+
+/** The edits that one pass offers for a run. `isNeeded` tells whether the edit of a name has failed on its own. */
+export type Pass = (run: FailingRun, isNeeded: (name: string) => boolean) => readonly Edit[];
+
+/** The remaining elements keep their timing, because most bugs are races. Undefined if the scenario is invalid. */
+export function candidateOf(run: FailingRun, edits: readonly Edit[]): Candidate | undefined {
+  const removed = new Set(edits.flatMap(({ removes = [] }) => removes));
+  const smaller = removed.size === 0 ? run.schedule : withoutElements(withFaultsAfterMessages(run, removed), removed);
+  let draft: Draft = { data: run.prepared.data, schedule: withSameDepartures(smaller, run.schedule, run.departures) };
+  for (const { change } of edits) draft = { ...draft, ...change?.(draft) };
+  const { schedule, rooms } = draft;
+  const data = rooms === undefined ? draft.data : withRooms(draft.data, rooms, run.prepared);
+  const prepared = data === run.prepared.data ? run.prepared : prepareWith(run.prepared, data);
+  return prepared && { prepared, schedule, alignedTo: hasShiftingIds(schedule) ? run.occurrences : undefined };
+}
+
+/**
+ * A fault may have to hit a message in flight, and in a smaller run the message leaves at a slightly different time. So
+ * the faults after a message of the finding keep their distance from it, unless their rule waits for another event.
+ */
+function withFaultsAfterMessages(run: FailingRun, removed: ReadonlySet<string>): Schedule {
+  const { schedule, timesUs, messageIds, namedMessages, departures } = run;
+  const kept = [...messageIds].flatMap(([name, id]) => (namedMessages.includes(id) && !removed.has(name) ? id : []));
+  const faults = (schedule.faults ?? []).map(({ fault, when }) => {
+    if ('after' in when && hasTrigger(run, fault)) return { fault, when };
+    const atUs = timesUs.get(faultName(fault))!;
+    return { fault, when: afterDeparture(atUs, kept, departures) ?? { atUs } };
+  });
+  return { ...schedule, faults };
+}
+
+/** Whether the rule of the fault waits for an event. */
+export function hasTrigger({ prepared: { scenario } }: FailingRun, fault: FaultId): boolean {
+  const rule = ruleIdsOf(scenario.faults).map(ruleName).indexOf(ruleName(fault));
+  return scenario.faults[rule]?.timing.kind === 'after';
+}
+
+export function sectionOf(data: ScenarioData, section: string): ScenarioData {
+  return (data[section] ?? {}) as ScenarioData;
+}
+
+export function withKeys(data: ScenarioData, section: string, keys: ScenarioData): ScenarioData {
+  return { ...data, [section]: { ...sectionOf(data, section), ...keys } };
+}
+
+export function withRooms(
+  data: ScenarioData,
+  rooms: readonly RoomSpec[],
+  { scenario }: PreparedScenario,
+): ScenarioData {
+  const entries = rooms.map(({ name, members }) => [
+    name,
+    { members: members.map((client) => clientName(client, scenario.programs)) },
+  ]);
+  return withKeys(data, 'topology', { rooms: Object.fromEntries(entries) });
+}
+
+/** Whether the schedule refers to packets, disk operations or events by their count. */
+function hasShiftingIds({ overrides, faults = [] }: Schedule): boolean {
+  return overrides.some(({ decision }) => !isOfFault(decision)) || faults.some(({ when }) => 'after' in when);
+}

@@ -1,0 +1,167 @@
+/**
+ * The passes that remove elements. A finding names one or two messages. The nearer in time an element is to those or
+ * to the finding, the more likely it is needed. A bad prior costs runs, but never gives a wrong result.
+ */
+import { getOrCreate } from '../../contract/maps.ts';
+import { isObservation } from '../../simulator/index.ts';
+import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
+import { type Edit, hasTrigger, type Pass } from './edit.ts';
+import { elementsOf, isBurst, isBurstMessage, isChoice, type ScheduleElement, withoutElements } from './elements.ts';
+import type { FailingRun } from './trials.ts';
+
+/** Among similar elements, the nth nearest has the prior `nearest / n ** decay`. */
+const nearest = 0.6;
+const decay = 1.5;
+
+/** For a whole category of decisions. */
+const groupPrior = 0.25;
+
+/** An edit that removes nothing, but makes the run depend on fewer elements. */
+const loosening = { weight: 6, prior: 0.15 } as const;
+
+/** For anything that comes after the finding. */
+const latePrior = 0.001;
+
+/** A fault weighs more than an operation, because it explains more. */
+const faultWeight = 3;
+
+/** Removes faults and operations, and the random choices only all together. Those weigh as much as all the rest. */
+export const removeElements: Pass = (run, isNeeded) => {
+  const others = run.elements.filter((element) => !isChoice(element) && !isBurst(element));
+  const choices = run.elements.filter(isChoice).map(({ name }) => name);
+  const timing = { name: 'timing', removes: choices, weight: 1 + weightOf(others), prior: groupPrior };
+  return [
+    ...(choices.length > 0 ? [timing] : []),
+    ...removals(run, others, isNeeded),
+    ...earlyHeal(run),
+    ...widestDataLoss(run),
+    ...faultsAtFixedTimes(run),
+    ...burstsAsOperations(run),
+  ];
+};
+
+/** Removes latencies and the like. */
+export const removeChoices: Pass = (run, isNeeded) => removals(run, run.elements.filter(isChoice), isNeeded);
+
+/** Decisions go by category, such as all lost packets, until that category is known to be needed. */
+function removals(run: FailingRun, elements: readonly ScheduleElement[], isNeeded: Parameters<Pass>[1]) {
+  const categories = new Map<string, ScheduleElement[]>();
+  let singles: ScheduleElement[] = [];
+  for (const element of elements) {
+    const isDecision = element.kind !== 'operation' && element.fault === undefined;
+    if (isDecision) getOrCreate(categories, element.category, () => []).push(element);
+    else singles.push(element);
+  }
+  const groups: Edit[] = [];
+  for (const [name, members] of categories) {
+    if (isNeeded(name)) singles = singles.concat(members);
+    else groups.push({ name, removes: members.map((each) => each.name), weight: weightOf(members), prior: groupPrior });
+  }
+  return [...groups, ...singleRemovals(run, singles)];
+}
+
+function weightOf(elements: readonly ScheduleElement[]): number {
+  return elements.reduce((sum, { kind }) => sum + (kind === 'fault' ? faultWeight : 1), 0);
+}
+
+function singleRemovals(run: FailingRun, elements: readonly ScheduleElement[]): readonly Edit[] {
+  const timeUsOf = ({ name }: ScheduleElement) => run.timesUs.get(name) ?? Number.POSITIVE_INFINITY;
+  const focusUs = focusOf(run);
+  const distanceUs = (element: ScheduleElement) => Math.min(...focusUs.map((us) => Math.abs(timeUsOf(element) - us)));
+  const isNamed = ({ name }: ScheduleElement) => run.namedMessages.includes(run.messageIds.get(name) ?? '');
+  const counts = new Map<string, number>();
+  const rankOf = ({ fault, category }: ScheduleElement) => {
+    const similar = fault === undefined ? category : 'rule';
+    counts.set(similar, (counts.get(similar) ?? 0) + 1);
+    return counts.get(similar)!;
+  };
+  const priorOf = (element: ScheduleElement) => {
+    if (isNamed(element)) return nearest;
+    return timeUsOf(element) > findingUsOf(run) ? latePrior : nearest / rankOf(element) ** decay;
+  };
+  return elements
+    .map((element) => ({ element, us: distanceUs(element) }))
+    .sort((one, other) => one.us - other.us)
+    .map(({ element }) => ({
+      name: element.name,
+      removes: [element.name],
+      weight: weightOf([element]),
+      prior: priorOf(element),
+    }));
+}
+
+function findingUsOf({ violation, workloadStartUs }: FailingRun): number {
+  return violation.atUs - workloadStartUs;
+}
+
+/** The times of the named messages and of the finding. A stuck run is noticed late, so its last delivery counts. */
+function focusOf(run: FailingRun): readonly number[] {
+  const { messageIds, timesUs, result, trace, execution, workloadStartUs } = run;
+  const namedUs = [...messageIds].flatMap(([name, id]) =>
+    run.namedMessages.includes(id) ? (timesUs.get(name) ?? []) : [],
+  );
+  if (result.violations.length > 0) return [...namedUs, findingUsOf(run)];
+  const deliveries = trace.entries.filter((entry) => isObservation(entry, 'delivered'));
+  const toStuck = deliveries.filter(({ node }) => result.stuck?.nodes.includes(execution.simulator.node(node).name));
+  return [...namedUs, ((toStuck.at(-1) ?? deliveries.at(-1))?.atUs ?? 0) - workloadStartUs];
+}
+
+/** Shortens all later runs. The margin lets the finding come a little later in them. */
+function earlyHeal(run: FailingRun): readonly Edit[] {
+  const healAtUs = Math.ceil(1.25 * findingUsOf(run));
+  if (healAtUs >= (run.schedule.healAtUs ?? 0)) return [];
+  const removes = run.elements.flatMap(({ name }) => ((run.timesUs.get(name) ?? 0) > healAtUs ? name : []));
+  const change: Edit['change'] = ({ schedule }) => ({ schedule: { ...schedule, healAtUs } });
+  return [{ name: 'early heal', weight: 1, prior: latePrior, removes, change }];
+}
+
+/**
+ * Replaces the numbers in `write s2 log #7 sector 1 kept` and in `sync s2 log #9 lie` with wildcards. A power loss then
+ * takes all that it can from similarly named files, whichever writes a smaller run makes.
+ */
+function widestDataLoss({ schedule }: FailingRun): readonly Edit[] {
+  const isLoss = (decision: Decision) =>
+    decision.about === 'disk' && (decision.what === 'kept' || decision.what === 'lie') && !isPattern(decision);
+  if (!schedule.overrides.some(({ decision }) => isLoss(decision))) return [];
+  const change: Edit['change'] = (draft) => {
+    const widened = draft.schedule.overrides.map(({ decision, value }) => ({
+      decision: isLoss(decision) ? patternOf(decision) : decision,
+      value,
+    }));
+    const overrides = [...new Map(widened.map((one) => [idOf(one.decision), one])).values()];
+    return { schedule: { ...draft.schedule, overrides } };
+  };
+  return [{ name: 'widest data loss', ...loosening, change }];
+}
+
+/** A fault that waits for an event keeps the elements that cause this event. One that hits `it` needs the event's node. */
+function faultsAtFixedTimes(run: FailingRun): readonly Edit[] {
+  const waiting = (run.schedule.faults ?? []).flatMap(({ fault, when }) =>
+    'after' in when && hasTrigger(run, fault) && !fault.target.split('-').includes('it') ? faultName(fault) : [],
+  );
+  const change: Edit['change'] = (draft) => {
+    const faults = (draft.schedule.faults ?? []).map(({ fault, when }) => {
+      const name = faultName(fault);
+      return { fault, when: waiting.includes(name) ? { atUs: run.timesUs.get(name)! } : when };
+    });
+    return { schedule: { ...draft.schedule, faults } };
+  };
+  return waiting.length === 0 ? [] : [{ name: 'fixed times', ...loosening, change }];
+}
+
+/** Replaces each burst, which counts as a fault, by operations at the times of its messages. */
+function burstsAsOperations({ elements, execution, workloadStartUs }: FailingRun): readonly Edit[] {
+  const { requests, simulator } = execution;
+  if (!elements.some(isBurst)) return [];
+  const change: Edit['change'] = (draft) => {
+    const kept = new Set(elementsOf(draft.schedule).map(({ name }) => name));
+    const messages = [...requests.ofBursts].flatMap(([name, { atUs, node, operation }]) =>
+      kept.has(name) ? { atUs: atUs - workloadStartUs, node: simulator.node(node).name, operation } : [],
+    );
+    const ofBursts = elements.flatMap((element) => (isBurst(element) || isBurstMessage(element) ? element.name : []));
+    const schedule = withoutElements(draft.schedule, new Set(ofBursts));
+    const operations = [...(schedule.operations ?? []), ...messages].sort((one, other) => one.atUs - other.atUs);
+    return { schedule: { ...schedule, operations } };
+  };
+  return [{ name: 'bursts as operations', ...loosening, change }];
+}

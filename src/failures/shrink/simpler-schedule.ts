@@ -1,0 +1,106 @@
+/** The pass that makes the remaining elements simpler: default values, empty messages, round times, an early heal. */
+import { makeMessage } from '../../contract/index.ts';
+import { getOrCreate } from '../../contract/maps.ts';
+import { EventNames, type InjectedFault } from '../../faults/index.ts';
+import {
+  faultName,
+  idOf,
+  isOfFault,
+  isPattern,
+  type Override,
+  patternOf,
+  type Schedule,
+  type ScheduledOperation,
+} from '../../simulator/random/index.ts';
+import type { Edit, Pass } from './edit.ts';
+import { elementOf } from './elements.ts';
+import type { FailingRun } from './trials.ts';
+
+const detailPrior = 0.15;
+
+export const simplifyDetails: Pass = (run) => [
+  ...defaultDetails(run),
+  ...mergedDecisions(run),
+  ...changedOperations(run, 'empty messages', withEmptyMessage),
+  ...changedOperations(run, 'round times', (timed) => ({ ...timed, atUs: Math.floor(timed.atUs / 1_000) * 1_000 })),
+  ...healAfterLastElement(run),
+  ...run.execution.nemesis.injectedFaults.flatMap((fault) => faultAfterEvent(run, fault)),
+];
+
+function detail(name: string, change: (schedule: Schedule) => Partial<Schedule>): Edit {
+  return {
+    name,
+    weight: 1,
+    prior: detailPrior,
+    change: ({ schedule }) => ({ schedule: { ...schedule, ...change(schedule) } }),
+  };
+}
+
+/** Removes single decisions of an element, such as the duration of a fault. The target of a fault must stay. */
+function defaultDetails({ schedule: { overrides } }: FailingRun): readonly Edit[] {
+  const names = overrides.map(({ decision }) => elementOf(decision).name);
+  return overrides.flatMap(({ decision }, nth) => {
+    const isShared = names.some((name, other) => other !== nth && name === names[nth]);
+    if (decision.about === 'fault' ? decision.what.startsWith('target') : !isShared) return [];
+    const id = idOf(decision);
+    return detail(id, (schedule) => ({ overrides: schedule.overrides.filter((one) => idOf(one.decision) !== id) }));
+  });
+}
+
+/** Replaces similar decisions by one pattern, such as "every packet of this kind on this link is lost". */
+function mergedDecisions({ schedule: { overrides } }: FailingRun): readonly Edit[] {
+  const patternIdOf = ({ decision }: Override) => idOf(patternOf(decision));
+  const similar = new Map<string, Override[]>();
+  for (const override of overrides) {
+    if (!isOfFault(override.decision) && isPattern(patternOf(override.decision)))
+      getOrCreate(similar, patternIdOf(override), () => []).push(override);
+  }
+  return [...similar].flatMap(([id, matches]) => {
+    if (matches.length < 2) return [];
+    const value = Math.max(...matches.map((match) => Number(match.value)));
+    const merged = { decision: patternOf(matches[0]!.decision), value };
+    return detail(id, (schedule) => ({
+      overrides: [...schedule.overrides.filter((one) => patternIdOf(one) !== id), merged],
+    }));
+  });
+}
+
+function changedOperations(
+  { schedule: { operations = [] } }: FailingRun,
+  name: string,
+  change: (timed: ScheduledOperation) => ScheduledOperation,
+): readonly Edit[] {
+  if (JSON.stringify(operations.map(change)) === JSON.stringify(operations)) return [];
+  return [detail(name, (schedule) => ({ operations: (schedule.operations ?? []).map(change) }))];
+}
+
+function withEmptyMessage(timed: ScheduledOperation): ScheduledOperation {
+  const { operation } = timed;
+  if (operation.kind !== 'broadcast') return timed;
+  return { ...timed, operation: { ...operation, message: makeMessage(operation.message.id, '') } };
+}
+
+function healAfterLastElement({ schedule, timesUs }: FailingRun): readonly Edit[] {
+  const healAtUs = Math.max(0, ...timesUs.values()) + 1;
+  return healAtUs < (schedule.healAtUs ?? 0) ? [detail('heal', () => ({ healAtUs }))] : [];
+}
+
+/**
+ * Schedules a fault after the last event on its node, instead of at a fixed time. The failure then survives code
+ * changes that shift times.
+ */
+function faultAfterEvent({ trace: { entries }, execution }: FailingRun, injected: InjectedFault): readonly Edit[] {
+  const { fault, when, atUs, after, until } = injected;
+  const nodes = new Set(entries.flatMap(({ event, node }) => (event > after && event <= until ? node : [])));
+  const cause = entries.findLastIndex(({ event, node }) => event <= after && node !== 0 && nodes.has(node));
+  if ('after' in when || cause < 0) return [];
+  const names = new EventNames((node) => execution.simulator.node(node).name);
+  for (const entry of entries.slice(0, cause + 1)) names.onEvent(entry);
+  const relative = { fault, when: { after: names.latest, delayUs: atUs - entries[cause]!.atUs } };
+  const name = faultName(fault);
+  return [
+    detail(name, ({ faults = [] }) => ({
+      faults: faults.map((one) => (faultName(one.fault) === name ? relative : one)),
+    })),
+  ];
+}
