@@ -1,5 +1,5 @@
 /** `tutti explore` on programs: the table of findings, its failure files, and the time limit. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { tutti } from '../../support/command.ts';
@@ -12,7 +12,7 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
   const words = ['explore', 'chat.yaml', '--seeds', '6', '--no-shrink', '--reporter', 'json,html'];
   const { code, out } = await tutti(folder, words, { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const [{ rows, passingSettings }] = JSON.parse(read('failures/report.json')).survival;
+  const [{ rows }] = JSON.parse(read('failures/report.json')).survival;
   const crashes = rows.find(({ faults }: { faults: string }) => faults === 'crashes');
   expect(code).toBe(1);
   expect(crashes.findings).not.toEqual([]);
@@ -20,15 +20,11 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
     expect(existsSync(join(folder, file))).toBe(true);
     for (const text of [out, read('summary.md')]) expect(text).toContain(file);
   }
-  expect(out).toMatch(/\n {2}disconnects +\d+( +·)+\n/);
+  expect(out).toMatch(/\n {2}disconnects +\d+ +\d+( +·)+\n/);
   expect(read('failures/report.html')).toMatch(/<th>crashes<td.*<a href="#run-0">/);
 
-  const [chaos, guarantees] = out.trimEnd().split('\n').slice(-2);
-  expect(chaos).toBe('chaos: [disconnects]');
-  const { programs, heal } = JSON.parse(read('chat.yaml'));
-  const lines = [`programs: ${JSON.stringify(programs)}`, `heal: ${JSON.stringify(heal)}`, chaos, guarantees];
-  writeFileSync(join(folder, 'chat.yaml'), lines.join('\n'));
-  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', String(passingSettings.seeds)])).code).toBe(0);
+  const [, advised = ''] = /run in CI: npx tutti (.*'chaos=\[disconnects\]')/.exec(out) ?? [];
+  expect((await tutti(folder, advised.replaceAll("'", '').split(' '))).code).toBe(0);
 });
 
 it('a run with two kinds of findings makes two cells red, each with a shrunk failure that replays', async () => {
