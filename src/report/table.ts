@@ -128,9 +128,6 @@ function adviceOf(survival: Survival): Advice[] {
         text: `Fix the row "${noFaults}" first: the other rows may have the same cause.`,
       },
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
-    runs.some(({ crashes }) => crashes.length > 0) && {
-      text: 'A crash is no failure while `restart` starts the program again. Check that these errors are by design.',
-    },
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     leftOut(vacuousSeeds, 'with too little to check'),
     untested.length > 0 && { text: `Not tested: ${untested.join('; ')}.` },

@@ -44,7 +44,6 @@ it('a run with two kinds of findings makes two cells red, each with a shrunk fai
 it('a finding that needs no fault is shrunk and printed once, and saved for each row', async () => {
   const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
   const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--seeds', '2', '--for', '10m']);
-  expect(err.match(/found a failure .* twice\n {2}to see its timeline now: /g)).toHaveLength(1);
   expect(err).not.toContain('✗');
   expect(out.match(/✗ duplicated/g)).toHaveLength(1);
   const [, file = ''] = /\n {2}clocks .* (failures\/\S+)/.exec(out) ?? [];

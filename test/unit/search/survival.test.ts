@@ -121,9 +121,8 @@ describe('the table', () => {
   });
 
   it('ends with at most five lines of advice, the most urgent first', () => {
-    const crashes = [{ program: 'client', reason: 'exit code 1' }];
     const runs = [
-      { ...withChecks('1', 'duplicated', 'delivered-twice'), crashes },
+      withChecks('1', 'duplicated', 'delivered-twice'),
       runOf('2', sound),
       { ...runOf('3', sound), verdict: 'vacuous' as const },
     ];
