@@ -19,7 +19,7 @@ export {
   passText,
   runText,
 } from './run-text.ts';
-export { changesSinceRecordingSection, checkedText } from './sections.ts';
+export { changesSinceRecordingSection } from './sections.ts';
 export { resultTable } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
-export { failureTitle, timelineLines, violationLines } from './violation.ts';
+export { failureTitle, violationLines } from './violation.ts';

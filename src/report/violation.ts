@@ -142,7 +142,7 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
 }
 
 /** The timeline: the events that led to the violation. */
-export function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
+function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
   const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
   return steps.map(({ text, mark }, index) => {
     const time = colors.faint(times[index]!.padStart(times.at(-1)!.length));
