@@ -2,7 +2,7 @@
  * A failure replays with the scenario that it stores, so a fix in the scenario file has no effect on it. This finds
  * such changes. Only failures of programs name the folder of their scenario.
  */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { knownNamesOf } from '../run/index.ts';
 import { FileError } from '../scenario/files/file-error.ts';
@@ -31,7 +31,7 @@ export function changedScenarioOf(failure: Failure, folder: string | undefined):
     .map(({ name }) => join(folder, name))
     .flatMap((file) =>
       orNothing(() => {
-        const parsed = parseScenario(readText(file), file, knownNamesOf([]));
+        const parsed = parseScenario(readText(file), file, knownNamesOf([]), { absolutePath: resolve(file) });
         if ('errors' in parsed || parsed.data.name !== stored.name) return [];
         const sections = comparedSections.filter((key) => !isDeepStrictEqual(parsed.data[key], stored[key]));
         return [{ file, sections, seed: seedOf(schedule) }];

@@ -18,6 +18,8 @@ export interface ParseOptions {
   readonly protocol?: string | undefined;
   /** Overrides such as `network.loss=5%`. */
   readonly set?: readonly string[] | undefined;
+  /** Of the file. It may give the scenario its name. */
+  readonly absolutePath?: string;
   /** Accept an unknown protocol and its names: to describe a scenario, not to run it. */
   readonly allowUnknownProtocol?: boolean;
 }

@@ -1,5 +1,4 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
-import { basename, dirname, resolve, win32 } from 'node:path';
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
 import { faultSchema } from '../faults/kinds/index.ts';
@@ -68,7 +67,7 @@ export function parseScenario(
   if (!whole.success || errors.length > 0) return { errors: sortErrors(errors) };
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
-  const name = whole.data.name ?? nameFromFile(file);
+  const name = whole.data.name ?? nameFromFile(options.absolutePath ?? file);
   const { 'at-least': atLeast, 'event-order': eventOrder, ...stated } = whole.data;
   const { programs = [], summary = '' } = stated;
   const faults = parts.faults.filter((rule) => rule !== undefined);
@@ -143,8 +142,11 @@ function removeEmptySections(source: SourceDocument): void {
 
 /** `scenarios/Leader crash.yaml` → `leader-crash`, and `chat/tutti.yaml` → `chat`. */
 function nameFromFile(file: string): string {
-  const stem = win32.basename(file).replace(/\.ya?ml$/i, '');
-  const base = stem === 'tutti' ? basename(dirname(resolve(file))) : stem;
+  const [stem = '', folder = stem] = file
+    .replace(/\.ya?ml$/i, '')
+    .split(/[\\/]/)
+    .reverse();
+  const base = stem === 'tutti' ? folder : stem;
   const name = base
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')

@@ -1,6 +1,6 @@
 /** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, extname } from 'node:path';
+import { basename, dirname, extname, resolve } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
 import { programSystem, SetupFailure } from '../../programs/index.ts';
 import { type Trace, TraceRecorder, timelineOf } from '../../report/timeline/causes.ts';
@@ -108,7 +108,7 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const { file, folder = dirname(file) } = input;
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
-  const options = { protocol: chosen?.protocol.name, set: input.set };
+  const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file) };
   const namesAllowedInScenario = knownNamesOf(protocols.values());
   const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
   if ('errors' in parsed) return parsed;
