@@ -17,18 +17,25 @@ export interface Trace {
   readonly nodes: readonly ({ readonly name: string; readonly isClient: boolean } | undefined)[];
 }
 
-/** The `tracer` of an execution. It keeps the first `maxExplainedEvents` events. */
+/** The trace holds these bytes twice: as writes, and as TCP segments. */
+const maxWrittenBytes = 256 * 2 ** 20;
+
+/** The `tracer` of an execution. It keeps the events until there are too many, or programs have written too much. */
 export class TraceRecorder implements Tracer {
-  readonly lastEvent = maxExplainedEvents;
+  lastEvent = maxExplainedEvents;
   readonly #entries: TraceEntry[] = [];
+  #writtenBytes = 0;
 
   record(entry: TraceEntry): void {
-    if (entry.event <= maxExplainedEvents) this.#entries.push(entry);
+    if (entry.event > this.lastEvent) return;
+    this.#entries.push(entry);
+    if (entry.what === 'socket' && entry.name === 'write') this.#writtenBytes += entry.detail.bytes.length;
+    if (this.#writtenBytes > maxWrittenBytes) this.lastEvent = entry.event;
   }
 
   traceOf({ simulator }: Pick<Execution, 'simulator'>): Trace {
     const nodes = simulator.nodes.map((node) => node && { name: node.name, isClient: node.spec.role === 'client' });
-    return { entries: this.#entries, lastEvent: maxExplainedEvents, nodes };
+    return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
   }
 }
 

@@ -8,7 +8,7 @@ import type { TraceEntry } from '../../simulator/index.ts';
 import type { FaultLine } from './fault-lines.ts';
 import { isWitness, type Path, pathOf } from './path-lines.ts';
 import { deliveredId, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
-import { promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
+import { isHttp, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
 import { isBetween, type Transfer } from './transfers.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];
@@ -172,9 +172,9 @@ export class Conversation {
     );
     if (!this.#story.isMissing || taken.some((each) => each.from === from)) return lines;
     const dueAt = carriers.find((each) => each.to === from)?.readAt ?? sentAt;
-    const requests = this.#commands.filter((each) => each.from === to && each.isRequest);
-    const around = [requests.find(({ at }) => at > dueAt), requests.findLast(({ at }) => at < dueAt)];
-    return [...lines, ...this.#lines(around, Rank.useful)];
+    const next = this.hop.map((node) => this.#commands.find((each) => each.from === node && each.at > dueAt));
+    const previous = this.#commands.findLast((each) => each.from === to && each.at < dueAt);
+    return [...lines, ...this.#lines([next[1]], Rank.important), ...this.#lines([previous, next[0]], Rank.useful)];
   }
 
   /**
@@ -246,30 +246,18 @@ export class Conversation {
    */
   #handshakeLines(start: Transfer, rank: number): readonly Line[] {
     const story = this.#story;
-    const { entries, finding, nameOf } = story;
     const requests = this.#requestsFrom(start, maxHandshakeCommands);
     const last = requests.at(-1);
+    if (last === undefined) return this.#lines([start], rank);
+    const { connection, readAt } = last;
     const longest = requests.toSorted((a, b) => textOf(story, b).length - textOf(story, a).length)[0];
-    const reply = this.#transfers.find(
-      ({ at, connection, isRequest }) => !isRequest && connection === last?.connection && at > (last?.readAt ?? at),
-    );
-    const isAnswer = reply !== undefined && !heartbeat.test(textOf(story, reply));
-    const connectAt = entries.findIndex(
-      (entry) => entry.what === 'socket' && entry.detail.connection === start.connection,
-    );
+    const reply = this.#transfers.find((each) => each.to === last.from && each.connection === connection && each.at > last.at);
+    // In a race with the message, it matters when the request takes effect.
+    const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(story.entries[at]!.atUs));
     return [
-      ...this.#lines([last, longest], rank),
-      ...this.#lines(last === undefined ? [] : backendRequests(story, last), rank),
-      ...this.#lines(isAnswer ? [reply] : [], rank + Number(finding.kind !== 'stuck')),
-      ...(connectAt < 0
-        ? []
-        : [
-            {
-              at: connectAt,
-              rank: rank + (last === undefined ? 0 : 2),
-              text: describeEvent(entries[connectAt]!, nameOf),
-            },
-          ]),
+      transferLine(story, last, rank, story.isMissing && read !== sent ? `read at ${read}` : undefined),
+      ...this.#lines([longest, ...backendRequests(story, last)], rank),
+      ...this.#lines(reply && !heartbeat.test(textOf(story, reply)) ? [reply] : [], rank + Number(!story.isMissing)),
       ...this.#lines(requests.slice(-3), rank + 2),
     ];
   }
@@ -277,13 +265,9 @@ export class Conversation {
   /** The distinct requests from `start` until a message comes back. A handshake may use several connections. */
   #requestsFrom(start: Transfer, maxCommands: number): readonly Transfer[] {
     const end = this.#transfers.find(({ at, ids, isRequest }) => at > start.at && ids.length > 0 && !isRequest);
-    const commands = this.#commands
-      .filter(({ at }) => at >= start.at && at < (end?.at ?? at + 1))
-      .slice(0, maxCommands);
-    return groupBy(
-      commands.filter(({ isRequest }) => isRequest),
-      (each) => shapeOf(this.#story, each),
-    ).map(([first]) => first!);
+    const commands = this.#commands.filter(({ at }) => at > start.at && at < (end?.at ?? at + 1));
+    const requests = [start, ...commands].slice(0, maxCommands).filter(({ isRequest }) => isRequest);
+    return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first!);
   }
 
   /** The requests of the first handshake that no intact connection has had since the last message arrived. */
@@ -309,10 +293,10 @@ export class Conversation {
     return later.length === 0 ? [] : first.filter((each) => shapesOf(each).some((shape) => !shapes.has(shape)));
   }
 
-  /** The first transfer of each connection. A connection that begins with an upload is no subscription. */
+  /** The first transfer of each connection. A connection that begins with an HTTP upload is no subscription. */
   #connectionStarts(): readonly Transfer[] {
     const starts = groupBy(this.#transfers, ({ connection }) => connection).map(([first]) => first!);
-    return starts.filter(({ isRequest, ids }) => !isRequest || ids.length === 0);
+    return starts.filter((each) => each.ids.length === 0 || !isHttp(each));
   }
 
   #lines(transfers: readonly (Transfer | undefined)[], rank: number): readonly Line[] {

@@ -93,8 +93,9 @@ export function causeLines(story: Story): readonly Line[] {
     const entry = entries[at]!;
     if (!isEvent(entry) || entry.event !== wanted) continue;
     wanted = entry.cause;
-    const isTcp = isPacketEntry(entry) && isTcpPacket(entry.detail);
-    if (!isTcp && (entry.what !== 'timer' || chain.length === 0)) chain.push(at);
+    // The causes of a TCP segment are mostly acknowledgements. Rule 3 shows its content.
+    if (isPacketEntry(entry) && isTcpPacket(entry.detail)) break;
+    if (entry.what !== 'timer' || chain.length === 0) chain.push(at);
   }
   const isViolation = ({ what, event }: TraceEntry) => what === 'violation' && event === finding.event;
   return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((at, nth) => ({

@@ -54,7 +54,8 @@ export function textOf(story: Story, transfer: Transfer): string {
     if (!(content instanceof Uint8Array)) return describePacket(content);
     const text = describeHttp(content) ?? describeBytes(withoutChunkSize(content), maxDecodedCharacters);
     const withIds = [...new Set(ids)].reduce((rest, id) => withoutBody(rest, id, story), text);
-    return withIds.replace(randomId, (token) =>
+    // The decoders read only the start of a long write, and may cut a character.
+    return withIds.replace(/\ufffd$/, '…').replace(randomId, (token) =>
       ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
     );
   });
@@ -68,6 +69,10 @@ export function shapeOf(story: Story, transfer: Transfer): string {
 }
 
 const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r]*)|([A-Z]+ \S+) HTTP\/1\.[01])(.*?)\r\n\r\n(.*)/s;
+
+export function isHttp({ content }: Transfer): boolean {
+  return content instanceof Uint8Array && describeHttp(content) !== undefined;
+}
 
 /** Headers that say nothing about messages, and credentials. */
 const routineHeader =
