@@ -98,7 +98,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     skippedChecks: checker.skippedChecks,
     // The caller fills this in if the scenario was generated at random.
     generatedScenario: null,
-    notes: [...notesOnUnusedSettings(scenario, options.system, simulator.nodes), ...unexplainedNotes(violations)],
+    notes: notesOnUnusedSettings(scenario, options.system, simulator.nodes),
     timeline: [],
     copiesBeforeLoss: null,
   };
@@ -122,19 +122,6 @@ export function rejectMisuse({ violations }: RunResult, { simulator, scenario, d
 
 function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
-}
-
-/**
- * After this many events the causes of a violation are not searched: keeping the whole trace takes longer than the run
- * itself.
- */
-export const maxExplainedEvents = 250_000;
-
-function unexplainedNotes([first]: RunResult['violations']): readonly string[] {
-  if (first === undefined || first.event <= maxExplainedEvents) return [];
-  return [
-    `the causes of a violation after more than ${maxExplainedEvents} events are not searched; tutti explore looks for a shorter counterexample`,
-  ];
 }
 
 function limitReached(end: EndReason, { limits }: Scenario, simulator: Simulator): string | undefined {

@@ -3,7 +3,6 @@ import type { Violation } from '../../contract/index.ts';
 import { copiesBeforeLossOf } from '../../run/copies-before-loss.ts';
 import { type Execution, execute, type RunOptions } from '../../run/execution.ts';
 import type { RunResult, TimelineStep } from '../../run/result.ts';
-import { maxExplainedEvents } from '../../run/run.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
 import type { TimelineFinding } from './story.ts';
 import { sliceOf } from './timeline.ts';
@@ -17,12 +16,15 @@ export interface Trace {
   readonly nodes: readonly ({ readonly name: string; readonly isClient: boolean } | undefined)[];
 }
 
+/** Keeping a longer trace takes more time than the run itself. */
+const maxEvents = 250_000;
+
 /** The trace holds these bytes twice: as writes, and as TCP segments. */
 const maxWrittenBytes = 256 * 2 ** 20;
 
 /** The `tracer` of an execution. It keeps the events until there are too many, or programs have written too much. */
 export class TraceRecorder implements Tracer {
-  lastEvent = maxExplainedEvents;
+  lastEvent = maxEvents;
   readonly #entries: TraceEntry[] = [];
   #writtenBytes = 0;
 
@@ -41,7 +43,7 @@ export class TraceRecorder implements Tracer {
 
 /**
  * The timeline of one violation of the run, by default the first. Without a violation, the timeline of a stuck run.
- * Empty if the run did not fail, or if the trace ends before the finding.
+ * Empty if the run did not fail.
  */
 export function timelineOf(
   trace: Trace,
@@ -57,7 +59,11 @@ export function timelineOf(
     // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
     ...result.stuck?.stranded,
   };
-  if ((violation === undefined && result.undecidedCheck === null) || finding.event > trace.lastEvent) return [];
+  if (violation === undefined && result.undecidedCheck === null) return [];
+  if (finding.event > trace.lastEvent) {
+    const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
+    return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
+  }
   return sliceOf({
     finding,
     entries: trace.entries.filter(({ event }) => event <= finding.event),
@@ -72,8 +78,7 @@ type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;
 export function causesOf(options: RunOptions, result: RunResult): Causes {
   const [violation] = result.violations;
   const hasFailed = violation !== undefined || result.undecidedCheck !== null;
-  if (!hasFailed || (violation?.event ?? result.events) > maxExplainedEvents)
-    return { timeline: [], copiesBeforeLoss: null };
+  if (!hasFailed) return { timeline: [], copiesBeforeLoss: null };
   const tracer = new TraceRecorder();
   const execution = execute({ ...options, keepGoing: false }, { tracer });
   return causesIn(tracer.traceOf(execution), execution, options, result);
@@ -88,7 +93,11 @@ export function causesIn(
 ): Causes {
   const [violation] = result.violations;
   const timeline = timelineOf(trace, result);
-  if (violation === undefined || timeline.length === 0 || diskReaders.every((reader) => reader === undefined))
+  if (
+    violation === undefined ||
+    violation.event > trace.lastEvent ||
+    diskReaders.every((reader) => reader === undefined)
+  )
     return { timeline, copiesBeforeLoss: null };
   const entries = trace.entries.filter(({ event }) => event <= violation.event);
   return { timeline, copiesBeforeLoss: copiesBeforeLossOf(options, violation, entries, simulator.nodes) };

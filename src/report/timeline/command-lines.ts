@@ -233,8 +233,8 @@ export class Conversation {
     );
     const chosen = [
       ...bringing.toReversed(),
-      ...outages.map(({ at }) => after(at)),
       isMissing ? after(sentAt) : undefined,
+      ...outages.toReversed().map(({ at }) => after(at)),
     ];
     const nearest = [...new Set(chosen.flatMap((each) => each ?? []))];
     return finding.kind === 'stuck' ? [...new Set([...nearest.slice(0, 1), ...starts.slice(-1)])] : nearest.slice(0, 2);
@@ -251,7 +251,9 @@ export class Conversation {
     if (last === undefined) return this.#lines([start], rank);
     const { connection, readAt } = last;
     const longest = requests.toSorted((a, b) => textOf(story, b).length - textOf(story, a).length)[0];
-    const reply = this.#transfers.find((each) => each.to === last.from && each.connection === connection && each.at > last.at);
+    const reply = this.#transfers.find(
+      (each) => each.to === last.from && each.connection === connection && each.at > last.at,
+    );
     // In a race with the message, it matters when the request takes effect.
     const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(story.entries[at]!.atUs));
     return [

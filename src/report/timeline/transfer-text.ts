@@ -55,9 +55,9 @@ export function textOf(story: Story, transfer: Transfer): string {
     const text = describeHttp(content) ?? describeBytes(withoutChunkSize(content), maxDecodedCharacters);
     const withIds = [...new Set(ids)].reduce((rest, id) => withoutBody(rest, id, story), text);
     // The decoders read only the start of a long write, and may cut a character.
-    return withIds.replace(/\ufffd$/, '…').replace(randomId, (token) =>
-      ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
-    );
+    return withIds
+      .replace(/\ufffd$/, '…')
+      .replace(randomId, (token) => (ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`));
   });
 }
 

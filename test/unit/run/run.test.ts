@@ -23,8 +23,11 @@ describe('a run that fails', () => {
   it('is not explained after too many events', () => {
     const { result } = runWithDetails(options, {});
     const [violation = violationOf('persisted/lost')] = result.violations;
-    expect(causesOf(options, result).timeline).not.toEqual([]);
+    expect(causesOf(options, result).timeline.length).toBeGreaterThan(1);
     const late = resultWith({ violations: [{ ...violation, event: 250_001 }] });
-    expect(causesOf(options, late)).toEqual({ timeline: [], copiesBeforeLoss: null });
+    expect(causesOf(options, late)).toMatchObject({
+      timeline: [{ text: expect.stringContaining('no timeline') }],
+      copiesBeforeLoss: null,
+    });
   });
 });
