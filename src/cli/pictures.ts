@@ -97,17 +97,17 @@ export function writePictures(run: RunToDraw, request: PictureRequest, terminal:
 }
 
 function record({ options, involvedNodes, signature, ...rest }: RunToDraw, limits: DiagramLimits): PicturedRun {
-  const { timeline, result } = recordDiagram(options, limits, involvedNodes);
+  const { timeline, result } = recordDiagram(options, limits, involvedNodes, signature);
   if (signatureOf(result) === signature) return { ...rest, timeline, result };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
-  return { command: rest.command, result, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };
+  return { command: rest.command, result, warning, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };
 }
 
 export function runPage(run: RunToDraw): string {
   return pageOf([record(run, pageLimits)]);
 }
 
-/** Each picture costs a few runs, and up to 1 MB. */
+/** Each picture costs a run or two, and up to 1 MB. */
 const maxPictures = 20;
 
 /** After an interrupt nothing is executed again, so the page only names the commands that show the runs. */

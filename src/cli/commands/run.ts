@@ -18,7 +18,7 @@ import {
   shortDuration,
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
-import { type Batch, nodeNamesOf, type RunResult, signatureOf } from '../../run/index.ts';
+import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachKindFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { runOptionsOf } from '../../scenario/loader/prepare.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -251,15 +251,17 @@ function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: R
 
 /** The first run of each kind of failure. If the command makes only one run, that one. */
 function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunToDraw[] {
-  const signatures = runs.map(signatureOf);
-  return runs.flatMap((result, nth) => {
-    const planned = one.runs[nth] as PlannedRun;
-    if (!isOnlyRun && (signatures[nth] === undefined || signatures.indexOf(signatures[nth]) < nth)) return [];
+  const findings = runs.flatMap((run, nth) =>
+    withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned: one.runs[nth]! })),
+  );
+  const signatures = findings.map(({ signature }) => signature);
+  return findings.flatMap(({ result, signature, planned }, nth) => {
+    if (!isOnlyRun && (signature === undefined || signatures.indexOf(signature) < nth)) return [];
     const schedule = one.regression?.failureFile.failure.schedule ?? scheduleOfSeed(planned.seed);
-    const options = runOptionsOf(scenarioOfRun(one.prepared, planned), schedule);
+    const options = { ...runOptionsOf(scenarioOfRun(one.prepared, planned), schedule), keepGoing: request.keepGoing };
     const names = nodeNamesOf(options);
     const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
-    return { options, involvedNodes, signature: signatures[nth], command: commandLine(rerunOf(one, result, request)) };
+    return { options, involvedNodes, signature, command: commandLine(rerunOf(one, result, request)) };
   });
 }
 

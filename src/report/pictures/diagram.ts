@@ -18,7 +18,7 @@ export interface Pen {
 }
 
 export const font = '12px ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace';
-export const rowHeight = 26;
+export const rowHeight = 22;
 export const headerHeight = 30;
 const letterWidth = 7.25;
 const gutterWidth = 92;

@@ -23,6 +23,8 @@ export interface PicturedRun {
   readonly counterexample?: Counterexample | undefined;
   /** The command line that repeats the run. */
   readonly command?: string | undefined;
+  /** Set if the run has not ended as the original one did. */
+  readonly warning?: string;
 }
 
 /** Without an overview, the page is about the first run. */
@@ -71,9 +73,10 @@ ${below && markup`<div class="bounds">${below}</div>`}
 </section>`;
 }
 
-function storyOf({ result, counterexample, command }: PicturedRun): Markup {
+function storyOf({ result, counterexample, command, warning }: PicturedRun): Markup {
   const [headline = colors.good('✓ held'), ...lines] = violationLines(result, colors);
   return markup`<article>
+${warning && markup`<p class="warn">${warning}</p>`}
 <h2>${inColors(headline.trim())}</h2>
 <small>${runTitle(result)}</small>
 ${terminalText([

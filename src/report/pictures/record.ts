@@ -1,12 +1,26 @@
 /**
- * Executes a run again, up to its first violation, and keeps the end of its trace as a `DiagramData`. A result's
+ * Executes a run again, and keeps the end of its trace, up to a violation, as a `DiagramData`. A result's
  * `timeline` has only the causes of the failure.
  */
 import type { NodeId } from '../../contract/index.ts';
-import { type RunOptions, type RunResult, runWithDetails } from '../../run/index.ts';
-import { eventKinds, operationOf, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
+import {
+  joinTracers,
+  type RunOptions,
+  type RunResult,
+  runWithDetails,
+  signatureOf,
+  withEachKindFirst,
+} from '../../run/index.ts';
+import {
+  eventKinds,
+  operationOf,
+  type SimNode,
+  type Simulator,
+  type TraceEntry,
+  type Tracer,
+} from '../../simulator/index.ts';
 import { failureTitle, formatCount, pluralize } from '../index.ts';
-import { causesOf } from '../timeline/causes.ts';
+import { causesIn, TraceRecorder } from '../timeline/causes.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
 
@@ -16,32 +30,39 @@ export interface DiagramLimits {
   readonly nodes: number;
 }
 
-/** `involvedNodes` are the names of nodes that must be shown. @throws SetupError as `run` does. */
+/**
+ * `involvedNodes` are the names of nodes that must be shown. `signature` selects one of several findings.
+ *
+ * @throws SetupError as `run` does.
+ */
 export function recordDiagram(
-  run: RunOptions,
+  options: RunOptions,
   limits: DiagramLimits,
   involvedNodes: readonly string[] = [],
+  signature?: string,
 ): { readonly timeline: DiagramData; readonly result: RunResult } {
-  const options = { ...run, keepGoing: false };
-  const recordUntil = (lastEvent: number) => {
+  const recordUntil = (lastEvent: number, tracer?: Tracer) => {
     const recorder = new Recorder(limits, involvedNodes);
-    const record = (entry: TraceEntry) => entry.event <= lastEvent && recorder.record(entry);
-    return {
-      recorder,
-      ...runWithDetails(options, { tracer: { record }, onStart: ({ simulator }) => recorder.follow(simulator) }),
-    };
+    const ran = runWithDetails(options, {
+      tracer: joinTracers(tracer, { record: (entry) => entry.event <= lastEvent && recorder.record(entry) }),
+      onStart: ({ simulator }) => recorder.follow(simulator),
+    });
+    return { recorder, ...ran };
   };
-  const whole = recordUntil(Number.POSITIVE_INFINITY);
-  const { result, execution } = whole;
-  // A run continues after its violation, to see whether a missing message still comes.
+  const tracer = new TraceRecorder();
+  const whole = recordUntil(Number.POSITIVE_INFINITY, tracer);
+  const { execution } = whole;
+  const found = withEachKindFirst(whole.result).find((each) => signatureOf(each) === signature) ?? whole.result;
+  const result = { ...found, ...causesIn(tracer.traceOf(execution), execution, options, found) };
+  // A run continues after its violation, and those events may have pushed out earlier ones.
   const lastEvent = result.violations[0]?.event ?? result.events;
-  const { recorder } = lastEvent < result.events ? recordUntil(lastEvent) : whole;
+  const { recorder } = lastEvent < result.events && whole.recorder.isTruncated ? recordUntil(lastEvent) : whole;
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
-  const { columns, messageIds, spans, entries, unsynced } = recorder;
-  const { timeline: steps } = causesOf(options, result);
+  const { columns, messageIds, spans, unsynced } = recorder;
+  const entries = recorder.entries.filter(({ event }) => event <= lastEvent);
   const violatedMessageId = result.violations[0]?.messageId;
-  const rows = rowsOf(entries, { columns, nameOf, messageIds, violatedMessageId, unsynced, timeline: steps });
+  const rows = rowsOf(entries, { columns, nameOf, messageIds, violatedMessageId, unsynced, timeline: result.timeline });
   const firstEvent = entries[0]?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
@@ -55,10 +76,12 @@ export function recordDiagram(
   const timeline = {
     nodes: [...columns.keys()].map(nameOf),
     rows: [...rows, ...violationRow(result, columns)],
-    spans: spans.filter(({ toEvent = firstEvent }) => toEvent >= firstEvent),
+    spans: spans
+      .filter(({ fromEvent, toEvent = firstEvent }) => fromEvent <= lastEvent && toEvent >= firstEvent)
+      .map(({ toEvent = Infinity, ...span }) => (toEvent <= lastEvent ? { ...span, toEvent } : span)),
     omitted,
   };
-  return { timeline, result: { ...result, timeline: steps } };
+  return { timeline, result };
 }
 
 function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {

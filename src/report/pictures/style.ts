@@ -65,7 +65,7 @@ svg { max-width: 100%; height: auto; }
   .live svg { display: none; }
   .live .scroller { display: block; flex: 1 1 0; overflow: auto; border: 1px solid var(--rule); }
   .live canvas { position: sticky; top: 0; left: 0; display: block; cursor: pointer; }
-  .live figcaption { display: block; height: 104px; overflow: auto; font-size: 12px; }
+  .live figcaption { display: block; height: 84px; overflow: auto; font-size: 12px; }
   .live figcaption details { margin: 0; }
 }
 @media screen and (min-width: 1100px) {

@@ -1,7 +1,7 @@
 /** Records the trace of an execution, and makes the timeline of any of its findings from that trace. */
 import type { Violation } from '../../contract/index.ts';
 import { copiesBeforeLossOf } from '../../run/copies-before-loss.ts';
-import { type Execution, execute, type RunOptions } from '../../run/execution.ts';
+import type { Execution, RunOptions } from '../../run/execution.ts';
 import type { RunResult, TimelineStep } from '../../run/result.ts';
 import type { TraceEntry, Tracer } from '../../simulator/index.ts';
 import type { TimelineFinding } from './story.ts';
@@ -73,16 +73,6 @@ export function timelineOf(
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;
-
-/** Executes a run again, to find the causes of its first finding. */
-export function causesOf(options: RunOptions, result: RunResult): Causes {
-  const [violation] = result.violations;
-  const hasFailed = violation !== undefined || result.undecidedCheck !== null;
-  if (!hasFailed) return { timeline: [], copiesBeforeLoss: null };
-  const tracer = new TraceRecorder();
-  const execution = execute({ ...options, keepGoing: false }, { tracer });
-  return causesIn(tracer.traceOf(execution), execution, options, result);
-}
 
 /** For a protocol with disk readers, `copiesBeforeLoss` takes one more execution. */
 export function causesIn(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { causesOf } from '../../../src/report/timeline/causes.ts';
+import { causesIn, TraceRecorder } from '../../../src/report/timeline/causes.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
@@ -21,11 +21,13 @@ describe('a run that fails', () => {
   });
 
   it('is not explained after too many events', () => {
-    const { result } = runWithDetails(options, {});
+    const tracer = new TraceRecorder();
+    const { result, execution } = runWithDetails(options, { tracer });
+    const trace = tracer.traceOf(execution);
     const [violation = violationOf('persisted/lost')] = result.violations;
-    expect(causesOf(options, result).timeline.length).toBeGreaterThan(1);
+    expect(causesIn(trace, execution, options, result).timeline.length).toBeGreaterThan(1);
     const late = resultWith({ violations: [{ ...violation, event: 250_001 }] });
-    expect(causesOf(options, late)).toMatchObject({
+    expect(causesIn(trace, execution, options, late)).toMatchObject({
       timeline: [{ text: expect.stringContaining('no timeline') }],
       copiesBeforeLoss: null,
     });

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { perfettoChunks, shivizChunks } from '../../../../src/report/pictures/exports.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
+import { mainRows } from '../../../../src/report/pictures/svg.ts';
 import { runOptionsOf } from '../../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 
 const scenario = `
 summary: One fault of each shape.
@@ -60,6 +62,15 @@ describe('a timeline', () => {
     expect(cut.omitted.join(' ')).toMatch(/^The first \d+ of \d+ events are left out. 2 of 4 nodes are left out/);
     expect(timeline.omitted).toEqual([]);
   });
+});
+
+it('the main rows of a failure have each step of its story, and end at the violation', () => {
+  const failing = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
+  const recorded = recordDiagram(failing, { entries: 10_000, nodes: 10 });
+  const main = mainRows(recorded.timeline).map((index) => recorded.timeline.rows[index]!.event);
+  expect(recorded.result.timeline).not.toEqual([]);
+  expect(main).toEqual(expect.arrayContaining(recorded.result.timeline.map(({ event }) => event)));
+  expect(Math.max(...recorded.timeline.rows.map(({ event }) => event))).toBe(recorded.result.violations[0]?.event);
 });
 
 it('the Perfetto file has complete slices, and each flow has one start before its one end', () => {
