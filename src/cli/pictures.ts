@@ -44,6 +44,8 @@ export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command
   readonly involvedNodes: readonly string[];
   /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
   readonly signature: string | undefined;
+  /** The scenario expects this result, so a report shows it after the unexpected ones. */
+  readonly isExpected?: boolean;
 }
 
 /** The requested formats with their files. */
@@ -112,10 +114,11 @@ const maxPictures = 20;
 
 /** After an interrupt nothing is executed again, so the page only names the commands that show the runs. */
 export function reportPage(
-  runs: readonly RunToDraw[],
+  all: readonly RunToDraw[],
   { notes, ...overview }: Overview,
   isInterrupted: boolean,
 ): string {
+  const runs = [...all.filter(({ isExpected }) => !isExpected), ...all.filter(({ isExpected }) => isExpected)];
   if (isInterrupted) {
     const skipped = runs.map(({ command }) => `Not drawn: ${command} --html run.html`);
     return pageOf([], { ...overview, notes: ['The command was interrupted.', ...notes, ...skipped] });

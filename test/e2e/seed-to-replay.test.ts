@@ -41,7 +41,7 @@ it('replay and shrink take a scenario with a seed', async () => {
 it('run writes the failure and the page to --out', async () => {
   const folder = temporaryFolder({ 'lossy.yaml': lossy });
   const { code, out } = await tutti(folder, ['run', 'lossy.yaml', '--seed', '3', '--reporter', 'html', '--out', 'o']);
-  const [failure, page] = readdirSync(join(folder, 'o')).sort();
-  expect([code, page]).toEqual([1, 'report.html']);
+  const [failure, ...others] = readdirSync(join(folder, 'o')).sort();
+  expect([code, others.at(-1)]).toEqual([1, 'report.html']);
   expect(out).toContain(`npx tutti shrink o/${failure}`);
 });

@@ -261,7 +261,8 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const options = { ...runOptionsOf(scenarioOfRun(one.prepared, planned), schedule), keepGoing: request.keepGoing };
     const names = nodeNamesOf(options);
     const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
-    return { options, involvedNodes, signature, command: commandLine(rerunOf(one, result, request)) };
+    const command = commandLine(rerunOf(one, result, request));
+    return { options, involvedNodes, signature, command, isExpected: result.asExpected };
   });
 }
 
