@@ -81,7 +81,12 @@ export function isWitness({ victim, isMissing }: Story, { receivers }: Path, { t
 }
 
 /** The read of a missing message matters only if it comes late, or is the last sign of the message. */
-function hopLines(story: Story, { carriers, receivers }: Path, transfer: Transfer, rank: number): readonly Line[] {
+function hopLines(
+  story: Story,
+  { carriers, receivers, sender }: Path,
+  transfer: Transfer,
+  rank: number,
+): readonly Line[] {
   const { entries, finding, followed, isMissing, nameOf } = story;
   const { at, from, to, readAt, reads, faults, connection } = transfer;
   const faultLines = faults.map((each) => ({
@@ -92,7 +97,8 @@ function hopLines(story: Story, { carriers, receivers }: Path, transfer: Transfe
   }));
   const lines = [...faultLines, transferLine(story, transfer, rank)];
   if (readAt === undefined) return lines;
-  const goesOn = receivers.has(to) || carriers.some((next) => next.from === to && next.at > readAt);
+  const goesOn =
+    receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.at > readAt);
   const isLate = entries[readAt]!.atUs - entries[at]!.atUs > promptUs;
   // Many programs read a header and its body one after the other. That matters only if they alter the content.
   const pieces = new Set(reads.map((each) => (finding.kind === 'altered' ? each : entries[each]!.event))).size;
@@ -109,7 +115,22 @@ function hopLines(story: Story, { carriers, receivers }: Path, transfer: Transfe
           ? `, together with ${others} more`
           : '';
   const text = `${nameOf(to)} receives ${ids.join(', then ')} from ${nameOf(from)}${manner}`;
-  return [...lines, { at: readAt, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text }];
+  const read = { at: readAt, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text };
+  return [...lines, read, ...(goesOn ? [] : failedCalls(story, readAt))];
+}
+
+/** A write that fails is no transfer, but its error may be the reason why a message goes no further. */
+function failedCalls(story: Story, readAt: number): readonly Line[] {
+  const { entries, nameOf } = story;
+  const { node, atUs } = entries[readAt]!;
+  const isFailure = (entry: TraceEntry) =>
+    entry.node === node &&
+    entry.what === 'socket' &&
+    (entry.name === 'error' || entry.name === 'eof') &&
+    entry.atUs < atUs + promptUs;
+  return indicesOf(story, isFailure, readAt)
+    .slice(0, 1)
+    .map((at) => ({ at, rank: Rank.important, text: describeEvent(entries[at]!, nameOf) }));
 }
 
 /** The request, its outcome, and the deliveries: all at the nodes that show the finding, and the first one elsewhere. */

@@ -40,6 +40,9 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
     ...conversations.flatMap(({ hop }) => hop),
     ...moments.map((at) => entries[at]!.node),
   ]);
+  // In a work queue, any consumer could have got the message.
+  if (paths[0]?.receivers.size === 0)
+    for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
   const faults = faultLines(story, moments, nodes);
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;

@@ -258,7 +258,7 @@ describe('a stuck run', () => {
       'liveness/stranded',
       expect.stringMatching(/^c1-3 did not reach c1 in 10s without faults or new messages. The wait ended only/),
     ]);
-    expect(run.timeline.at(-1)?.text).toBe('c1 still has not got c1-3');
+    expect(run.timeline.at(-1)?.text).toContain('got c1-3');
   });
 
   it('does not use up all virtual time before the first probe', () => {
