@@ -246,7 +246,7 @@ export class NoFailureError extends InputError {}
 /**
  * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
  */
-function recordFailure(given: string, protocol: string | undefined, onProgress?: () => void): string {
+function recordFailure(given: string, protocol: string | undefined): string {
   const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
   const [planned] = planScenarios([file], request).scenarios;
@@ -255,7 +255,7 @@ function recordFailure(given: string, protocol: string | undefined, onProgress?:
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
   if (problem !== undefined) throw InputError.of(given, problem);
-  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion, onProgress));
+  const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared);
   throw new NoFailureError([
     usageError(given, `does not fail with seed ${chosenSeed}`, 'tutti explore finds seeds that fail'),
@@ -273,16 +273,15 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
 
 /**
  * Reads a failure file and loads its protocol. `my.yaml:55` runs this seed, and writes its failure file first.
- * `found` gives the failure as it was before it was shrunk. `onProgress` is called during the run of a seed.
+ * `found` gives the failure as it was before it was shrunk.
  *
  * @throws InputError if the file or the protocol is missing or wrong.
  */
 export function openFailure(
   given: string,
   { protocol, found, set }: { readonly protocol?: string; readonly found?: boolean; readonly set?: readonly string[] },
-  onProgress?: () => void,
 ): PreparedFailure {
-  const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol, onProgress);
+  const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
   const isFailure = 'schedule' in read;

@@ -125,7 +125,9 @@ export function unusedFileName(file: string): string {
 }
 
 /** The given file or one of its `-shrunk` siblings, if it has the same shrunk failure. */
-export function fileWithSameFailure(shrunk: Failure, file: string): string | undefined {
+export function fileWithSameFailure(given: Failure, file: string): string | undefined {
+  // Reading gives the keys the order in which they are compared.
+  const shrunk = readFailure(failureText(given), file) as Failure;
   if (hasSameFailure(file, shrunk)) return file;
   for (const each of possibleFileNames(file)) {
     if (!existsSync(each)) return undefined;

@@ -92,7 +92,7 @@ export interface Interrupts {
   /** The first signal interrupts it. */
   readonly deadline: Deadline;
   /** Runs long synchronous code that a signal ends at once. Returns undefined then. */
-  withInterrupts<Value extends object>(action: () => Value): Value | undefined;
+  withInterrupts<Value>(action: () => Value): Value | undefined;
   /** Restores the default effect of the signals. */
   stop(): void;
 }
@@ -122,7 +122,8 @@ export function watchInterrupts(
   return {
     deadline,
     withInterrupts(action) {
-      const done = runInterruptible(action);
+      // A signal during the code before it has interrupted only the deadline.
+      const done = runInterruptible(() => (deadline.isInterrupted ? undefined : action()));
       if (done === undefined) onSignal();
       return done?.value;
     },

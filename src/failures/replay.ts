@@ -107,10 +107,10 @@ export function replay(
     isSameRun || sets.length > 0
       ? undefined
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
-  const changedBinaries = changedBinariesOf(failure, prepared);
+  const changes = changesSinceRecording(failure, prepared);
   const isExact = isSameRun && violation?.event === failure.violation.event;
   return {
-    outcome: outcomeOf(failure, violation, isExact || changedBinaries.length + sets.length > 0),
+    outcome: outcomeOf(failure, violation, isExact || changes.changedBinaries.length + sets.length > 0),
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
     otherFindings: withEachKindFirst(reordered)
@@ -118,11 +118,21 @@ export function replay(
       .map((other) => ({ ...other, timeline: timelineOf(trace, other) })),
     violation,
     divergence: divergenceRange && { ...divergenceRange, steps: stepsAt(options, divergenceRange, violation?.event) },
+    ...changes,
+    unusedDecisions: unusedDecisionsIn(options, execution),
+  };
+}
+
+export function changesSinceRecording(
+  failure: Failure,
+  prepared: PreparedScenario,
+): Pick<Replay, 'isChanged' | 'sets' | 'changedBinaries' | 'changedScenario'> {
+  const { sets, folder } = prepared;
+  return {
     isChanged: isProtocolChanged(failure, prepared),
     sets,
-    changedBinaries,
-    changedScenario: sets.length > 0 ? undefined : changedScenarioOf(failure, prepared.folder),
-    unusedDecisions: unusedDecisionsIn(options, execution),
+    changedBinaries: changedBinariesOf(failure, prepared),
+    changedScenario: sets.length > 0 ? undefined : changedScenarioOf(failure, folder),
   };
 }
 

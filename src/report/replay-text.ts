@@ -1,11 +1,12 @@
 /** Replays and shrunk failures as text. */
+import type { ExplainedFailure } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
 import type { TimelineStep } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
 import { type ChangesSinceRecording, changesSinceRecordingSection, checkedLines, section } from './sections.ts';
-import { counterexampleSection, countsSection, findingLines, violationLines } from './violation.ts';
+import { checkedSection, counterexampleSection, countsSection, findingLines, violationLines } from './violation.ts';
 
 export interface ReplayTextOptions {
   readonly colors: Colors;
@@ -174,9 +175,9 @@ export interface ShrinkTextOptions {
   readonly changes: ChangesSinceRecording;
 }
 
-/** Without a final line end. */
+/** Without a final line end. After an interrupt there may be no report. */
 export function shrinkText(
-  { failure, result }: Replay,
+  { failure, report }: Pick<ExplainedFailure, 'failure'> & Partial<ExplainedFailure>,
   { colors, out, file, isInterrupted, changes }: ShrinkTextOptions,
 ): string {
   const { counterexample } = failure;
@@ -187,10 +188,9 @@ export function shrinkText(
   ];
   const state = isInterrupted ? 'interrupted: ' : '';
   return [
-    `${colors.strong(result.scenario)}  ${state}${effort}`,
+    `${colors.strong(String(failure.scenario.name))}  ${state}${effort}`,
     '',
-    ...violationLines(result, colors),
-    ...section('checked', checkedLines([result]), colors.strong),
+    ...(report === undefined ? [] : [...violationLines(report, colors), ...checkedSection(report, colors)]),
     ...changesSinceRecordingSection(changes, colors),
     ...counterexampleSection(failure, colors),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),

@@ -100,7 +100,7 @@ export interface Cell {
   readonly column: string;
 }
 
-/** A failure with its report, which has a timeline. Shrinking replaces both. */
+/** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
 export interface RecordedFailure extends ExplainedFailure {
   readonly testCase: number;
   readonly seedIndex: number;

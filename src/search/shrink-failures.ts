@@ -7,6 +7,7 @@ import type { Pool } from './workers/pool.ts';
 
 export interface ShrinkListener {
   onShrinkProgress?(done: number, total: number): void;
+  onShrinkRun?(): void;
 }
 
 interface ShrinkLimits {
@@ -28,7 +29,10 @@ export async function shrinkFailures(
     const { testCase, failure } = recorded;
     listener.onShrinkProgress?.(done, total);
     const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
-    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, deadline: share }, worker);
+    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, deadline: share }, worker, (status) => {
+      if (status.kind === 'shrink-run') listener.onShrinkRun?.();
+      if (status.kind === 'smaller') loop.store({ ...recorded, failure: status.failure });
+    });
     listener.onShrinkProgress?.(++done, total);
     if (reply.kind === 'bug') loop.bug = reply;
     if (reply.kind === 'shrunk' && reply.shrunk !== undefined) loop.store({ ...recorded, ...reply.shrunk });

@@ -12,8 +12,7 @@ limits: { events: 1000000000, virtual: 24h }
 `;
 
 /** Throws at its first packet, unless `isBusy` is true. Then it prints a line before and after 80 million events. */
-const throwsUnless = (isBusy: string) => `import { isMainThread } from 'node:worker_threads';
-import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
+const throwsUnless = (isBusy: string) => `import { relay } from '${resolve('test/fixtures/protocols/relay.ts')}';
 export default relay('busy', (host) => {
   if (!(${isBusy})) throw new Error('broken');
   console.log('running');
@@ -28,8 +27,7 @@ export default relay('busy', (host) => {
 describe.each(['SIGINT', 'SIGTERM'] as const)('at %s, tutti shrink ends', (signal) => {
   it.each([
     ['the run of a seed', 'busy.yaml:1', 'true'],
-    ['its first replay', 'failure.json', 'true'],
-    ['the first run of its worker', 'failure.json', '!isMainThread'],
+    ['its first run', 'failure.json', 'true'],
   ])('%s', async (_, given, isBusy) => {
     const folder = temporaryFolder({ 'busy.ts': throwsUnless('false'), 'busy.yaml': busy });
     await tutti(folder, ['shrink', 'busy.yaml:1', '--runs', '1', '--out', 'failure.json']);

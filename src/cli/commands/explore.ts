@@ -120,13 +120,13 @@ export async function exploreScenarios(
       deadline: interrupts.deadline,
       withInterrupts: interrupts.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
-      onShrinkRun: () => {
-        progress.addShrinkRun();
-        show();
-      },
       listener: {
         ...watchFailures(output, terminal, json),
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
+        onShrinkRun: () => {
+          progress.addShrinkRun();
+          show();
+        },
         onRunStart: (run, testCase) => progress.startRun(runName(run, testCase)),
         onRunEnd: (run, testCase) => progress.endRun(runName(run, testCase)),
         onRun: ({ result }) => {

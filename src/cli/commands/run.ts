@@ -117,14 +117,7 @@ export async function runScenarios(
   if (rerunExitCode !== undefined) return rerunExitCode;
   const scenarios = planRuns(plan, options);
   const runs = scenarios.reduce((total, one) => total + one.runs.length, 0);
-  const outcome: RunOutcome = {
-    batches: [],
-    failures: [],
-    toDraw: [],
-    errors: [],
-    bug: undefined,
-    reachedUs: 0,
-  };
+  const outcome: RunOutcome = { batches: [], failures: [], toDraw: [], errors: [], bug: undefined, reachedUs: 0 };
   const addError = (error: ScenarioError | undefined) => {
     if (error === undefined) return;
     outcome.errors.push(error);
@@ -174,20 +167,22 @@ export async function runScenarios(
   }
   if (options.reporter !== undefined) writeReportPage(outcome, isInterrupted, output, terminal);
   const exitCode = batchExitCode(outcome, isInterrupted);
-  const { batches, bug, reachedUs } = outcome;
+  const { batches, bug } = outcome;
   if (options.json) {
     terminal.print(outcomeJson(outcome, exitCode, isInterrupted, output));
     return exitCode;
   }
-  const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
-  if (isInterrupted) {
-    const within = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
-    terminal.print(`interrupted after ${made} of ${pluralize(runs, 'run')}${within}`);
-  }
+  if (isInterrupted) terminal.print(interruptedLine(outcome, runs));
   if (scenarios.length > 1 && batches.length > 0)
     terminal.print(batchesSummary(batches, performance.now() - startedMs, terminal.colors));
   if (bug !== undefined) terminal.log(bugReport(bug));
   return exitCode;
+}
+
+function interruptedLine({ batches, reachedUs }: RunOutcome, runs: number): string {
+  const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
+  const within = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
+  return `interrupted after ${made} of ${pluralize(runs, 'run')}${within}`;
 }
 
 function outcomeJson(

@@ -21,16 +21,17 @@ export interface PoolOptions {
   readonly wrapTask?: TaskWrapper | undefined;
   /** Only without threads: runs a task so that an interrupt ends it at once. Returns undefined then. */
   readonly withInterrupts?: ((task: () => TaskResult) => TaskResult | undefined) | undefined;
-  readonly onShrinkRun?: () => void;
   /** Called with the output of protocol code in a worker thread. */
   readonly onOutput?: (text: string) => void;
 }
+
+type OnStatus = (status: TaskStatus) => void;
 
 export interface Pool {
   /** Number of parallel tasks, at least 1. */
   readonly size: number;
   /** `worker` counts from 0. Each worker takes one task at a time. */
-  run(task: Task, worker: number): Promise<TaskResult>;
+  run(task: Task, worker: number, onStatus?: OnStatus): Promise<TaskResult>;
   close(): Promise<void>;
 }
 
@@ -40,17 +41,14 @@ export function openPool(sources: readonly TestCaseSource[], options: PoolOption
 }
 
 function singleThreadPool(sources: readonly TestCaseSource[], options: PoolOptions): Pool {
-  const { onShrinkRun, wrapTask, withInterrupts = (task) => task() } = options;
+  const { wrapTask, withInterrupts = (task) => task() } = options;
   const taskRunner = openTaskRunner(sources, wrapTask);
   return {
     size: 1,
-    async run(task) {
+    async run(task, _worker, onStatus = () => undefined) {
       // Lets the process handle signals between tasks.
       await nextTurn();
-      const report = (status: TaskStatus) => {
-        if (status.kind === 'shrink-run') onShrinkRun?.();
-      };
-      return withInterrupts(() => taskRunner.run(task, report)) ?? { kind: 'given-up' };
+      return withInterrupts(() => taskRunner.run(task, onStatus)) ?? { kind: 'given-up' };
     },
     close: async () => undefined,
   };
@@ -71,11 +69,11 @@ class ThreadPool implements Pool {
     this.#threads = Array.from({ length: options.workers });
   }
 
-  async run(task: Task, worker: number): Promise<TaskResult> {
+  async run(task: Task, worker: number, onStatus?: OnStatus): Promise<TaskResult> {
     const previous = this.#threads[worker];
     const thread = previous === undefined || previous.hasFailed ? this.#start() : previous;
     this.#threads[worker] = thread;
-    const reply = await thread.run(task);
+    const reply = await thread.run(task, onStatus);
     if (thread.hasFailed) {
       this.#threads[worker] = undefined;
       // Not awaited, because a worker that cannot be ended must not delay the others.
@@ -100,12 +98,13 @@ class WorkerThread {
   readonly #heartbeatTimeoutMs: number;
   #isReady = false;
   #onReply: ((reply: TaskResult) => void) | undefined;
+  #onStatus: OnStatus | undefined;
   #heartbeatTimer: NodeJS.Timeout | undefined;
   #interruptTimer: NodeJS.Timeout | undefined;
   #checksWithoutHeartbeat = 0;
 
   constructor(sources: readonly TestCaseSource[], options: PoolOptions & { readonly memoryMb: number }) {
-    const { memoryMb, heartbeatTimeoutMs, onOutput, onShrinkRun } = options;
+    const { memoryMb, heartbeatTimeoutMs, onOutput } = options;
     this.#heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
       workerData: sources,
@@ -120,8 +119,9 @@ class WorkerThread {
           return;
         }
         this.#checksWithoutHeartbeat = 0;
-        if (message.kind === 'shrink-run') onShrinkRun?.();
-        else if (message.kind !== 'alive') this.#reply(message);
+        if (message.kind === 'alive' || message.kind === 'shrink-run' || message.kind === 'smaller')
+          this.#onStatus?.(message);
+        else this.#reply(message);
       })
       .on('error', (error: Error) => {
         const isMemory = 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
@@ -130,8 +130,9 @@ class WorkerThread {
       .on('exit', (code) => this.#fail(`its worker ended by itself, with code ${code}`));
   }
 
-  run(task: Task): Promise<TaskResult> {
+  run(task: Task, onStatus: OnStatus | undefined): Promise<TaskResult> {
     return new Promise((resolve) => {
+      this.#onStatus = onStatus;
       this.#onReply = resolve;
       this.#watchHeartbeat(
         this.#isReady ? this.#heartbeatTimeoutMs : Math.max(this.#heartbeatTimeoutMs, startTimeoutMs),
@@ -173,6 +174,7 @@ class WorkerThread {
     clearInterval(this.#interruptTimer);
     this.#onReply?.(reply);
     this.#onReply = undefined;
+    this.#onStatus = undefined;
   }
 
   /** A worker that dies before it is ready is a bug in tutti, not the fault of a run. */

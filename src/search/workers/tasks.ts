@@ -4,10 +4,10 @@
  */
 
 import { getOrCreate } from '../../contract/maps.ts';
-import { type Deadline, unlessAborted } from '../../failures/deadline.ts';
+import type { Deadline } from '../../failures/deadline.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
-import { shrinkAndExplain } from '../../failures/shrink/index.ts';
+import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { isInAtSyncRule } from '../../failures/sync-points.ts';
 import { SetupError } from '../../run/index.ts';
 import { errorAt } from '../../scenario/errors.ts';
@@ -55,8 +55,11 @@ export type TaskResult =
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
-/** A sign of life during a task. `shrink-run`: shrinking has made another run. */
-export type TaskStatus = { readonly kind: 'alive' } | { readonly kind: 'shrink-run' };
+/** A sign of life during a task. `shrink-run`: shrinking has made another run. `smaller`: it has a result so far. */
+export type TaskStatus =
+  | { readonly kind: 'alive' }
+  | { readonly kind: 'shrink-run' }
+  | { readonly kind: 'smaller'; readonly failure: Failure };
 
 export interface TaskRunner {
   run(task: Task, report: (status: TaskStatus) => void): TaskResult;
@@ -98,7 +101,7 @@ function runTask(
   report: (status: TaskStatus) => void,
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
-  if (task.kind === 'shrink') return unlessAborted(() => shrink(task, testCase, report)) ?? { kind: 'given-up' };
+  if (task.kind === 'shrink') return shrink(task, testCase, report);
   if (task.kind === 'expand')
     return { kind: 'expanded', expansion: expandBranch(testCase.prepared, task.branch, task.options) };
   return wrapTask(task, (hooks) => runSeedTask(task, testCase, hooks));
@@ -106,15 +109,12 @@ function runTask(
 
 function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status: TaskStatus) => void): TaskResult {
   let reportedRuns = 0;
-  const shrunk = shrinkAndExplain(prepared, task.failure, {
-    runs: task.runs,
-    deadline: task.deadline,
-    onRunProgress(runs) {
-      report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
-      reportedRuns = runs;
-      if (task.deadline.isInterrupted) task.deadline.abortIfPassed();
-    },
-  });
+  const onRunProgress = (runs: number) => {
+    report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
+    reportedRuns = runs;
+  };
+  const limits = { runs: task.runs, deadline: task.deadline, onRunProgress };
+  const shrunk = shrinkAndSave(prepared, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));
   return { kind: 'shrunk', shrunk };
 }
 

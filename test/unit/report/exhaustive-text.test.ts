@@ -21,7 +21,6 @@ it('does not say that everything holds with fewer deviations if a worker died', 
     memoryMb: undefined,
     deadline: new Deadline(),
     onOutput: ignore,
-    onShrinkRun: ignore,
     onProgress: ignore,
   });
   const found = result.found.map((each) => ({ replay: replay(each.failure, each.prepared), file: 'a.json' }));

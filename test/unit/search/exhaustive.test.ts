@@ -35,7 +35,6 @@ async function exhausted(prepared: PreparedScenario, options: Partial<SearchOpti
     memoryMb: undefined,
     deadline: new Deadline(),
     onOutput: () => undefined,
-    onShrinkRun: () => undefined,
     onProgress: () => undefined,
     ...options,
   });

@@ -5,25 +5,25 @@ import { type ShrinkRequest, shrinkFailure } from '../../../../src/cli/commands/
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
 import { failureText } from '../../../../src/failures/file.ts';
-import { shrinkInWorker } from '../../../../src/failures/shrink/in-worker.ts';
-import { shrink } from '../../../../src/failures/shrink/index.ts';
+import { shrinkAndExplain } from '../../../../src/failures/shrink/index.ts';
+import { shrinkAndSave } from '../../../../src/failures/shrink-and-save.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-// Worker threads need the build. These tests cover what the command does with the result.
-vi.mock('../../../../src/failures/shrink/in-worker.ts', () => ({ shrinkInWorker: vi.fn() }));
+// These tests cover what the command does with the result.
+vi.mock('../../../../src/failures/shrink-and-save.ts', () => ({ shrinkAndSave: vi.fn() }));
 
 const found = failing(powerLoss, '1', ackBeforeSync);
 const failure: Failure = { ...found.failure, toolVersion };
-const minimal = shrink(found.prepared, failure, { runs: 300 }) as Failure;
+const { failure: minimal, report } = shrinkAndExplain(found.prepared, failure, { runs: 300 })!;
 
 function answering(small: Failure): void {
-  vi.mocked(shrinkInWorker).mockResolvedValue(failureText(small));
+  vi.mocked(shrinkAndSave).mockReturnValue({ failure: small, report });
 }
 
 beforeEach(() => {
-  vi.mocked(shrinkInWorker).mockReset();
+  vi.mocked(shrinkAndSave).mockReset();
   answering(minimal);
 });
 
@@ -41,7 +41,7 @@ describe('tutti shrink', () => {
     await expect(shrinkFailure(join(folder, 'failure.json'), { out }, fakeTerminal().terminal)).rejects.toThrow(
       `${out}: cannot be written: there is no such file or folder`,
     );
-    expect(shrinkInWorker).not.toHaveBeenCalled();
+    expect(shrinkAndSave).not.toHaveBeenCalled();
   });
 
   it('says that the code has changed since, whether it still fails or not', async () => {
@@ -51,15 +51,16 @@ describe('tutti shrink', () => {
     expect(JSON.parse((await shrunk(before, { json: true })).printed)).toMatchObject({ codeChanged: true });
     expect((await shrunk(failure)).printed).not.toContain('changed');
     const { mutant: _, ...sound } = before;
+    vi.mocked(shrinkAndSave).mockReturnValue(undefined);
     const mended = await shrunk(sound);
     expect(mended).toMatchObject({ code: 4, printed: expect.stringContaining(`\n${changed}`) });
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('ends at %s, and keeps the smallest failure so far', async (signal) => {
-    vi.mocked(shrinkInWorker).mockImplementation(async ({ deadline }) => {
-      setImmediate(() => process.emit(signal));
-      await vi.waitUntil(() => deadline.hasPassed);
-      return failureText(minimal);
+    vi.mocked(shrinkAndSave).mockImplementation((_prepared, _failure, _limits, save) => {
+      save(minimal);
+      process.kill(process.pid, signal);
+      for (;;);
     });
     const { code, folder, printed } = await shrunk(failure);
     expect(code).toBe(130);
@@ -67,7 +68,7 @@ describe('tutti shrink', () => {
     expect(readFileSync(join(folder, 'f-shrunk.json'), 'utf8')).toBe(failureText(minimal));
   });
 
-  it('says that nothing has changed if a signal arrives during the first replay', async () => {
+  it('says that nothing has changed if a signal arrives before the first run', async () => {
     const shrinking = shrunk(failure);
     process.emit('SIGTERM');
     const { code, folder, printed } = await shrinking;
@@ -104,10 +105,10 @@ describe('tutti shrink', () => {
     const folder = temporaryFolder({ 'f.json': failureText(failure), 'x.json': 'of before' });
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(folder, 'x.json');
-    vi.mocked(shrinkInWorker).mockImplementation(() => {
+    vi.mocked(shrinkAndSave).mockImplementation(() => {
       rmSync(out);
       mkdirSync(out);
-      return Promise.resolve(failureText(minimal));
+      return { failure: minimal, report };
     });
     expect(await shrinkFailure(join(folder, 'f.json'), { out }, terminal)).toBe(2);
     expect(printed.join('\n')).toContain(', and each one is needed');
@@ -119,6 +120,6 @@ describe('tutti shrink', () => {
   it('runs it with the protocol of --protocol', async () => {
     const { code } = await shrunk({ ...failure, protocol: 'gone.ts' }, { protocol: 'chat-server' });
     expect(code).toBe(0);
-    expect(vi.mocked(shrinkInWorker).mock.calls[0]?.[0]).toMatchObject({ protocol: 'chat-server' });
+    expect(vi.mocked(shrinkAndSave).mock.calls[0]?.[0]).toMatchObject({ protocolSpecifier: 'chat-server' });
   });
 });
