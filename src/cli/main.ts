@@ -8,4 +8,6 @@ if (!process.features.require_module) {
 } else {
   const { main } = await import('./commands.ts');
   process.exitCode = await main(process.argv.slice(2));
+  // An interrupt ends a run without its cleanup, so a thread of a program may still keep the process alive.
+  if (process.exitCode === 130) process.stdout.write('', () => process.exit());
 }

@@ -2,9 +2,7 @@ import { fstatSync, writeFileSync } from 'node:fs';
 import chalk from 'chalk';
 import { Deadline } from '../failures/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
-import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import { ExitCode } from './exit-codes.ts';
-import { startSignalThread } from './signal-thread.ts';
 
 export { toolVersion, version } from '../scenario/loader/version.ts';
 
@@ -91,8 +89,6 @@ function isEnabled(name: 'NO_COLOR' | 'CI'): boolean {
 export interface Interrupts {
   /** The first signal interrupts it. */
   readonly deadline: Deadline;
-  /** Runs long synchronous code that a signal ends at once. Returns undefined then. */
-  withInterrupts<Value>(action: () => Value): Value | undefined;
   /** Restores the default effect of the signals. */
   stop(): void;
 }
@@ -121,27 +117,8 @@ export function watchInterrupts(
   for (const signal of signals) process.on(signal, onSignal);
   return {
     deadline,
-    withInterrupts(action) {
-      // A signal during the code before it has interrupted only the deadline.
-      const done = runInterruptible(() => (deadline.isInterrupted ? undefined : action()));
-      if (done === undefined) onSignal();
-      return done?.value;
-    },
     stop() {
       for (const signal of signals) process.off(signal, onSignal);
-    },
-  };
-}
-
-/** Watches `stopSignals` while runs block this thread. The runs need `withInterrupts`. */
-export async function watchInterruptsDuringRuns(): Promise<Interrupts> {
-  const interrupts = watchInterrupts(stopSignals);
-  const stopThread = await startSignalThread(interrupts.deadline);
-  return {
-    ...interrupts,
-    stop() {
-      stopThread();
-      interrupts.stop();
     },
   };
 }

@@ -8,11 +8,12 @@ import { ExplorationProgress, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import { type ExplorationResults, type TestCase, unsharded } from '../../search/results.ts';
+import { type TestCase, unsharded } from '../../search/results.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
+import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {
   conflictError,
   defaultFolder,
@@ -40,7 +41,7 @@ import {
   type ShardOption,
   writeReports,
 } from '../reporters.ts';
-import { stopSignals, type Terminal, watchInterrupts, watchInterruptsDuringRuns } from '../terminal.ts';
+import { stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
@@ -105,20 +106,20 @@ export async function exploreScenarios(
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();
   // Without workers the runs block this thread.
-  const interrupts = settings.workers === 0 ? await watchInterruptsDuringRuns() : watchInterrupts(stopSignals);
+  const inMainThread = settings.workers === 0 ? await watchInterruptsDuringRuns() : undefined;
+  const interrupts = inMainThread ?? watchInterrupts(stopSignals);
   const { index, of } = shardOption?.shard ?? unsharded;
   const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
   const progressTimer = setInterval(show, 1_000);
-  let results: ExplorationResults;
   try {
-    results = await explore(plan, {
+    const results = await explore(plan, {
       ...settings,
       shard: shardOption?.shard,
       deadline: interrupts.deadline,
-      withInterrupts: interrupts.withInterrupts,
+      withInterrupts: inMainThread?.withInterrupts,
       onOutput: (text) => terminal.log(text.trimEnd()),
       listener: {
         ...watchFailures(output, terminal, json),
@@ -136,11 +137,13 @@ export async function exploreScenarios(
         },
       },
     });
+    // Pictures take long, and a signal must end them. After an interrupt there are none, and npx repeats the signal.
+    if (results.ended !== 'interrupted' && reporters.has('html')) interrupts.stop();
+    return writeReports(results, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
   }
-  return writeReports(results, { reporters, json, output, terminal, environment });
 }
 
 function runName({ seed }: RunRequest, { name, isRegression }: TestCase): string {

@@ -30,6 +30,7 @@ import { bugReport, errorJson, fileProblem, pickOne, usageError } from '../error
 import { batchExitCode, type ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
+import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {
   defaultFolder,
   defineCommand,
@@ -49,7 +50,7 @@ import {
   writePictures,
 } from '../pictures.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
-import { type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';

@@ -9,9 +9,10 @@ import { removeIfPossible, requireWritable } from '../../scenario/files/write.ts
 import { formatError } from '../../scenario/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { openFailure, type PreparedFailure, scenarioRunSyntax, withErrorsInFile } from '../inputs.ts';
+import { type InterruptibleRuns, watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import { defineCommand, jsonOption, maxRuns, type OptionValues, parseCount, protocolOption } from '../options.ts';
 import { fileWithSameFailure, tryWrite, unusedFileName } from '../output-folder.ts';
-import { type Interrupts, type Terminal, toolVersion, watchInterruptsDuringRuns } from '../terminal.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
 
 const shrinkOptions = {
   runs: { short: 'r', value: 'count', help: 'number of runs to try at most' },
@@ -47,7 +48,12 @@ export async function shrinkFailure(given: string, options: ShrinkRequest, termi
   }
 }
 
-function shrinkAndReport(given: string, options: ShrinkRequest, terminal: Terminal, interrupts: Interrupts): ExitCode {
+function shrinkAndReport(
+  given: string,
+  options: ShrinkRequest,
+  terminal: Terminal,
+  interrupts: InterruptibleRuns,
+): ExitCode {
   const { deadline, withInterrupts } = interrupts;
   const runs = options.runs === undefined ? undefined : parseCount('--runs', options.runs, 1, maxRuns);
   const opened = withInterrupts(() => openFailure(given, options));
@@ -104,7 +110,7 @@ interface ShrinkContext {
   readonly runs: number | undefined;
   /** The file for each smaller failure. */
   readonly target: string;
-  readonly interrupts: Interrupts;
+  readonly interrupts: InterruptibleRuns;
   readonly terminal: Terminal;
 }
 

@@ -22,8 +22,8 @@ function fileWith(text: string): string {
 }
 
 /** From within a run, which it ends. */
-function interruptNow(): never {
-  process.kill(process.pid, 'SIGINT');
+function interruptNow(signal = 'SIGINT'): never {
+  process.kill(process.pid, signal);
   for (;;);
 }
 
@@ -143,10 +143,7 @@ describe('tutti run', () => {
     'stops at an interrupt, and reports the results so far (%s)',
     async (signal) => {
       const interrupt = (progress: string) => {
-        if (!progress.endsWith('3 of 9')) return;
-        // No listener gets SIGINT during a run.
-        if (signal === 'SIGINT') interruptNow();
-        process.emit(signal);
+        if (progress.endsWith('3 of 9')) interruptNow(signal);
       };
       const { terminal, printed } = fakeTerminal(interrupt);
       expect(await runScenarios([fileWith(small)], { json: true, seeds: '9' }, terminal)).toBe(130);
@@ -156,7 +153,6 @@ describe('tutti run', () => {
       const text = fakeTerminal(interrupt);
       await runScenarios([fileWith(small)], { seeds: '9' }, text.terminal);
       expect(text.printed.at(-1)).toMatch(/^interrupted after 2 of 9 runs/);
-      expect(process.listenerCount(signal)).toBe(0);
     },
   );
 
@@ -188,7 +184,7 @@ describe('tutti run', () => {
     const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': small, 'c.yaml': small });
     const { terminal, printed } = fakeTerminal((progress) => {
       expect(progress).not.toMatch(/^c /);
-      if (progress.startsWith('b ')) process.emit('SIGTERM');
+      if (progress.startsWith('b ')) interruptNow();
     });
     expect(await runScenarios([folder], { json: true }, terminal)).toBe(130);
     expect((JSON.parse(printed[0] ?? '') as Report).runs.map(({ scenario }) => scenario)).toEqual(['a']);

@@ -70,7 +70,7 @@ describe('tutti shrink', () => {
 
   it('says that nothing has changed if a signal arrives before the first run', async () => {
     const shrinking = shrunk(failure);
-    process.emit('SIGTERM');
+    process.kill(process.pid, 'SIGINT');
     const { code, folder, printed } = await shrinking;
     expect({ code, printed }).toEqual({
       code: 130,

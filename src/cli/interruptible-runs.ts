@@ -1,0 +1,60 @@
+/**
+ * Lets SIGINT and SIGTERM end a run that blocks the main thread, even in the middle of one event. Signal listeners
+ * cannot, because Node calls them only from the event loop. `node:vm` can end a script, but only at SIGINT.
+ */
+
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { Deadline } from '../failures/deadline.ts';
+import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
+import type { Interrupts } from './terminal.ts';
+
+export interface InterruptibleRuns extends Interrupts {
+  /** Runs long synchronous code that a signal ends at once. Returns undefined then, and after an earlier signal. */
+  withInterrupts<Value>(action: () => Value): Value | undefined;
+}
+
+/**
+ * The SIGINT handler of `node:vm`, which Node's REPL also keeps installed between scripts. Otherwise each script swaps
+ * the handler twice, and a signal at that moment is lost or kills the process: one in eight did, with short runs.
+ */
+interface SigintWatchdog {
+  startSigintWatchdog(): void;
+  /** Whether a signal has arrived since the last script. */
+  watchdogHasPendingSigint(): boolean;
+  /** Returns whether a signal is pending. */
+  stopSigintWatchdog(): boolean;
+}
+
+/** libuv delivers a signal to each event loop that has a handle for it. Only an internal binding opens one in a thread. */
+const forwardSigterm = `
+  const { Signal } = require('internal/test/binding').internalBinding('signal_wrap');
+  const onsignal = () => process.kill(process.pid, 'SIGINT');
+  Object.assign(new Signal(), { onsignal }).start(require('node:os').constants.signals.SIGTERM);
+  require('node:worker_threads').parentPort.postMessage('ready');`;
+
+/** If this version of Node lacks the binding for SIGTERM, that signal ends the process without a report. */
+export async function watchInterruptsDuringRuns(): Promise<InterruptibleRuns> {
+  const watchdog = (process as unknown as { binding(name: string): SigintWatchdog }).binding('contextify');
+  const deadline = new Deadline();
+  watchdog.startSigintWatchdog();
+  const thread = new Worker(forwardSigterm, { eval: true, env: {}, execArgv: ['--expose-internals', '--no-warnings'] });
+  await once(thread, 'message').catch(() => undefined);
+  let isWatching = true;
+  return {
+    deadline,
+    withInterrupts(action) {
+      const done = runInterruptible(() => {
+        if (watchdog.watchdogHasPendingSigint()) deadline.interrupt();
+        return deadline.isInterrupted ? undefined : action();
+      });
+      if (done === undefined) deadline.interrupt();
+      return done?.value;
+    },
+    stop() {
+      void thread.terminate();
+      if (isWatching && watchdog.stopSigintWatchdog()) deadline.interrupt();
+      isWatching = false;
+    },
+  };
+}
