@@ -85,7 +85,7 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
   }
   const distinct = groupBy(exits, ({ key }) => key).map((same, nth, all) => {
     const { line } = same[0]!;
-    const repeats = same.length === 1 ? '' : ` (${same.length} times so far)`;
+    const repeats = same.length === 1 ? '' : ` (the first of ${same.length} such exits)`;
     return {
       ...line,
       isOwnExit: true,

@@ -92,7 +92,10 @@ function untilExit(entries: readonly TraceEntry[], victim: NodeId): readonly Tra
   return hasDelivered || exitAt < 0 ? entries : entries.slice(0, exitAt);
 }
 
-/** A stuck run names no message. This is the first one that was sent after the last one that reached the victim. If possible, it is none that the victim has sent successfully. */
+/**
+ * A stuck run names no message. This is the first one that was sent after the last one that reached the victim. If
+ * possible, it is none that the victim has sent successfully.
+ */
 function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): MessageId | undefined {
   const ofVictim = entries.filter(({ node }) => node === victim);
   const deliveries = (ofVictim.some(deliveredId) ? ofVictim : entries).filter((entry) =>
@@ -130,9 +133,13 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
     if (name === 'readReturned') return true;
     return event === finding.event && !isOverdue(story) && what !== 'send' && what !== 'socket' && name !== 'printed';
   };
+  // One event may deliver many messages.
+  const exposingId = story.isMissing ? finding.related : finding.messageId;
+  const candidates = lines.filter(isViolating);
   const violating =
-    lines.findLast((line) => isViolating(line) && entries[line.at]!.name === 'delivered') ??
-    lines.findLast(isViolating);
+    candidates.findLast(({ at }) => exposingId !== undefined && deliveredId(entries[at]!) === exposingId) ??
+    candidates.findLast(({ at }) => deliveredId(entries[at]!) !== undefined) ??
+    candidates.at(-1);
   const tags = connectionTags(story, lines);
   const steps = lines
     .filter(({ at }) => at <= (violating?.at ?? at))

@@ -66,6 +66,13 @@ const passed = (id: string, on = first) => [...uploaded(id), ...on.answers(text(
 const skipped = { kind: 'not-delivered', messageId: 'c1-2', related: 'c1-3', nodes: [c2] } as const;
 
 describe('rule 1: the path of the message', () => {
+  it('ends at the duplicate, although the same event delivers another message', () => {
+    const inOneEvent = [delivers(c2, 'c1-1'), delivers(c2, 'c1-2')].map((entry) => ({ ...entry, event: 100 }));
+    const trace = [start, passed('c1-1'), uploaded('c1-2'), first.answers(text('c1-1') + text('c1-2')), inOneEvent];
+    const lines = timeline(trace, { kind: 'duplicated', messageId: 'c1-1', nodes: [c2] });
+    expect(lines.at(-1)).toBe('✗ c2 delivers c1-1 to its user again');
+  });
+
   it('has each hop, and no other message', () => {
     const trace = [
       start,
