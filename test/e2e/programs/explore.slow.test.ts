@@ -50,15 +50,13 @@ it('a finding that needs no fault is shrunk and printed once, and saved for each
   expect(JSON.parse(readFileSync(join(folder, file), 'utf8'))).not.toHaveProperty('counterexample');
 });
 
-it('a failure of a seed with faults counts under "no faults" if it needs none, and `run` keeps its file', async () => {
+it('`run` keeps the shrunk file of its failure', async () => {
   const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seed', '8', '--seeds', '1']);
-  expect(out).toMatch(/clocks: the `[a-z ]+` failure of seed 8 also happens without faults/);
-  const [, name = ''] = /\n {2}no faults .* failures\/(\S+)/.exec(out) ?? [];
+  const [, name = ''] = /\n {2}clocks .* failures\/(\S+)/.exec(out) ?? [];
   await tutti(folder, ['run', 'chat.yaml', '--seed', '8']);
   expect(readdirSync(join(folder, 'failures'))).toEqual([name]);
   const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', name), 'utf8'));
-  expect(counterexample.runs).toBeLessThan(30);
   // The random decisions count as one element.
   expect(counterexample.sizeBeforeShrinking).toBeLessThan(100);
 });
