@@ -9,7 +9,7 @@ export function nowMs(): number {
 }
 
 export class Deadline {
-  readonly atMs: number;
+  atMs: number;
   /** One word of shared memory: 1 after an interrupt. */
   readonly interruptFlag: Int32Array;
 
@@ -36,6 +36,11 @@ export class Deadline {
 
   interrupt(): void {
     Atomics.store(this.interruptFlag, 0, 1);
+  }
+
+  /** Unlike an interrupt, this affects no other deadline. */
+  endNow(): void {
+    this.atMs = nowMs();
   }
 
   /** Ends `ms` from now, even if that is later than this deadline. */

@@ -1,6 +1,6 @@
 /** Shrinks a failure and saves its improvements on the way, so that an interrupt may end the work at any moment. */
 import type { PreparedScenario } from '../scenario/loader/prepare.ts';
-import { nowMs } from './deadline.ts';
+import { type Deadline, nowMs } from './deadline.ts';
 import type { ExplainedFailure, Failure } from './failure.ts';
 import { type ShrinkProgress, shrinkAndExplain } from './shrink/index.ts';
 import type { TrialLimits } from './shrink/trials.ts';
@@ -8,13 +8,20 @@ import type { TrialLimits } from './shrink/trials.ts';
 /** A protocol improves every few milliseconds, and writing a file takes as long. */
 const saveEveryMs = 200;
 
+interface Limits extends TrialLimits {
+  readonly deadline: Deadline;
+  /** Shrinking ends once the failure has no more elements than this. */
+  readonly enoughElements?: number | undefined;
+}
+
 /** Returns the final result, without saving it. Undefined if no run has failed in the same way. */
 export function shrinkAndSave(
   prepared: PreparedScenario,
   failure: Failure,
-  limits: TrialLimits,
+  { enoughElements = -1, ...limits }: Limits,
   save: (smaller: Failure) => void,
 ): ExplainedFailure | undefined {
+  const deadline = limits.deadline.within();
   let unsaved: ShrinkProgress | undefined;
   let savedMs = Number.NEGATIVE_INFINITY;
   const saveIfDue = () => {
@@ -25,10 +32,13 @@ export function shrinkAndSave(
   };
   return shrinkAndExplain(prepared, failure, {
     ...limits,
+    deadline,
     progress(smaller) {
       // Trials of an endless handler have a shorter time limit than a replay, which would report another run.
-      if (failure.digest !== undefined) unsaved = smaller;
+      if (failure.digest === undefined) return;
+      unsaved = smaller;
       saveIfDue();
+      if (smaller.elements <= enoughElements) deadline.endNow();
     },
     onRunProgress(runs) {
       saveIfDue();

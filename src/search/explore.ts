@@ -81,8 +81,7 @@ const maxRounds = 20;
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
 
-/** Shrinking takes at most this fraction of the time of the search, but may always take `minShrinkMs`. */
-const shrinkFraction = 0.8;
+/** Shrinking may take as long as the search, and at least this time. */
 const minShrinkMs = 10_000;
 
 /** How long it takes to shrink most failures. */
@@ -111,7 +110,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     if (isFirstShard) await loop.run(regressions.values());
     mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, untimed);
     if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, options);
-    const budgetMs = Math.max(minShrinkMs, shrinkFraction * (nowMs() - startedMs));
+    const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
     if (options.shrinkRuns > 0) await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
     // Shrinking has repeated the others.
     await loop.selfCheck(loop.shown.filter(({ failure }) => failure.counterexample === undefined));

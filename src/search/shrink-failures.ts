@@ -16,20 +16,36 @@ interface ShrinkLimits {
   readonly listener: ShrinkListener;
 }
 
-/** Shrinks the shown failures until the deadline. Each gets an equal share of the time that is left. */
-export async function shrinkFailures(
+/** A reader takes in this many elements at a glance. */
+const fewElements = 5;
+
+/**
+ * Shrinks the shown failures until the deadline. Most runs go into the last few elements, and into the proof that each
+ * is needed. So that work begins only when every failure has had its turn.
+ */
+export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkLimits): Promise<void> {
+  await shrinkEach(loop.shown, fewElements, loop, pool, limits);
+  const unfinished = loop.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
+  await shrinkEach(unfinished, undefined, loop, pool, limits);
+}
+
+/** Each failure gets an equal share of the time that is left. Late violations come last, to get what the others leave. */
+async function shrinkEach(
+  failures: readonly RecordedFailure[],
+  enoughElements: number | undefined,
   loop: SeedLoop,
   pool: Pool,
   { shrinkRuns: runs, deadline, listener }: ShrinkLimits,
 ): Promise<void> {
-  const queue = [...loop.shown];
+  const queue = failures.toSorted((one, other) => one.failure.violation.event - other.failure.violation.event);
   const total = queue.length;
   let done = 0;
   const shrink = async (recorded: RecordedFailure, worker: number) => {
     const { testCase, failure } = recorded;
     listener.onShrinkProgress?.(done, total);
     const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
-    const reply = await pool.run({ kind: 'shrink', testCase, failure, runs, deadline: share }, worker, (status) => {
+    const task = { testCase, failure, runs, enoughElements, deadline: share };
+    const reply = await pool.run({ kind: 'shrink', ...task }, worker, (status) => {
       if (status.kind === 'shrink-run') listener.onShrinkRun?.();
       if (status.kind === 'smaller') loop.store({ ...recorded, failure: status.failure });
     });

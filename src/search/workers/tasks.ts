@@ -42,6 +42,7 @@ interface ShrinkTask {
   readonly testCase: number;
   readonly failure: Failure;
   readonly runs: number;
+  readonly enoughElements: number | undefined;
   /** At its time, shrinking returns the smallest failure so far. */
   readonly deadline: Deadline;
 }
@@ -113,7 +114,7 @@ function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status:
     report({ kind: runs > reportedRuns ? 'shrink-run' : 'alive' });
     reportedRuns = runs;
   };
-  const limits = { runs: task.runs, deadline: task.deadline, onRunProgress };
+  const limits = { runs: task.runs, enoughElements: task.enoughElements, deadline: task.deadline, onRunProgress };
   const shrunk = shrinkAndSave(prepared, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));
   return { kind: 'shrunk', shrunk };
 }

@@ -273,7 +273,7 @@ describe('a run that does not finish', () => {
 });
 
 it.each([
-  [100_000, undefined, 80_000],
+  [100_000, undefined, 100_000],
   [1_000, undefined, 10_000],
   [100_000, 120_000, 20_000],
 ])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {

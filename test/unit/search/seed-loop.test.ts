@@ -22,7 +22,7 @@ class HeldPool implements Pool {
     const [one] = this.open.splice(which, 1);
     if (one === undefined) throw new Error(`no open task ${which}`);
     one.answer(replyTo(one.task));
-    for (let turn = 0; turn < 8; turn++) await Promise.resolve();
+    for (let turn = 0; turn < 16; turn++) await Promise.resolve();
   }
 
   async close(): Promise<void> {}
@@ -138,6 +138,29 @@ describe('a seed loop', () => {
     advance(18_000);
     while (pool.open.length > 0) await pool.answer(0, replyTo);
     await done;
+  });
+
+  it('makes each failure small, the shortest first, before it makes any minimal', async () => {
+    const pool = new HeldPool();
+    const loop = loopOn(pool, false);
+    for (const event of [30, 20, 10]) loop.store(recordedAt(failingAt(event, `ordered/${event}`, 100 - event)));
+    const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline, listener: {} });
+    const heard: string[] = [];
+    const reply = (task: Task): TaskResult => {
+      if (task.kind !== 'shrink') throw new Error(task.kind);
+      const { failure, enoughElements } = task;
+      heard.push(`${failure.violation.event} ${enoughElements === undefined ? 'minimal' : 'small'}`);
+      const counterexample = {
+        elements: [],
+        sizeBeforeShrinking: 9,
+        runs: 1,
+        isMinimal: failure.violation.event === 80,
+      };
+      return { kind: 'shrunk', shrunk: { failure: { ...failure, counterexample }, report: ranAt(0).result } };
+    };
+    while (pool.open.length > 0) await pool.answer(0, reply);
+    await done;
+    expect(heard).toEqual(['70 small', '80 small', '90 small', '70 minimal', '90 minimal']);
   });
 
   it('continues after a lost seed', async () => {
