@@ -15,7 +15,7 @@ import type { Candidate, FailingRun, Trials } from './trials.ts';
 const maxMisses = 30;
 
 /** After this many trials in a row that remove nothing, one trial has a new seed. */
-const missesPerSeed = 3;
+const missesPerSeed = 2;
 
 /** The last passes take about one trial for each element, so they follow only if at most this many are left. */
 const fewElements = 64;
@@ -69,6 +69,7 @@ export class Shrinker {
       if (++misses % missesPerSeed === 0 && pass === removeElements && this.#tryNewSeed(nextRemoval(edits, []))) {
         // The failed trials were about another instance of the race.
         failed = [];
+        applied.clear();
         misses = 0;
       }
     }
