@@ -25,8 +25,8 @@ export interface Edit extends Removable {
   readonly change?: (draft: Draft) => Partial<Draft>;
 }
 
-/** The edits that one pass offers for a run. `isNeeded` tells whether the edit of a name has failed on its own. */
-export type Pass = (run: FailingRun, isNeeded: (name: string) => boolean) => readonly Edit[];
+/** The edits that one pass offers for a run. `needed` names those that are known to make the failure disappear. */
+export type Pass = (run: FailingRun, needed: ReadonlySet<string>) => readonly Edit[];
 
 /** The remaining elements keep their timing, because most bugs are races. Undefined if the scenario is invalid. */
 export function candidateOf(run: FailingRun, edits: readonly Edit[]): Candidate | undefined {

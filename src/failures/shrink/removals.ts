@@ -13,8 +13,9 @@ import type { FailingRun } from './trials.ts';
 const nearest = 0.6;
 const decay = 1.5;
 
-/** For a whole category of decisions. */
+/** For a whole category of decisions, and for all random choices together. */
 const groupPrior = 0.25;
+const timingPrior = 0.5;
 
 /** An edit that removes nothing, but makes the run depend on fewer elements. */
 const loosening = { weight: 6, prior: 0.15 } as const;
@@ -26,13 +27,13 @@ const latePrior = 0.001;
 const faultWeight = 3;
 
 /** Removes faults and operations, and the random choices only all together. Those weigh as much as all the rest. */
-export const removeElements: Pass = (run, isNeeded) => {
+export const removeElements: Pass = (run, needed) => {
   const others = run.elements.filter((element) => !isChoice(element) && !isBurst(element));
   const choices = run.elements.filter(isChoice).map(({ name }) => name);
-  const timing = { name: 'timing', removes: choices, weight: 1 + weightOf(others), prior: groupPrior };
+  const timing = { name: 'timing', removes: choices, weight: 1 + weightOf(others), prior: timingPrior };
   return [
     ...(choices.length > 0 ? [timing] : []),
-    ...removals(run, others, isNeeded),
+    ...removals(run, others, needed),
     ...earlyHeal(run),
     ...widestDataLoss(run),
     ...faultsAtFixedTimes(run),
@@ -41,10 +42,10 @@ export const removeElements: Pass = (run, isNeeded) => {
 };
 
 /** Removes latencies and the like. */
-export const removeChoices: Pass = (run, isNeeded) => removals(run, run.elements.filter(isChoice), isNeeded);
+export const removeChoices: Pass = (run, needed) => removals(run, run.elements.filter(isChoice), needed);
 
 /** Decisions go by category, such as all lost packets, until that category is known to be needed. */
-function removals(run: FailingRun, elements: readonly ScheduleElement[], isNeeded: Parameters<Pass>[1]) {
+function removals(run: FailingRun, elements: readonly ScheduleElement[], needed: ReadonlySet<string>): readonly Edit[] {
   const categories = new Map<string, ScheduleElement[]>();
   let singles: ScheduleElement[] = [];
   for (const element of elements) {
@@ -54,7 +55,7 @@ function removals(run: FailingRun, elements: readonly ScheduleElement[], isNeede
   }
   const groups: Edit[] = [];
   for (const [name, members] of categories) {
-    if (isNeeded(name)) singles = singles.concat(members);
+    if (needed.has(name)) singles = singles.concat(members);
     else groups.push({ name, removes: members.map((each) => each.name), weight: weightOf(members), prior: groupPrior });
   }
   return [...groups, ...singleRemovals(run, singles)];

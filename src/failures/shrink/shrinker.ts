@@ -53,10 +53,13 @@ export class Shrinker {
   #reduce(pass: Pass): void {
     let failed: FailedRemoval[] = [];
     const applied = new Set<string>();
-    const isNeeded = (name: string) =>
-      failed.some((names) => names.has(name) && [...names].every((other) => other === name || applied.has(other)));
     for (let misses = 0; misses < maxMisses && !this.#trials.isOver; ) {
-      const edits = pass(this.best, isNeeded).filter(({ name }) => !applied.has(name));
+      const suspects = failed.map((names) => [...names].filter((name) => !applied.has(name)));
+      const needed = new Set(suspects.flatMap((names) => (names.length === 1 ? names : [])));
+      // A needed edit explains each failed trial that had it, even if the pass has divided that edit since.
+      const unexplained = suspects.filter((names) => names.length === 1 || !names.some((name) => needed.has(name)));
+      failed = unexplained.map((names) => new Set(names));
+      const edits = pass(this.best, needed).filter(({ name }) => !applied.has(name));
       const chosen = nextRemoval(edits, failed);
       if (chosen.length === 0) return;
       const candidate = candidateOf(this.best, chosen);
