@@ -19,17 +19,19 @@ export interface Draft {
   readonly schedule: Schedule;
 }
 
-export interface Edit extends Removable {
+export interface Change {
   /** Names of elements. */
   readonly removes?: readonly string[];
   readonly change?: (draft: Draft) => Partial<Draft>;
 }
 
+export type Edit = Change & Removable;
+
 /** The edits that one pass offers for a run. `needed` names those that are known to make the failure disappear. */
 export type Pass = (run: FailingRun, needed: ReadonlySet<string>) => readonly Edit[];
 
 /** The remaining elements keep their timing, because most bugs are races. Undefined if the scenario is invalid. */
-export function candidateOf(run: FailingRun, edits: readonly Edit[]): Candidate | undefined {
+export function candidateOf(run: FailingRun, edits: readonly Change[]): Candidate | undefined {
   const removed = new Set(edits.flatMap(({ removes = [] }) => removes));
   const smaller = removed.size === 0 ? run.schedule : withoutElements(withFaultsAfterMessages(run, removed), removed);
   let draft: Draft = { data: run.prepared.data, schedule: withSameDepartures(smaller, run.schedule, run.departures) };

@@ -32,7 +32,7 @@ export function nextRemoval<Item extends Removable>(
     const ofAny = 1 - names.reduce((product, name) => product * (1 - probabilityOf(name)), 1);
     for (const name of names) probabilities.set(name, Math.min(probabilityOf(name) / ofAny, almostCertain));
   }
-  const risk = ({ name, weight }: Item) => probabilityOf(name) / weight;
+  const risk = ({ name, weight }: Item) => -Math.log1p(-probabilityOf(name)) / weight;
   const chosen: Item[] = [];
   const notChosen = suspects.map((names) => new Set(names));
   let best = { count: 0, gain: 0 };

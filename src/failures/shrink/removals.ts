@@ -13,9 +13,8 @@ import type { FailingRun } from './trials.ts';
 const nearest = 0.6;
 const decay = 1.5;
 
-/** For a whole category of decisions, and for all random choices together. */
+/** For a whole category of decisions. */
 const groupPrior = 0.25;
-const timingPrior = 0.5;
 
 /** An edit that removes nothing, but makes the run depend on fewer elements. */
 const loosening = { weight: 6, prior: 0.15 } as const;
@@ -26,20 +25,18 @@ const latePrior = 0.001;
 /** A fault weighs more than an operation, because it explains more. */
 const faultWeight = 3;
 
-/** Removes faults and operations, and the random choices only all together. Those weigh as much as all the rest. */
-export const removeElements: Pass = (run, needed) => {
-  const others = run.elements.filter((element) => !isChoice(element) && !isBurst(element));
-  const choices = run.elements.filter(isChoice).map(({ name }) => name);
-  const timing = { name: 'timing', removes: choices, weight: 1 + weightOf(others), prior: timingPrior };
-  return [
-    ...(choices.length > 0 ? [timing] : []),
-    ...removals(run, others, needed),
-    ...earlyHeal(run),
-    ...widestDataLoss(run),
-    ...faultsAtFixedTimes(run),
-    ...burstsAsOperations(run),
-  ];
-};
+/** Removes faults and operations. */
+export const removeElements: Pass = (run, needed) => [
+  ...removals(
+    run,
+    run.elements.filter((element) => !isChoice(element) && !isBurst(element)),
+    needed,
+  ),
+  ...earlyHeal(run),
+  ...widestDataLoss(run),
+  ...faultsAtFixedTimes(run),
+  ...burstsAsOperations(run),
+];
 
 /** Removes latencies and the like. */
 export const removeChoices: Pass = (run, needed) => removals(run, run.elements.filter(isChoice), needed);
@@ -55,8 +52,10 @@ function removals(run: FailingRun, elements: readonly ScheduleElement[], needed:
   }
   const groups: Edit[] = [];
   for (const [name, members] of categories) {
+    // A category that weighs as much as its members would be part of every trial.
+    const weight = Math.sqrt(faultWeight * weightOf(members));
     if (needed.has(name)) singles = singles.concat(members);
-    else groups.push({ name, removes: members.map((each) => each.name), weight: weightOf(members), prior: groupPrior });
+    else groups.push({ name, removes: members.map((each) => each.name), weight, prior: groupPrior });
   }
   return [...groups, ...singleRemovals(run, singles)];
 }

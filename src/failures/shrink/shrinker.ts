@@ -3,7 +3,7 @@
  * promise the greatest gain. A trial that no longer fails makes its edits more suspect.
  */
 import { burstPattern, isOfFault } from '../../simulator/random/index.ts';
-import { candidateOf, type Edit, type Pass } from './edit.ts';
+import { type Change, candidateOf, type Edit, type Pass } from './edit.ts';
 import { isBurst, isChoice, withoutElements } from './elements.ts';
 import { type FailedRemoval, nextRemoval } from './next-removal.ts';
 import { removeChoices, removeElements } from './removals.ts';
@@ -17,7 +17,7 @@ const maxMisses = 30;
 /** After this many trials in a row that remove nothing, one trial has a new seed. */
 const missesPerSeed = 2;
 
-/** The last passes take about one trial for each element, so they follow only if at most this many are left. */
+/** The last steps take about one trial for each element, so they follow only if at most this many are left. */
 const fewElements = 64;
 
 export class Shrinker {
@@ -26,6 +26,7 @@ export class Shrinker {
   readonly #trials: Trials;
   readonly #onImprovement: (smaller: FailingRun) => void;
   #seeds = 0;
+  #sizeThatNeedsTiming = Number.POSITIVE_INFINITY;
 
   constructor(first: FailingRun, trials: Trials, onImprovement: (smaller: FailingRun) => void) {
     this.best = first;
@@ -35,13 +36,13 @@ export class Shrinker {
 
   /** Returns whether each remaining element is known to be needed. */
   run(): boolean {
-    do {
-      this.#reduce(removeElements);
-      this.#reduce(removeChoices);
-      if (this.best.elements.length > fewElements) return false;
-      this.#reduce(reduceScenario);
-      this.#reduce(simplifyDetails);
-    } while (this.#removeOneElement());
+    for (let isSmaller = true; isSmaller; ) {
+      const before = this.best.elements.length;
+      for (const pass of [removeElements, removeChoices, reduceScenario]) this.#reduce(pass);
+      const { length } = this.best.elements;
+      if (length <= fewElements) this.#reduce(simplifyDetails);
+      isSmaller = length <= fewElements ? this.#removeOneElement() : length < before;
+    }
     return this.best.elements.every(({ name }) => this.verdictWithout(name) !== undefined);
   }
 
@@ -62,8 +63,7 @@ export class Shrinker {
       const edits = pass(this.best, needed).filter(({ name }) => !applied.has(name));
       const chosen = nextRemoval(edits, failed);
       if (chosen.length === 0) return;
-      const candidate = candidateOf(this.best, chosen);
-      if (this.#adopt(candidate && this.#trials.reproduce(candidate))) {
+      if (this.#tryDefaultTiming(chosen) || this.#try(chosen)) {
         for (const { name } of chosen) applied.add(name);
         misses = 0;
         continue;
@@ -76,6 +76,19 @@ export class Shrinker {
         misses = 0;
       }
     }
+  }
+
+  #try(edits: readonly Change[]): boolean {
+    const candidate = candidateOf(this.best, edits);
+    return candidate !== undefined && this.#adopt(this.#trials.reproduce(candidate));
+  }
+
+  /** Most failures need none of their random choices. If one does, it may not need them once it is half as large. */
+  #tryDefaultTiming(edits: readonly Edit[]): boolean {
+    const removes = this.best.elements.filter(isChoice).map(({ name }) => name);
+    if (removes.length === 0 || 2 * sizeOf(this.best) >= this.#sizeThatNeedsTiming) return false;
+    this.#sizeThatNeedsTiming = sizeOf(this.best);
+    return this.#try([...edits, { removes }]);
   }
 
   /**
