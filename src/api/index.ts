@@ -35,7 +35,7 @@ export type {
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
-export type { NodeOutput, RootCause } from '../simulator/diagnosis.ts';
+export type { NodeOutput, ProgramUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   BurstDecision,
   Count,

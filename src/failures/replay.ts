@@ -95,7 +95,7 @@ export function replay(
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const reordered = withViolationFirst(withVerdictOfReplay(result, failure), failure.violation.signature);
+  const reordered = withViolationFirst(withVerdictOfReplay(result, execution, failure), failure.violation.signature);
   const trace = recorder.traceOf(execution);
   const { sets } = prepared;
   const violation = violationOf(reordered, execution.simulator);
@@ -140,14 +140,16 @@ export function changesSinceRecording(
  * A replay is vacuous only if it shows nothing about the failure. Coverage points and counts of faults are goals of a
  * whole search. A shrunk failure has also dropped most faults, messages and clients on purpose.
  */
-function withVerdictOfReplay(result: RunResult, { schedule }: Failure): RunResult {
-  if (result.verdict !== 'vacuous') return result;
+function withVerdictOfReplay(result: RunResult, { nemesis }: Execution, { schedule }: Failure): RunResult {
+  if (signatureOf(result) !== undefined) return result;
+  if (schedule.faults?.length && nemesis.injectedFaults.length === 0)
+    return { ...result, verdict: 'vacuous', reason: 'none of the faults in the file happened' };
   const isShrunk = seedOf(schedule) === undefined;
   const unmet = unmetByOneRun(result.unmet).filter(({ kind }) =>
     isShrunk ? kind === 'deliveries' || kind === 'persistence' : kind !== 'sometimes' && kind !== 'at-least',
   );
   if (unmet.length === 0) return { ...result, verdict: 'held', reason: null };
-  return { ...result, reason: unmet.map(describeUnmet).join('; ') };
+  return { ...result, verdict: 'vacuous', reason: unmet.map(describeUnmet).join('; ') };
 }
 
 /**

@@ -69,7 +69,9 @@ describe('an exploration with worker threads', () => {
     const words = ['explore', 'a.yaml', '--stop-on-first', '--no-shrink', '--json'];
     const [one, two] = [await tutti(folder, [...words, '-w', '0']), await tutti(folder, [...words, '-w', '2'])];
     expect(lasting(one)).toEqual(lasting(two));
-    expect(readdirSync(join(folder, 'failures'))).toHaveLength(1);
+    const { failures = [] } = reportOf(one);
+    expect(new Set(failures.map(({ seed }) => seed)).size).toBe(1);
+    expect(readdirSync(join(folder, 'failures'))).toHaveLength(failures.length);
   });
 
   it('loses only one seed if a thread runs out of memory or does not answer', async () => {

@@ -36,7 +36,9 @@ export interface ShrinkProgress {
   failure(): Failure;
 }
 
-export interface ShrinkOptions extends Pick<TrialLimits, 'runs'> {
+export interface ShrinkOptions {
+  /** The most runs. Default: 1,000. */
+  readonly runs?: number | undefined;
   /** Called for each smaller failure. */
   readonly progress?: ((input: ShrinkProgress) => void) | undefined;
 }

@@ -87,6 +87,13 @@ describe('tutti replay', () => {
     expect(readFileSync(file, 'utf8')).toBe(text);
   });
 
+  it('does not call a shrunk failure fixed if its fault waits for an event that never comes', async () => {
+    const schedule = materialize({ ...found.prepared, schedule: failure.schedule, keepGoing: false });
+    const faults = schedule.faults!.map(({ fault }) => ({ fault, when: { after: 'c1 sends nothing #1', delayUs: 0 } }));
+    const waiting = { ...failure, schedule: { ...schedule, faults } };
+    expect(await replayed(waiting, { set: ['summary=Fixed.'] })).toMatchObject({ code: 3 });
+  });
+
   it('shows a timeline for each kind of finding, and follows the messages of each', async () => {
     const out = temporaryFolder();
     const request = { set: ['network.loss=10%', 'network.duplicate=10%'], keepGoing: true, out };
