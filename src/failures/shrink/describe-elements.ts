@@ -28,7 +28,7 @@ export function describeElements({
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
     const faultEntries = entries.filter(
       ({ event, what, other }) =>
-        event > after && event <= until && what !== 'observe' && what !== 'exit-reason' && other === 0,
+        event > after && event <= until && !['observe', 'exit-reason', 'data-loss'].includes(what) && other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
     // A burst has no event of its own.

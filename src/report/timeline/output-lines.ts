@@ -52,7 +52,7 @@ export function stateLines(story: Story): readonly Line[] {
       .slice(-1)
       .map((at) => {
         const entry = entries[at]!;
-        const id = deliveredId(entry);
+        const id = isObservation(entry, 'applied') ? entry.detail[2].id : deliveredId(entry);
         return {
           at,
           rank,
@@ -64,6 +64,11 @@ export function stateLines(story: Story): readonly Line[] {
     return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === finding.room;
   };
   const isProgress = (entry: TraceEntry) => entry.node === victim && deliveredId(entry) !== undefined;
+  const takesPosition = (entry: TraceEntry) =>
+    isObservation(entry, 'applied') &&
+    entry.event === finding.event &&
+    entry.detail[0] === finding.room &&
+    entry.detail[1] === finding.position;
   return [
     ...last(
       Rank.essential,
@@ -72,6 +77,7 @@ export function stateLines(story: Story): readonly Line[] {
         entry.event === finding.event &&
         deliveredId(entry) === (finding.related ?? deliveredId(entry)),
     ),
+    ...last(Rank.essential, takesPosition),
     ...last(Rank.important, (entry) => isProgress(entry) && finding.kind === 'stuck'),
     ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry)),
     ...last(Rank.important, (entry) => isObservation(entry, 'custom') && entry.detail[1] === finding.room),

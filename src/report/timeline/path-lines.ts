@@ -139,7 +139,7 @@ function reportLines(story: Story, { id, sentAt }: Path): readonly Line[] {
   const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentAt));
   const isNamed = ({ node }: TraceEntry) => (isMissing ? node === victim : finding.nodes.includes(node));
   const rankOf = (entry: TraceEntry) => {
-    if (entry.what === 'operation') return Rank.essential;
+    if (entry.what === 'operation' || (entry.name === 'applied' && finding.kind === 'lost')) return Rank.essential;
     if (entry.name === 'outcome')
       return finding.kind === 'lost'
         ? Rank.essential

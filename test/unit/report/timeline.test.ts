@@ -158,7 +158,7 @@ describe('rule 2: the faults', () => {
       later,
       later,
     ]);
-    expectInOrder(lines, /c1 sends to server: \{"say":/, /! server ends with bad JSON.*3 times/);
+    expectInOrder(lines, /c1 sends to server: \{"say":/, /! server ends with bad JSON.*the first of 3/);
     expect(lines.filter((line) => line.startsWith('!'))).toHaveLength(1);
   });
 });
