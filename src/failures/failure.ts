@@ -8,6 +8,7 @@ import type { Finding, Role, Violation } from '../contract/index.ts';
 import {
   brokenRuleOf,
   type FailureReport,
+  kindOfFinding,
   type RunOptions,
   type RunResult,
   runWithDetails,
@@ -54,6 +55,8 @@ export interface Failure {
   readonly violation: FailureViolation;
   /** Number of nodes of each role. Undefined if the file does not have it. */
   readonly cluster?: NodeCounts;
+  /** The kinds of the run's other findings, if it has any. */
+  readonly otherKinds?: readonly string[];
   /** Set if the run was to continue to its end after a violation, as with a mutant or `--keep-going`. */
   readonly keepGoing?: true;
   /** The length of the run, if it went on after the violating event. */
@@ -73,7 +76,7 @@ export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+  'scenario' | 'schedule' | 'violation' | 'otherKinds' | 'cluster' | 'keepGoing' | 'events' | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -83,7 +86,7 @@ export function lastEventOf({ events, violation }: Failure): number {
 
 /** The failure before shrinking; the failure itself if it was not shrunk. */
 export function asFound(failure: Failure): Failure {
-  const { found, counterexample: _, checkpoints, keepGoing, events, digest, ...rest } = failure;
+  const { found, counterexample: _, checkpoints, otherKinds, keepGoing, events, digest, ...rest } = failure;
   return found === undefined ? failure : { ...rest, ...found };
 }
 
@@ -118,6 +121,7 @@ export function failureOfRun(
   if (violation === undefined) return undefined;
   const { protocolSpecifier, mutant, fingerprint, data, folder } = prepared;
   const binaries = prepared.binaries();
+  const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
   // A handler never returned. The time limit may end it at any point, so the run has no repeatable digest.
   const isTimeout = violation.signature === 'contract/limit-exceeded';
   return {
@@ -131,6 +135,7 @@ export function failureOfRun(
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     schedule,
     violation,
+    ...(otherKinds.length > 0 && { otherKinds }),
     cluster: nodeCountsOf(execution.simulator),
     ...(execution.keepGoing && { keepGoing: true }),
     ...(result.events > violation.event && { events: result.events }),

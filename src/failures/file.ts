@@ -96,6 +96,7 @@ const counterexampleSchema = z.strictObject({
 const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
+const otherKindsSchema = z.array(z.string()).describe("the kinds of the run's other findings");
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
@@ -115,6 +116,7 @@ export const failureSchema = z.strictObject({
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: violationSchema,
   cluster: clusterSchema.optional(),
+  otherKinds: otherKindsSchema.optional(),
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
@@ -129,6 +131,7 @@ export const failureSchema = z.strictObject({
       schedule: scheduleSchema,
       violation: violationSchema,
       cluster: clusterSchema.optional(),
+      otherKinds: otherKindsSchema.optional(),
       keepGoing: keepGoingSchema.optional(),
       events: eventsSchema.optional(),
       digest: digestSchema.optional(),

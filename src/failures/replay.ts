@@ -8,6 +8,7 @@ import { stepOf } from '../run/event-list.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
   joinTracers,
+  kindOfFinding,
   type RunResult,
   runWithDetails,
   signatureOf,
@@ -38,6 +39,8 @@ export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'hold
 
 export interface Replay {
   readonly outcome: ReplayOutcome;
+  /** Whether the finding is gone after a change, and no new one has come. */
+  readonly isFixed: boolean;
   readonly failure: Failure;
   /** The result of the new run. If the recorded violation is among its violations, it comes first. */
   readonly result: RunResult;
@@ -109,8 +112,13 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const changes = changesSinceRecording(failure, prepared);
   const isExact = isSameRun && violation?.event === failure.violation.event;
+  const isOtherRun = changes.changedBinaries.length + sets.length > 0;
+  const outcome = outcomeOf(failure, violation, isExact || isOtherRun);
+  // Without a fingerprint, the code counts as changed.
+  const hasChange = isOtherRun || changes.isChanged || failure.fingerprint === '';
   return {
-    outcome: outcomeOf(failure, violation, isExact || changes.changedBinaries.length + sets.length > 0),
+    outcome,
+    isFixed: outcome === 'not-reproduced' && hasChange && hasNoNewFinding(reordered, failure),
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
     otherFindings: withEachKindFirst(reordered)
@@ -121,6 +129,13 @@ export function replay(
     ...changes,
     unusedDecisions: unusedDecisionsIn(options, execution),
   };
+}
+
+/** A failing run may end before all messages have had their time. It then cannot show that a finding is gone. */
+function hasNoNewFinding({ verdict, violations, counts }: RunResult, { otherKinds = [] }: Failure): boolean {
+  if (verdict !== 'violated') return verdict === 'held';
+  const isDecided = counts.excused.every(({ reason }) => reason !== 'unfinished' && reason !== 'stuck');
+  return isDecided && violations.every((violation) => otherKinds.includes(kindOfFinding(violation)));
 }
 
 export function changesSinceRecording(

@@ -9,7 +9,7 @@ export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize,
 export { explorationReport, failureJson, joinLines, reportChunks, reportOf, runLine } from './json.ts';
 export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
-export { isFixed, replayText, shrinkText } from './replay-text.ts';
+export { replayText, shrinkText } from './replay-text.ts';
 export {
   batchesSummary,
   batchText,

@@ -62,7 +62,12 @@ function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): str
 }
 
 function describeOutcome(replay: Replay): string {
-  if (isFixed(replay)) return 'no longer fails';
+  if (replay.isFixed) {
+    const { violation, failure } = replay;
+    return violation === undefined
+      ? 'no longer fails'
+      : `no longer ${failure.violation.kind ?? 'crashed'}; other findings remain`;
+  }
   const { outcome, failure, divergence, violation, result, sets } = replay;
   if (outcome === 'not-reproduced' && result.verdict === 'vacuous') return 'not reproduced, but the run is vacuous';
   switch (outcome) {
@@ -93,7 +98,7 @@ function replayHeadline(replay: Replay, colors: Colors): string {
 }
 
 function holds(replay: Replay): boolean {
-  return replay.outcome === 'holds' || isFixed(replay);
+  return replay.outcome === 'holds' || replay.isFixed;
 }
 
 /** A run that holds, or that equals the recorded one, has no difference worth printing. */
@@ -101,14 +106,8 @@ function hasDifference(replay: Replay): boolean {
   return replay.outcome !== 'reproduced' && !holds(replay) && replay.sets.length === 0;
 }
 
-/** Whether the run holds after a change. If the file has no fingerprint, the code counts as changed. */
-export function isFixed({ outcome, result, isChanged, changedBinaries, sets, failure }: Replay): boolean {
-  const hasChange = isChanged || changedBinaries.length + sets.length > 0 || failure.fingerprint === '';
-  return outcome === 'not-reproduced' && result.verdict === 'held' && hasChange;
-}
-
 function nextStepLines(replay: Replay): string[] {
-  if (!isFixed(replay)) return [];
+  if (!replay.isFixed || replay.violation !== undefined) return [];
   if (replay.sets.length > 0) return ['make the change in your scenario and explore it: other seeds may still fail'];
   return ['add "expect": "held" to the file and move it to scenarios/regressions: tutti run and explore then check it'];
 }

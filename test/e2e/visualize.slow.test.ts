@@ -101,10 +101,10 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('follows a message', async () => {
     const { page, drawn } = await open('run.html');
-    expect(await drawn()).toContain('heartbeat');
+    expect(await drawn()).toContain('probe');
     await page.selectOption('[name=message]', 'c1-13');
     expect(await drawn()).toMatch(/send c1-13.*delivers c1-13.*loses power/);
-    expect(await drawn()).not.toContain('heartbeat');
+    expect(await drawn()).not.toContain('probe');
   });
 
   it('searches and steps by keyboard, and describes the event under the mouse', async () => {

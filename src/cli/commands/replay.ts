@@ -1,6 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
-import { commandLine, isFixed, replayText } from '../../report/index.ts';
+import { commandLine, replayText } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
 import { nearest } from '../../scenario/index.ts';
@@ -44,11 +44,11 @@ export const replayCommand = defineCommand({
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `Exit codes:
-  0   the run holds: the finding is gone
+  0   the finding is gone, and there is no new one
   1   the recorded failure is still there; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
   3   the run is vacuous, so it does not show that the finding is gone
-  4   the run fails with another violation, or differs although the code has not changed
+  4   the run fails with a new violation, or differs although the code has not changed
   70  a bug in tutti`,
   action: replayFailure,
 });
@@ -128,10 +128,9 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-/** Like a test: 0 only if the run holds. */
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
-  if (outcome === 'holds' || isFixed(result)) return ExitCode.asExpected;
+  if (outcome === 'holds' || result.isFixed) return ExitCode.asExpected;
   if (result.result.verdict === 'vacuous') return ExitCode.vacuous;
   const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
   return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;

@@ -147,12 +147,13 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, cluster, keepGoing, events, digest } = failure;
+  const { found, scenario, schedule, violation, otherKinds, cluster, keepGoing, events, digest } = failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
+    ...(otherKinds && { otherKinds }),
     ...(cluster && { cluster }),
     ...(keepGoing && { keepGoing }),
     ...(events !== undefined && { events }),
