@@ -26,5 +26,5 @@ it('a shrunk failure has a few clients even if the original has a hundred thousa
   expect(small.violation.signature).toBe(violation.signature);
   expect(prepareWith(prepared, small.scenario)?.scenario.topology.clients).toBeLessThanOrEqual(3);
   expect(small.counterexample?.isMinimal).toBe(true);
-  expect(small.counterexample?.elements.length).toBeLessThanOrEqual(12);
+  expect(small.counterexample?.size ?? small.counterexample?.elements.length).toBeLessThanOrEqual(12);
 });

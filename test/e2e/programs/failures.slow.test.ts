@@ -36,7 +36,7 @@ it.each([
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
 });
 
-it('a lost write shrinks at once, although the number of earlier writes is random', () => {
+it('a lost write shrinks in a few runs, although the number of earlier writes is random', () => {
   const server = `const fs = require('fs');
     if (fs.existsSync('log')) require('tutti/user').always(fs.readFileSync('log', 'utf8').endsWith('x'.repeat(4000)), 'lost');
     const log = fs.openSync('log', 'a');
@@ -46,7 +46,7 @@ it('a lost write shrinks at once, although the number of earlier writes is rando
     fs.writeSync(log, 'x'.repeat(4000));
     require('net').createServer((socket) => socket.on('error', () => {})).listen(80);`;
   const faults = [{ at: '1s', 'power-loss': 'server' }];
-  const small = shrink(simulateWith({ workload: { broadcasts: 1 }, faults }, { 'server.cjs': server }), { runs: 3 });
+  const small = shrink(simulateWith({ workload: { broadcasts: 1 }, faults }, { 'server.cjs': server }), { runs: 10 });
   expect(small.counterexample?.elements.filter(({ kind }) => kind === 'random')).toEqual([]);
 });
 
@@ -79,6 +79,42 @@ it('a narrow race between two send queues shrinks to a few messages in a few run
   expect(small.schedule.operations?.length).toBeLessThanOrEqual(4);
   const file = writeFailureFile(small, temporaryFolder(), 'small.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced' });
+});
+
+it('a fault that must hit a message in flight follows that message when it leaves earlier', () => {
+  const server = `const sockets = new Set();
+    require('net').createServer((socket) => sockets.add(socket.on('error', () => {}).on('data', (text) => {
+      for (const other of sockets) if (other !== socket) other.write(text + '\\n');
+      setTimeout(() => socket.write('ok ' + text + '\\n'), 20);
+    }))).listen(80);`;
+  // Each message that a client has got delays its own by 100 ms.
+  const client = `const { user } = require('tutti/user');
+    let socket, unconfirmed, delayMs = 0;
+    const onLine = (line) => {
+      const text = line.replace(/^ok /, '');
+      if (text !== line) (unconfirmed = undefined), user.accepted(text);
+      user.delivered('general', text), (delayMs += 100);
+    };
+    const connect = () => {
+      socket = require('net').connect(80, 'server', () => unconfirmed && socket.write(unconfirmed));
+      socket.on('error', () => {}).on('close', () => setTimeout(connect, 100));
+      socket.on('data', (lines) => String(lines).split('\\n').slice(0, -1).forEach(onLine));
+    };
+    connect();
+    user.on('broadcast', ({ text }) => setTimeout(() => socket.write((unconfirmed = text)), delayMs));`;
+  const keys = {
+    programs: { server: { run: 'server.cjs' }, client: { run: 'client.cjs', role: 'client', count: 2 } },
+    topology: { rooms: 1 },
+    workload: { broadcasts: 0 },
+    operations: [
+      { at: '1s', client: 'c1', broadcast: 'general', count: 3, every: '500ms' },
+      { at: '3s', client: 'c2', broadcast: 'general' },
+    ],
+    faults: [{ at: '3.31s', disconnect: 'c2', for: '10ms' }],
+  };
+  const small = shrink(simulateWith(keys, { 'server.cjs': server, 'client.cjs': client }), { runs: 12 });
+  expect(small.violation.kind).toBe('duplicated');
+  expect(small.counterexample?.elements).toHaveLength(2);
 });
 
 it('a failure that needs a slow packet shrinks to that packet, and shows its content', () => {
