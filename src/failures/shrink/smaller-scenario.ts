@@ -24,7 +24,10 @@ function edit(name: string, prior: number, change: (draft: Draft) => Partial<Dra
   return { name, weight: 1, prior, change };
 }
 
-/** Keeps the clients and rooms of the operations, and the room of the finding. */
+/**
+ * Keeps the clients and rooms of the operations, and the room of the finding. A client that remains stays a member: a
+ * program subscribes whatever the topology says.
+ */
 function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violation, execution }: FailingRun) {
   const { rooms, clients } = prepared.scenario.topology;
   const changeRooms = (draft: Draft, change: (room: RoomSpec) => RoomSpec | []) => ({
@@ -38,7 +41,6 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
     violation.room,
     ...operations.map(({ operation }) => 'room' in operation && operation.room),
   ]);
-  const idle = [...new Set(rooms.flatMap(({ members }) => members))].filter((client) => !active.has(client));
   const fewest = Math.max(1, ...active);
   const counts = Array.from({ length: clients - fewest }, (_, more) => fewest + more);
   return [
@@ -47,9 +49,6 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
       .map(({ name }) =>
         edit(`room ${name}`, linePrior, (draft) => changeRooms(draft, (room) => (room.name === name ? [] : room))),
       ),
-    ...idle.map((client, rank) =>
-      edit(`member ${client}`, partPrior / (rank + 1) ** 2, (draft) => withMembers(draft, (other) => other !== client)),
-    ),
     ...counts.map((count, rank) =>
       edit(`${count} clients`, partPrior / (rank + 1) ** 2, (draft) => ({
         ...withMembers(draft, (client) => client <= count),
