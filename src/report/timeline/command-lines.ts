@@ -61,6 +61,23 @@ export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): r
   });
 }
 
+/** The request whose reply a client still waits for when an outage hits it, such as a blocking read of a queue. */
+export function pendingRequests(story: Story, faults: readonly FaultLine[]): readonly Line[] {
+  const { entries, transfers, isMissing, isClient } = story;
+  const outages = faults.filter(({ kind, rank }) => isMissing && kind === 'outage' && rank === Rank.essential);
+  return outages.flatMap(({ at: faultAt }) => {
+    const { node } = entries[faultAt]!;
+    const own = transfers.filter(
+      ({ at, from, to, connection }) => at < faultAt && connection && [from, to].includes(node),
+    );
+    const request = groupBy(own, ({ connection }) => connection)
+      .map((ofConnection) => ofConnection.at(-1)!)
+      .filter((last) => last.from === node && last.isRequest && !heartbeat.test(textOf(story, last)))
+      .sort((a, b) => b.at - a.at)[0];
+    return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
+  });
+}
+
 /** Bare acknowledgements are short, and repeat on their connection. */
 const routine = { maxCharacters: 24, minCount: 3 };
 

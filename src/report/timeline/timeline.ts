@@ -10,7 +10,7 @@ import type { MessageId, NodeId } from '../../contract/index.ts';
 import { describeEvent } from '../../run/describe.ts';
 import type { TimelineStep } from '../../run/result.ts';
 import { isObservation, type TraceEntry } from '../../simulator/index.ts';
-import { Conversation, inputsBeforeExits, suspectHops } from './command-lines.ts';
+import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
 import { type FaultLine, faultLines } from './fault-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
@@ -51,6 +51,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
     ...ofFinding,
     ...faults,
     ...inputsBeforeExits(story, faults),
+    ...pendingRequests(story, faults),
     ...conversations.flatMap((each, nth) =>
       each.lines(paths[0], faults).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
     ),

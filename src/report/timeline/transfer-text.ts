@@ -56,7 +56,7 @@ export function textOf(story: Story, transfer: Transfer): string {
     const withIds = [...new Set(ids)].reduce((rest, id) => withoutBody(rest, id, story), text);
     // The decoders read only the start of a long write, and may cut a character.
     return withIds
-      .replace(/\ufffd$/, '…')
+      .replace(/\ufffd(\.{3}|$)/g, '…')
       .replace(randomId, (token) => (ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`));
   });
 }

@@ -164,6 +164,13 @@ describe('rule 2: the faults', () => {
 });
 
 describe('rule 3: the commands next to the story', () => {
+  it('have the request that an outage leaves without a reply', () => {
+    const polls = [1, 2, 3].flatMap(() => [...first.asks('take job'), ...first.answers('none')]);
+    const trace = [start, polls, uploaded('c1-1'), first.asks('take job'), outage(c2)];
+    const lines = timeline(trace, { kind: 'lost', messageId: 'c1-1', nodes: [c2] });
+    expectInOrder(lines, /c2 sends to server: take job {2}\(no reply yet\)/, /! c2 goes offline/);
+  });
+
   const pings = (on: typeof first) =>
     Array.from({ length: 5 }, () => [...on.asks('ping'), ...on.answers('pong')]).flat();
 
