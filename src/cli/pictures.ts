@@ -11,6 +11,7 @@ import { svgOf } from '../report/pictures/svg.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { requireWritable, writeAtomically } from '../scenario/files/write.ts';
+import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';
@@ -153,4 +154,9 @@ export function failureToDraw(failure: Failure, options: RunOptions, command: st
     involvedNodes: violation.nodes,
     counterexample: signature === undefined ? undefined : counterexample,
   };
+}
+
+/** The files that the user has written for a run, as far as the scenario names them. */
+export function inputFilesOf({ file, folder = '.', scenario, protocolSpecifier }: PreparedScenario) {
+  return [file, protocolSpecifier, ...(scenario.programs ?? []).map(({ run }) => run && resolve(folder, run))];
 }

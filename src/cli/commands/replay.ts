@@ -16,7 +16,14 @@ import {
   withErrorsInFile,
 } from '../inputs.ts';
 import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
-import { failureToDraw, pictureFiles, pictureOptions, requireDistinctFiles, writePictures } from '../pictures.ts';
+import {
+  failureToDraw,
+  inputFilesOf,
+  pictureFiles,
+  pictureOptions,
+  requireDistinctFiles,
+  writePictures,
+} from '../pictures.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 
@@ -67,7 +74,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   }
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
-  requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, prepared.protocolSpecifier]);
+  requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, ...inputFilesOf(prepared)]);
   terminal.progress(`${file}  replaying`);
   const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
   const listing =

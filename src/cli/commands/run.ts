@@ -42,6 +42,7 @@ import {
 } from '../options.ts';
 import { OutputFolder, saveFailure } from '../output-folder.ts';
 import {
+  inputFilesOf,
   pictureFiles,
   pictureOptions,
   type RunToDraw,
@@ -241,7 +242,7 @@ function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: R
   }
   requireDistinctFiles(
     options.reporter === undefined ? outputs : [...outputs, ['reporter', output.pathOf(reportName)]],
-    planned.flatMap(({ prepared }) => [prepared.file, prepared.protocolSpecifier]),
+    planned.flatMap(({ prepared }) => inputFilesOf(prepared)),
   );
 }
 
