@@ -160,8 +160,11 @@ function withVerdictOfReplay(result: RunResult, { nemesis }: Execution, { schedu
   if (schedule.faults?.length && nemesis.injectedFaults.length === 0)
     return { ...result, verdict: 'vacuous', reason: 'none of the faults in the file happened' };
   const isShrunk = seedOf(schedule) === undefined;
+  const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
   const unmet = unmetByOneRun(result.unmet).filter(({ kind }) =>
-    isShrunk ? kind === 'deliveries' || kind === 'persistence' : kind !== 'sometimes' && kind !== 'at-least',
+    isShrunk
+      ? hasMessages && (kind === 'deliveries' || kind === 'persistence')
+      : kind !== 'sometimes' && kind !== 'at-least',
   );
   if (unmet.length === 0) return { ...result, verdict: 'held', reason: null };
   return { ...result, verdict: 'vacuous', reason: unmet.map(describeUnmet).join('; ') };
