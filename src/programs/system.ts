@@ -155,6 +155,7 @@ function nodeOf(
     user: new UserAdapter(diagnostics, isFinalReader),
     restartUs,
     mayExit: isFinalReader,
+    reportsExceptions: program.exec === undefined,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);

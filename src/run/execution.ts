@@ -4,7 +4,6 @@
  */
 
 import type { Checker, HistoryEvent } from '../checker/index.ts';
-import type { FindingKind } from '../contract/index.ts';
 import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
@@ -53,7 +52,7 @@ export interface RunOptions {
   /** Called periodically during the run. */
   readonly onProgress?: ((at: Progress) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
-  readonly leadingKind?: FindingKind | undefined;
+  readonly leadingKind?: string | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;
 }

@@ -89,11 +89,11 @@ export type FailureReport = Pick<
 >;
 
 /** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
-export function withViolationKindFirst<Finding extends Pick<Violation, 'kind'>>(
-  findings: readonly Finding[],
-  leadingKind: Violation['kind'],
-): readonly Finding[] {
-  const leading = findings.find(({ kind }) => kind !== undefined && kind === leadingKind);
+export function withViolationKindFirst(
+  findings: readonly Violation[],
+  leadingKind: string | undefined,
+): readonly Violation[] {
+  const leading = findings.find((finding) => kindOfFinding(finding) === leadingKind);
   return leading === undefined ? findings : [leading, ...findings.filter((other) => other !== leading)];
 }
 
@@ -170,7 +170,7 @@ export interface RunResult {
   readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */
   readonly asExpected: boolean;
-  /** In order of events, except that one of `RunOptions.leadingKind` comes first. Empty unless violated. */
+  /** Empty unless violated. In order of events, but one of `RunOptions.leadingKind` is first, and a fatal exit last. */
   readonly violations: readonly RunViolation[];
   /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */
   readonly failedChecks: readonly string[];

@@ -41,9 +41,10 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { failedChecks, counts, persistence, hasDelivered, ...found } = checker.findings(phases.isFinished);
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
-  const hasFailed = found.violations.length > 0 || limit !== undefined || stuck !== undefined;
-  const fatalExit = hasFailed ? undefined : execution.diagnosis.findFatalExit();
-  const violations = fatalExit === undefined ? found.violations : [fatalExit];
+  // The reason of a stuck run, and a violation of the contract, name an exit themselves.
+  const isExplained = (limit ?? stuck) !== undefined || found.violations.some(({ kind }) => kind === undefined);
+  const fatalExit = isExplained ? undefined : execution.diagnosis.findFatalExit();
+  const violations = fatalExit === undefined ? found.violations : [...found.violations, fatalExit];
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,

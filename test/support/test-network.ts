@@ -39,7 +39,7 @@ export class TestNetwork {
       },
       hosts: this.#hosts,
       socketFiles: { create: () => ({ errno: 'EROFS' }), find: () => ({ errno: 'ENOENT' }) },
-      diagnostics: { unknownHosts: new Set(), hasUsedNetwork: false, hasHadIoError: false },
+      diagnostics: { unknownHosts: new Set(), hasUsedNetwork: false },
       notify: (event) => this.after(0, () => this.onEvent(id, event)),
     });
     this.#stacks.set(id, stack);

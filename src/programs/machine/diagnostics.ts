@@ -2,10 +2,13 @@
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest.ts';
-import { LastWords } from './last-words.ts';
+import { LastWords, quotable } from './last-words.ts';
 import { Usage } from './usage.ts';
 
 const maxCrashReasons = 10;
+
+/** An older I/O error does not explain a crash. */
+const maxIoErrorAgeUs = 5_000_000;
 
 const minTimerUs = 5_000;
 /** A bound is needed, because timers with jitter have a new duration each time. */
@@ -47,8 +50,6 @@ export class Diagnostics implements ProgramStatus {
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
-  /** Whether the process has had a disk error, or has lost a connection that it opened. */
-  hasHadIoError = false;
   /** The first crash with an uncaught exception or a fatal signal that no I/O error explains. */
   uncaught: Crash | undefined;
   /** The exit after which no supervisor starts it again. */
@@ -57,6 +58,7 @@ export class Diagnostics implements ProgramStatus {
   isRunning = false;
   connections: () => readonly OpenConnection[] = () => [];
   readonly #isListening: () => boolean;
+  #ioErrorUs: number | undefined;
   #hasSucceeded = false;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
@@ -86,7 +88,7 @@ export class Diagnostics implements ProgramStatus {
   started(): void {
     this.usage.started();
     this.isRunning = true;
-    this.hasHadIoError = false;
+    this.#ioErrorUs = undefined;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
     this.#hasSucceeded = false;
@@ -100,6 +102,11 @@ export class Diagnostics implements ProgramStatus {
   printed(text: string, atUs: number): void {
     this.#lastWords.add(text, atUs);
     this.#lastWordsOfProcess.add(text, atUs);
+  }
+
+  /** The process gets an error of its disk, or loses a connection that it has opened. */
+  ioFailed(atUs: number): void {
+    this.#ioErrorUs = atUs;
   }
 
   childCrashed(signal: string, isLoop: boolean, atUs: number): void {
@@ -118,7 +125,7 @@ export class Diagnostics implements ProgramStatus {
     this.isRunning = false;
     this.exitCount++;
     // A missing module comes with a list of the modules that require it.
-    const thrown = error && `${error.name}: ${error.message.split('\n', 1)[0]}`;
+    const thrown = error && quotable(`${error.name}: ${error.message.split('\n', 1)[0]}`);
     const printed = code === 0 ? undefined : this.#lastWordsOfProcess.errorBefore(atUs);
     this.exitReason = signal ?? thrown ?? printed ?? `exit code ${code}`;
     const last = printed ?? this.#lastWordsOfProcess.lineBefore(atUs);
@@ -127,10 +134,10 @@ export class Diagnostics implements ProgramStatus {
   }
 
   /** The latest exit was a failure that no signal of the scenario had asked for. */
-  crashed({ error, signal }: Exit, crash: Crash): void {
-    const isUncaught =
-      error !== undefined || signal !== undefined || this.#lastWordsOfProcess.hasStackBefore(crash.atUs);
-    if (isUncaught && !this.hasHadIoError) this.uncaught ??= crash;
+  crashed({ error, signal }: Exit, crash: Crash, reportsExceptions: boolean): void {
+    const hasPrintedStack = !reportsExceptions && this.#lastWordsOfProcess.hasStackBefore(crash.atUs);
+    const followsIoError = this.#ioErrorUs !== undefined && crash.atUs - this.#ioErrorUs <= maxIoErrorAgeUs;
+    if ((error !== undefined || signal !== undefined || hasPrintedStack) && !followsIoError) this.uncaught ??= crash;
     if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(`${this.exitDescription}`);
   }
 }

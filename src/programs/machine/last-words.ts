@@ -51,8 +51,8 @@ export class LastWords {
   #isInTraceback = false;
 
   add(output: string, atUs: number): void {
-    for (const line of stripVTControlCharacters(output).split('\n')) {
-      const text = line.slice(0, maxLineLength).trimEnd();
+    for (const line of output.split('\n')) {
+      const text = quotable(line);
       if (/\w/.test(text) && !goroutineHeader.test(text)) this.#addLine({ text, nth: ++this.#lineCount, atUs });
     }
   }
@@ -103,6 +103,12 @@ export class LastWords {
     }
     this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
   }
+}
+
+/** A line that is short, and cannot control a terminal. Tabs mark the frames of a stack, and NUL a damaged file. */
+export function quotable(line: string): string {
+  const text = stripVTControlCharacters(line).slice(0, maxLineLength);
+  return text.replace(/(?![\t\0])[\p{Cc}\p{Bidi_Control}]/gu, ' ').trimEnd();
 }
 
 function isRecent(line: Line, atUs: number): boolean {

@@ -26,6 +26,8 @@ export interface MachineOptions {
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
   readonly mayExit: boolean;
+  /** Whether an exit has the guest's uncaught exception. Otherwise only its output can show one. */
+  readonly reportsExceptions: boolean;
   createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
 }
 
@@ -58,12 +60,22 @@ export class ProgramMachine implements Machine<Packet> {
       disk: host.device,
       wallClockUs: host.wallClockUs,
       notify: (event) => {
-        if (event.type === 'file-answer' && isDiskError(event.result)) diagnostics.hasHadIoError = true;
+        if (event.type === 'file-answer' && isDiskError(event.result)) diagnostics.ioFailed(host.nowUs());
         notify(event);
       },
     });
     const { socketFiles } = this.#files;
-    this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles });
+    this.#network = new NetworkStack({
+      host,
+      hosts,
+      diagnostics,
+      notify,
+      socketFiles,
+      // Without a fault, a peer that closes a connection is routine.
+      onConnectionEnd: (isError) => {
+        if (isError || host.hasFaultHappened()) diagnostics.ioFailed(host.nowUs());
+      },
+    });
     diagnostics.connections = () => this.#network.connections();
   }
 
@@ -184,7 +196,7 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     host.reportExitReason(`${diagnostics.exitReason}`);
     if (mayExit) return;
-    const hasFailed = signal === undefined && exit.code !== 0;
+    const hasFailed = exit.error !== undefined || (signal === undefined && exit.code !== 0);
     const where = exit.error && callSite(this.#withRealPaths(exit.error));
     const crash = {
       error: `${diagnostics.exitDescription}`,
@@ -197,7 +209,7 @@ export class ProgramMachine implements Machine<Packet> {
       this.#reportFailure(exit);
       return;
     }
-    if (hasFailed) diagnostics.crashed(exit, crash);
+    if (hasFailed) diagnostics.crashed(exit, crash, this.#options.reportsExceptions);
     host.exit(restartUs, hasFailed);
   }
 

@@ -53,6 +53,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
     restartUs: undefined,
     // The exit code is checked below.
     mayExit: true,
+    reportsExceptions: false,
     createGuest(_, calls) {
       machineCalls = calls;
       // The replicas of a program must not generate the same ids.

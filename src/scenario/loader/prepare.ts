@@ -78,7 +78,7 @@ export interface PreparedScenario extends ParsedScenario {
   /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
   readonly handlerMs?: number;
   /** The kind of violation to report first, if a run has several. */
-  readonly leadingKind?: FindingKind | undefined;
+  readonly leadingKind?: string | undefined;
   /** Whether `chaos` generated this scenario from a seed. */
   readonly isGenerated?: true;
 }
@@ -219,9 +219,9 @@ export function scenarioForSchedule(
 /** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */
 export function withPreferredViolationKind(
   prepared: PreparedScenario,
-  finding: { readonly kind?: FindingKind | undefined } = {},
+  finding: { readonly kind?: FindingKind | undefined; readonly signature?: string } = {},
 ): PreparedScenario {
-  return { ...prepared, leadingKind: finding.kind };
+  return { ...prepared, leadingKind: finding.kind ?? finding.signature };
 }
 
 /** The short time limit of a handler. Every run with a handler that never returns takes this long. */

@@ -185,6 +185,11 @@ describe('a program that exits by itself', () => {
     expect(run.violations[0]?.where).toMatch(/server.cjs:\d+/);
   });
 
+  it('is a finding if it throws while it shuts down, also beside another finding', () => {
+    const run = runChat('throw-at-exit skip', { faults: [{ at: '2s', signal: 'server', restart: '100ms' }] });
+    expect(outcomeOf(run)).toMatch(/^out-of-order, server crashes with TypeError/);
+  });
+
   it('is only counted if it throws after it has lost its server', () => {
     const run = runChat('throw-offline', { ...oneSender, ...lateCrash });
     expect([run.verdict, run.crashes]).toEqual(['held', [{ program: 'client', reason: 'Error: lost the server' }]]);

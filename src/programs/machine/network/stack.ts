@@ -18,9 +18,11 @@ interface NetworkOptions {
   readonly host: NetworkHost;
   readonly hosts: Hosts;
   readonly socketFiles: SocketFiles;
-  readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean; hasHadIoError: boolean };
+  readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };
   /** Queues an event for the process. */
   notify(event: SocketEvent): void;
+  /** A connection that the process has opened fails, or its peer closes it. */
+  onConnectionEnd?(isError: boolean): void;
 }
 
 const unbound: Readonly<Record<Family, SocketAddress>> = {
@@ -196,15 +198,16 @@ export class NetworkStack {
     if (socket.connection?.state === 'syn-sent') return { errno: 'EALREADY' };
     if (socket.connection !== undefined || socket.isListening) return { errno: 'EISCONN' };
     const connection = 'path' in to ? this.#connectToPath(socket, to.path) : this.#connectToPort(socket, to);
-    const { diagnostics } = this.#options;
-    diagnostics.hasHadIoError ||= isFailure(connection) && 'port' in to;
+    const { diagnostics, onConnectionEnd } = this.#options;
+    if (isFailure(connection)) onConnectionEnd?.(true);
     if (isFailure(connection)) return connection;
     diagnostics.hasUsedNetwork = true;
     connection.setOptions(socket.options);
     socket.connection = connection;
     socket.notifyWhen.writable = true;
     this.#table.watch(connection, () => {
-      diagnostics.hasHadIoError ||= this.#sockets.has(socket.id) && connection.status.isAtEof;
+      const { isAtEof, hasError } = connection.status;
+      if (isAtEof && this.#sockets.has(socket.id)) onConnectionEnd?.(hasError);
       this.#notify(socket);
     });
     return undefined;
