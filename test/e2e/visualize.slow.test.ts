@@ -101,10 +101,10 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('follows a message', async () => {
     const { page, drawn } = await open('run.html');
-    expect(await drawn()).toContain('probe');
+    expect(await drawn()).toContain('|ack|');
     await page.selectOption('[name=message]', 'c1-13');
     expect(await drawn()).toMatch(/send c1-13.*delivers c1-13.*loses power/);
-    expect(await drawn()).not.toContain('probe');
+    expect(await drawn()).not.toContain('|ack|');
   });
 
   it('searches and steps by keyboard, and describes the event under the mouse', async () => {

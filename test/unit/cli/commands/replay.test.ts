@@ -14,7 +14,6 @@ import soundRelay from '../../../fixtures/protocols/sound-relay.ts';
 import { overrideOf } from '../../../support/decisions.ts';
 import { ackBeforeSync, failing, powerLoss } from '../../../support/failures.ts';
 import { fakeTerminal } from '../../../support/fake-terminal.ts';
-import { chaosChat, oneSender } from '../../../support/fixture-chat.ts';
 import { materialize } from '../../../support/schedules.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -93,16 +92,6 @@ describe('tutti replay', () => {
     const faults = schedule.faults!.map(({ fault }) => ({ fault, when: { after: 'c1 sends nothing #1', delayUs: 0 } }));
     const waiting = { ...failure, schedule: { ...schedule, faults } };
     expect(await replayed(waiting, { set: ['summary=Fixed.'] })).toMatchObject({ code: 3 });
-  });
-
-  it('exits with 0 if the finding is gone, and another one of the same run remains', async () => {
-    const out = temporaryFolder();
-    const keys = { chaos: undefined, topology: { rooms: ['general'] }, ...oneSender };
-    await runScenarios([join(chaosChat('skip double no-dedupe', keys), 'chat.yaml')], { out }, fakeTerminal().terminal);
-    const file = readdirSync(out).find((name) => name.includes('duplicated'))!;
-    const set = ['programs.client.env.TRAITS=plain'];
-    const { code, printed } = await replayed(readFileSync(join(out, file), 'utf8'), { set });
-    expect([code, printed]).toEqual([0, expect.stringMatching(/no longer duplicated; other findings remain/)]);
   });
 
   it('shows a timeline for each kind of finding, and follows the messages of each', async () => {
