@@ -4,10 +4,10 @@
  */
 import type { MessageId } from '../../contract/index.ts';
 import { indexOfId } from '../../run/mentions.ts';
-import { type EntryOf, eventKinds, type TraceEntry } from '../../simulator/index.ts';
+import { type EntryOf, eventKinds } from '../../simulator/index.ts';
 import { faultLine, loses } from './fault-lines.ts';
 import type { Path } from './path-lines.ts';
-import { firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { firstAndLast, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** The first and the last copy on each node. What happens to a copy matters if the finding is about storage. */
 export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Line[] {
@@ -31,13 +31,6 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
       return [{ ...write!, rank: writeRank + offPath }, ...fate.map((line) => ({ ...line, rank: fateRank + offPath }))];
     });
   });
-}
-
-/** The offset in the file, if the entry is a write of the message. */
-function offsetOfMessage(entry: TraceEntry, id: MessageId): number | undefined {
-  const [, offset, bytes] = entry.what === 'disk' && entry.name === 'write' ? entry.diskArguments : [];
-  const index = bytes instanceof Uint8Array ? indexOfId(bytes, id) : -1;
-  return index < 0 ? undefined : Number(offset) + index;
 }
 
 /** Follows one written copy through renames, until something destroys it. The lines that harm it are essential. */

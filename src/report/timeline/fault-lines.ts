@@ -12,7 +12,7 @@ import {
   sidesOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
-import { formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
+import { formatTime, groupBy, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {
@@ -136,7 +136,13 @@ function describeLosses({ entries, followed: [id] }: Story, powerLossAt: number)
     losses.push(next.detail);
   }
   const withMessage = losses.find((loss) => id !== undefined && loses(loss, id));
-  const shown = withMessage ?? losses[0];
+  // Damage elsewhere in the message's file may make the program discard the message.
+  const hadMessage = ({ file }: LostData) =>
+    entries.some(
+      (entry) =>
+        entry.what === 'disk' && entry.diskArguments[0] === file && id && offsetOfMessage(entry, id) !== undefined,
+    );
+  const shown = withMessage ?? losses.find(hadMessage) ?? losses[0];
   if (shown === undefined) return '';
   const others = losses.length === 1 ? '' : `; ${losses.length} files are damaged`;
   return `; it has lost ${describeLostData(shown)}${withMessage ? `, with ${id}` : ''}${others}`;

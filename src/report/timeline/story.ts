@@ -2,6 +2,7 @@
 import type { Message, MessageId, NodeId, Violation } from '../../contract/index.ts';
 import { getOrCreate } from '../../contract/maps.ts';
 import type { NameOf } from '../../run/describe.ts';
+import { indexOfId } from '../../run/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { Transfer } from './transfers.ts';
 
@@ -43,6 +44,13 @@ export function indicesOf({ entries }: Story, test: (entry: TraceEntry) => boole
 
 export function deliveredId({ what, name, detail }: TraceEntry): MessageId | undefined {
   return what === 'observe' && name === 'delivered' ? detail[2].id : undefined;
+}
+
+/** The offset in the file, if the entry is a write of the message. */
+export function offsetOfMessage(entry: TraceEntry, id: MessageId): number | undefined {
+  const [, offset, bytes] = entry.what === 'disk' && entry.name === 'write' ? entry.diskArguments : [];
+  const index = bytes instanceof Uint8Array ? indexOfId(bytes, id) : -1;
+  return index < 0 ? undefined : Number(offset) + index;
 }
 
 export function firstAndLast<Item>(items: readonly Item[]): readonly Item[] {
