@@ -19,10 +19,29 @@ describeLinux('a Linux guest', ['gcc'], () => {
     ['fork-and-wait', '100ms', 'main does not become idle'],
     ['fork', '10s', 'main has more than 256 processes'],
     ['crash', '10s', 'SIGSEGV'],
-    ['unknown', '10s', 'main uses the system call tuxcall, which cannot be simulated'],
   ])('ends the run with the cause: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
     expect(result.violations).toMatchObject([{ description: expect.stringContaining(description) }]);
+  });
+
+  it('goes on after unsupported calls, which fail with a warning', () => {
+    const { lines, result } = misbehave(compile('misbehave.c'), 'unsupported');
+    const errors = {
+      tuxcall: 'ENOSYS',
+      9999: 'ENOSYS',
+      unshare: 'EPERM',
+      ptrace: 'EPERM',
+      clone: 'EPERM',
+      futex: 'ENOSYS',
+    };
+    expect(result.violations).toEqual([]);
+    expect(lines.toSorted()).toEqual(
+      Object.entries(errors)
+        .map((each) => each.join(' '))
+        .sort(),
+    );
+    for (const [call, error] of Object.entries(errors))
+      expect(result.warnings).toContainEqual(expect.stringMatching(`${call}.*${error}`));
   });
 
   it('learns that the kernel has no asynchronous I/O', () => {

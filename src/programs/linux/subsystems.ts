@@ -1,4 +1,4 @@
-/** The parts of the emulated kernel. A system call that no table lists ends the run. */
+/** The parts of the emulated kernel. A system call that no table lists fails, with a warning. */
 import { Descriptors, descriptorCalls } from './descriptors/index.ts';
 import { fileCalls, fileSubsystems } from './files/index.ts';
 import { futexCalls } from './ipc/futex-calls.ts';

@@ -68,7 +68,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
   throw new SetupFailure(program, violation === undefined ? end : `fails: ${violation.description}`, output);
 }
 
-/** Runs until the program exits, or until a contract violation, such as an unsupported system call. */
+/** Runs until the program exits, or until a contract violation, such as an exceeded limit. */
 function simulate(options: MachineOptions): ContractViolation | undefined {
   const { diagnostics, processSpec } = options;
   const violations: ContractViolation[] = [];

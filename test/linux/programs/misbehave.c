@@ -53,7 +53,15 @@ int main(int count, char **args) {
     if (syscall(SYS_io_setup, 1, NULL) < 0) printf("%m\n");
   }
   WHEN("crash") return *(volatile int *)NULL;
-  WHEN("unknown") syscall(SYS_tuxcall);
+  WHEN("unsupported") {
+    if (syscall(SYS_tuxcall) < 0) printf("tuxcall %#m\n");
+    if (syscall(9999) < 0) printf("9999 %#m\n");
+    // The real kernel would accept these two.
+    if (syscall(SYS_unshare, 0) < 0) printf("unshare %#m\n");
+    if (syscall(SYS_clone, CLONE_FILES, 0) < 0) printf("clone %#m\n");
+    if (syscall(SYS_ptrace, 0) < 0) printf("ptrace %#m\n");
+    if (syscall(SYS_futex, NULL, 99) < 0) printf("futex %#m\n");
+  }
   WHEN("race") {
     for (int i = 0; i < 3; i++) pthread_create(&threads[i], NULL, say, "abc" + i);
     for (int i = 0; i < 3; i++) pthread_join(threads[i], NULL);

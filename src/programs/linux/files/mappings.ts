@@ -9,7 +9,7 @@ import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_RDWR, O_WRONLY } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { fail, unsupported } from '../kernel/errno.ts';
+import { fail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { memoryMap } from '../system/memory-map.ts';
@@ -61,10 +61,12 @@ export class PageCache implements Subsystem {
 
   /** The start of the file's region. */
   offsetOf(file: Inode): number {
-    if (file.status.size > regionBytes) unsupported(`a mapped file of more than ${regionBytes / 2 ** 30} GiB`);
+    if (file.status.size > regionBytes)
+      throw new ProgramViolation('limit-exceeded', `maps a file of more than ${regionBytes / 2 ** 30} GiB`);
     if (this.#files.includes(file)) return this.#files.indexOf(file) * regionBytes;
     const start = this.#files.length * regionBytes;
-    if (start >= memoryBytes) unsupported(`more than ${this.#files.length} mapped files`);
+    if (start >= memoryBytes)
+      throw new ProgramViolation('limit-exceeded', `maps more than ${this.#files.length} files`);
     this.#files.push(file);
     this.#kernel.machine.inodes.map(file, regionOf(this.#descriptor!, start));
     return start;

@@ -1,7 +1,8 @@
 /** The operations of futex(2). All threads have one priority, so a priority-inheriting futex is a plain lock. */
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
-import { errno, fail, unsupported } from '../kernel/errno.ts';
+import { errno, fail } from '../kernel/errno.ts';
 import { i32, i64, timespec } from '../kernel/struct.ts';
+import { unsupported } from '../kernel/unsupported.ts';
 import { type Blocking, type Wait, WaitQueue } from '../kernel/wait.ts';
 import { ClockJumps } from '../time/clock-jumps.ts';
 import { type ClockKind, deadlineAfter, deadlineAt } from '../time/time-values.ts';
@@ -50,7 +51,7 @@ const operations: Readonly<Record<number, Handler>> = {
 export const futexCalls: CallTable = {
   futex(call) {
     const operation = call.int(1) & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
-    return (operations[operation] ?? unsupported(`futex with operation ${operation}`))(call);
+    return (operations[operation] ?? unsupported(call, `futex with operation ${operation}`, 'ENOSYS'))(call);
   },
   set_tid_address(call) {
     call.thread.clearTidAddress = call.pointer(0);

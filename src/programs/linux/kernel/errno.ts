@@ -108,8 +108,8 @@ export function orFail<Value>(result: Value | Failure): Value {
 }
 
 /**
- * The program did something unsupported (`banned`), or exceeded a limit (`limit-exceeded`). This fails the run. The
- * message is printed after the program's name: "calls ioctl with request 0x5412".
+ * The program cannot run under the tracer (`banned`), or exceeded a limit (`limit-exceeded`). This fails the run. The
+ * message is printed after the program's name: "has more than 256 processes".
  */
 export class ProgramViolation extends Error {
   readonly kind: 'banned' | 'limit-exceeded';
@@ -118,9 +118,4 @@ export class ProgramViolation extends Error {
     super(message);
     this.kind = kind;
   }
-}
-
-/** Ends the run, because the program uses `feature`, such as "futex with FUTEX_LOCK_PI". */
-export function unsupported(feature: string): never {
-  throw new ProgramViolation('banned', `uses ${feature}, which cannot be simulated`);
 }

@@ -1,6 +1,7 @@
 /** The start and the end of threads and processes. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { errno, unsupported } from '../kernel/errno.ts';
+import { errno } from '../kernel/errno.ts';
+import { unsupported } from '../kernel/unsupported.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { SIGCHLD } from '../tracer/ptrace.ts';
 import { cloneArguments } from '../x86-64.ts';
@@ -42,7 +43,7 @@ const optionalFlags =
 function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   if (flags & namespaceFlags) return -errno.EPERM;
   if (![0, CLONE_VFORK, threadFlags].includes(flags & ~optionalFlags))
-    unsupported(`clone with the flags 0x${flags.toString(16)}`);
+    unsupported(call, `clone with the flags 0x${flags.toString(16)}`, 'EPERM');
   const { thread, process } = call;
   const isThread = (flags & CLONE_THREAD) !== 0;
   if (!isThread) yield* call.kernel.get(ForkBackoff).wait();

@@ -1,8 +1,9 @@
 /** A thread as the scheduler sees it: it runs to its next ptrace stop, has its system call handled, or waits. */
 import type { CallTable, Handler, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
-import { CallFailure, errno, unsupported } from '../kernel/errno.ts';
+import { CallFailure, errno } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
+import { unsupportedCall } from '../kernel/unsupported.ts';
 import type { Blocking, Wait, Wakeup } from '../kernel/wait.ts';
 import { SIGSEGV, stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
@@ -93,7 +94,7 @@ export class Task {
   #handlerOf(name: string): Handler {
     const entry = this.#context.table[name];
     if (typeof entry === 'function') return entry;
-    return typeof entry === 'object' ? entry.handler : unsupported(`the system call ${name}`);
+    return typeof entry === 'object' ? entry.handler : unsupportedCall;
   }
 
   #continueCall(): void {

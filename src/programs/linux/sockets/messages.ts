@@ -10,8 +10,9 @@ import {
   type Vectors,
 } from '../descriptors/transfer.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { CallFailure, fail, unsupported } from '../kernel/errno.ts';
+import { CallFailure, fail } from '../kernel/errno.ts';
 import { i32, i64, struct, u32 } from '../kernel/struct.ts';
+import { unsupported } from '../kernel/unsupported.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ControlBuffer, decodeRights } from './ancillary.ts';
 import { type Message, readName, releaseRights, SOCK_STREAM, type Socket, socketOf, writeName } from './socket.ts';
@@ -47,7 +48,8 @@ export const messageCalls: CallTable = {
   sendmmsg: (call) => forEachMessage(call, sendmsg),
   recvfrom,
   recvmsg: (call) => recvmsg(call, call.pointer(1), call.int(2)),
-  recvmmsg: (call) => (call.pointer(4) === 0 ? forEachMessage(call, recvmsg) : unsupported('recvmmsg with a timeout')),
+  recvmmsg: (call) =>
+    call.pointer(4) === 0 ? forEachMessage(call, recvmsg) : unsupported(call, 'recvmmsg with a timeout', 'ENOSYS'),
 };
 
 /** sendto(2) */
@@ -79,7 +81,7 @@ function destination(call: Call, address: number, length: number): Buffer | unde
 /** Descriptors travel with the first byte. */
 function send(call: Call, message: Message, flags: number): Blocking<Result> {
   const socket = socketOf(call);
-  if (flags & MSG_OOB) unsupported('urgent data (MSG_OOB)');
+  if (flags & MSG_OOB) unsupported(call, 'urgent data (MSG_OOB)', 'EOPNOTSUPP');
   if (flags & MSG_FASTOPEN) fail('EOPNOTSUPP');
   const options = { neverWaits: (flags & MSG_DONTWAIT) !== 0, neverSignals: (flags & MSG_NOSIGNAL) !== 0 };
   return new Transfer(call, socket, 'write', options).writeAll(message.bytes, (bytes) =>
