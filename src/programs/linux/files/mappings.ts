@@ -59,17 +59,19 @@ export class PageCache implements Subsystem {
     this.#descriptor = undefined;
   }
 
-  /** The start of the file's region. */
-  offsetOf(file: Inode): number {
+  /** Calls `mapRegion` with the start of the file's region. A file gets a region only if that call succeeds. */
+  map(file: Inode, mapRegion: (start: number) => Result): Result {
     if (file.status.size > regionBytes)
       throw new ProgramViolation('limit-exceeded', `maps a file of more than ${regionBytes / 2 ** 30} GiB`);
-    if (this.#files.includes(file)) return this.#files.indexOf(file) * regionBytes;
+    if (this.#files.includes(file)) return mapRegion(this.#files.indexOf(file) * regionBytes);
     const start = this.#files.length * regionBytes;
     if (start >= memoryBytes)
       throw new ProgramViolation('limit-exceeded', `maps more than ${this.#files.length} files`);
+    const address = mapRegion(start);
+    if (address < 0) return address;
     this.#files.push(file);
     this.#kernel.machine.inodes.map(file, regionOf(this.#descriptor!, start));
-    return start;
+    return address;
   }
 
   /** The files with a shared mapping in an address range. The real kernel keeps that list across forks and unmaps. */
@@ -115,9 +117,10 @@ function mmap(call: Call): Result {
   const path = allowsStores ? undefined : sandboxPathOf(kernel, file);
   if (path !== undefined) return withRealFile(call, path, (descriptor) => map(descriptor, offset));
   const cache = kernel.get(PageCache);
-  const start = cache.offsetOf(file);
-  if (allowsStores) kernel.machine.inodes.allowMappedWrites(file);
-  return map(cache.programDescriptor, start + offset);
+  const address = cache.map(file, (start) => map(cache.programDescriptor, start + offset));
+  // From now on, each sync compares the whole file with its region.
+  if (address >= 0 && allowsStores) kernel.machine.inodes.allowMappedWrites(file);
+  return address;
 }
 
 function withRealFile(call: Call, path: string, use: (descriptor: number) => Result): Result {
