@@ -4,7 +4,7 @@ import { openFlags } from '../../machine/files/calls.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { i32 } from '../kernel/struct.ts';
-import { type MaybeBlocking, O_CLOEXEC, O_NONBLOCK, type OpenDescription } from './description.ts';
+import { type MaybeBlocking, O_CLOEXEC, O_DIRECT, O_NONBLOCK, type OpenDescription } from './description.ts';
 import { descriptorsOf } from './table.ts';
 
 const F_DUPFD = 0;
@@ -17,7 +17,6 @@ const F_DUPFD_CLOEXEC = 1030;
 const FD_CLOEXEC = 1;
 
 const O_ASYNC = 0o20000;
-const O_DIRECT = 0o40000;
 const O_NOATIME = 0o1000000;
 const changeableFlags = openFlags.O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME;
 

@@ -9,6 +9,7 @@ export const O_WRONLY = 0o1;
 export const O_RDWR = 0o2;
 export const O_ACCMODE = 0o3;
 export const O_NONBLOCK = 0o4000;
+export const O_DIRECT = 0o40000;
 export const O_CLOEXEC = 0o2000000;
 
 /** The events of poll(2). Those of epoll(7) have the same values. */
@@ -18,6 +19,8 @@ export const POLLERR = 0x8;
 export const POLLHUP = 0x10;
 export const POLLRDHUP = 0x2000;
 
+export type Direction = 'read' | 'write';
+export type Vectors = readonly { readonly address: number; readonly length: number }[];
 export type MaybeBlocking<Value> = Value | Blocking<Value>;
 
 export abstract class OpenDescription {
@@ -68,6 +71,9 @@ export abstract class OpenDescription {
   write(_call: Call, _bytes: Uint8Array, _offset?: number): MaybeBlocking<number | undefined> {
     return fail('EINVAL');
   }
+
+  /** Fails if `O_DIRECT` forbids a read or write with these buffers at this offset. */
+  checkAlignment?(direction: Direction, vectors: Vectors, offset: number | undefined): void;
 
   /** Commands of fcntl(2) other than those for duplicates and flags. Undefined for an unknown command. */
   fcntl?(call: Call, command: number): MaybeBlocking<Result> | undefined;

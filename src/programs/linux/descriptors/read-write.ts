@@ -2,6 +2,7 @@
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import type { Vectors } from './description.ts';
 import {
   checkedOffset,
   gather,
@@ -11,7 +12,6 @@ import {
   singleVector,
   Transfer,
   totalLength,
-  type Vectors,
 } from './transfer.ts';
 
 export const readWriteCalls: CallTable = {
@@ -31,6 +31,7 @@ export const readWriteCalls: CallTable = {
 function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
   const description = openFor('read', call, call.int(0));
   const offset = checkedOffset(description, givenOffset);
+  description.checkAlignment?.('read', vectors, offset);
   const length = totalLength(vectors);
   const bytes = yield* new Transfer(call, description, 'read').whenReady(() => description.read(call, length, offset));
   scatter(call.memory, vectors, bytes);
@@ -41,6 +42,7 @@ function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Res
 function write(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
   const description = openFor('write', call, call.int(0));
   const offset = checkedOffset(description, givenOffset);
+  description.checkAlignment?.('write', vectors, offset);
   const bytes = gather(call.memory, vectors);
   return new Transfer(call, description, 'write').writeAll(bytes, (rest) => description.write(call, rest, offset));
 }

@@ -3,17 +3,22 @@
 import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
-import { array, i64, struct, type ValueOf } from '../kernel/struct.ts';
+import { array, i64, struct } from '../kernel/struct.ts';
 import type { Blocking, Wait } from '../kernel/wait.ts';
 import { raiseSigpipe } from '../signals/signals.ts';
-import { type MaybeBlocking, O_ACCMODE, O_RDONLY, O_WRONLY, type OpenDescription } from './description.ts';
+import {
+  type Direction,
+  type MaybeBlocking,
+  O_ACCMODE,
+  O_RDONLY,
+  O_WRONLY,
+  type OpenDescription,
+  type Vectors,
+} from './description.ts';
 import { descriptorsOf } from './table.ts';
 
 const IOV_MAX = 1024;
 const iovec = struct({ address: i64, length: i64 });
-
-export type Vectors = readonly ValueOf<typeof iovec>[];
-type Direction = 'read' | 'write';
 
 /** The open file description behind a descriptor. Fails with `EBADF` if its access mode forbids the direction. */
 export function openFor(direction: Direction, call: Call, descriptor: number): OpenDescription {

@@ -1,7 +1,15 @@
 /** Open file descriptions for files with a path: inodes of the machine, and the files of /proc and /sys. */
 import type { FileKind } from '../../machine/files/calls.ts';
+import { openFlags } from '../../machine/files/calls.ts';
 import type { Inode } from '../../machine/files/inode.ts';
-import { type MaybeBlocking, OpenDescription } from '../descriptors/description.ts';
+import {
+  type Direction,
+  type MaybeBlocking,
+  O_DIRECT,
+  OpenDescription,
+  type Vectors,
+} from '../descriptors/description.ts';
+import { totalLength } from '../descriptors/transfer.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Kernel, Process } from '../kernel/kernel.ts';
@@ -14,6 +22,9 @@ export const O_PATH = 0o10000000;
 
 /** Devices have no EOF, so a read is capped at the limit of random(4). */
 const maxDeviceReadBytes = 2 ** 25;
+
+/** The logical block size of the disk. */
+const directAlignmentBytes = 512;
 
 export interface Entry {
   readonly name: string;
@@ -82,6 +93,17 @@ export class InodeDescription extends PathDescription {
     // fcntl(2) may have changed O_APPEND.
     this.#opened.flags = this.flags;
     return awaitDisk(call, call.kernel.machine.files.write(this.file, bytes, offset));
+  }
+
+  /** As on ext4, which checks nothing if no byte would move. tmpfs needs no alignment. */
+  override checkAlignment(direction: Direction, vectors: Vectors, offset = this.position): void {
+    const { node, flags } = this;
+    if (!(flags & O_DIRECT) || node.kind !== 'file' || node.isOnTmpfs) return;
+    const { size } = node.status;
+    if (totalLength(vectors) === 0 || (direction === 'read' && offset >= size)) return;
+    const start = direction === 'write' && flags & openFlags.O_APPEND ? size : offset;
+    const buffers = vectors.flatMap(({ address, length }) => (length === 0 ? [] : [address, length]));
+    if ([start, ...buffers].some((each) => each % directAlignmentBytes !== 0)) fail('EINVAL');
   }
 
   override fcntl(call: Call, command: number): MaybeBlocking<Result> | undefined {

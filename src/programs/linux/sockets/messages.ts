@@ -1,14 +1,6 @@
 /** Calls that send and receive on sockets. Left out: urgent data, the error queue and TCP Fast Open. */
-import { O_CLOEXEC } from '../descriptors/description.ts';
-import {
-  gather,
-  readVectors,
-  scatter,
-  singleVector,
-  Transfer,
-  totalLength,
-  type Vectors,
-} from '../descriptors/transfer.ts';
+import { O_CLOEXEC, type Vectors } from '../descriptors/description.ts';
+import { gather, readVectors, scatter, singleVector, Transfer, totalLength } from '../descriptors/transfer.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import { i32, i64, struct, u32 } from '../kernel/struct.ts';
