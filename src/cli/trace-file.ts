@@ -11,7 +11,7 @@ import { toolVersion } from './terminal.ts';
 
 export const traceOptions = {
   trace: { value: 'file', help: 'write every event of the run to a file, as JSON lines' },
-  pcap: { value: 'file', help: 'write the TCP traffic of its programs to a file, for Wireshark' },
+  pcap: { value: 'file', help: 'write the traffic of its programs to a file, for Wireshark' },
 } as const;
 
 type TraceRequest = OptionValues<typeof traceOptions>;

@@ -17,7 +17,7 @@ describeLinux('a UDP socket on port 53', ['gcc', 'sleep'], () => {
 });
 
 describeLinux('sockets between machines', ['/usr/bin/python3'], () => {
-  it('resolve names, carry streams over a lossy network, and warn about unknown hosts and UDP', () => {
+  it('resolve names, carry streams and datagrams over a lossy network, and warn about unknown hosts', () => {
     const exec = '/usr/bin/python3 two-machines.py';
     const programs = {
       main: { exec, after: ['echo'] },
@@ -26,8 +26,6 @@ describeLinux('sockets between machines', ['/usr/bin/python3'], () => {
     const folder = fileURLToPath(new URL('programs', import.meta.url));
     const { lines, result } = runAlone(folder, '', { scenario: { programs, network: { loss: '5%' } } });
     expect(lines).toEqual(['all checked']);
-    expect(result.warnings).toEqual(
-      expect.arrayContaining([expect.stringContaining('"nowhere"'), expect.stringContaining('UDP to port 8125')]),
-    );
+    expect(result.warnings).toContainEqual(expect.stringContaining('"nowhere"'));
   });
 });

@@ -19,6 +19,7 @@ import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
 import { socketCalls } from './sockets/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
+import { UdpSockets } from './sockets/udp.ts';
 import { miscCalls } from './system/calls.ts';
 import { clockCalls } from './time/clock-calls.ts';
 import { ClockJumps } from './time/clock-jumps.ts';
@@ -59,5 +60,6 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   SystemV,
   Descriptors,
   TcpSockets,
+  UdpSockets,
   ...fileSubsystems,
 ];

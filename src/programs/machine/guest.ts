@@ -5,12 +5,13 @@
 
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
-import type { SocketCalls, SocketEvent } from './network/calls.ts';
+import type { SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
 
 /** The system calls of one process. None blocks. Arguments and results are plain data, so they can cross threads. */
 export interface SystemCalls {
   readonly sockets: SocketCalls;
+  readonly udp: UdpCalls;
   readonly files: FileCalls;
   readonly process: ProcessCalls;
 }

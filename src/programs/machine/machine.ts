@@ -86,6 +86,7 @@ export class ProgramMachine implements Machine<Packet> {
     const seed = Math.floor(host.random('program') * 2 ** 32) + host.id * 0x9e3779b9;
     const calls = {
       sockets: this.#network.calls,
+      udp: this.#network.udp.calls,
       files: this.#files.calls,
       inodes: this.#files.inodes,
       process: this.#processCalls(),

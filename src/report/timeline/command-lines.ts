@@ -238,7 +238,7 @@ export class Conversation {
    */
   #reconnects(path: Path | undefined, outages: readonly FaultLine[]): readonly Transfer[] {
     const { finding, isMissing } = this.#story;
-    if (this.#transfers[0]?.connection === undefined)
+    if (this.#transfers.every(({ connection }) => connection === undefined))
       return outages.flatMap(
         ({ endAt = Number.POSITIVE_INFINITY }) => this.#commands.find(({ at }) => at > endAt) ?? [],
       );

@@ -20,14 +20,13 @@ describe('a program cannot', () => {
     ['child_process.execSync', 'write the other process as a program of the scenario'],
     ['child_process.spawn', 'write the other process as a program of the scenario'],
     ['cluster.fork', 'use `count` of the program to run several'],
-    ['dgram.createSocket', 'use TCP, or turn this feature off in tests'],
     ['inspector.open', 'turn this feature off in tests'],
     ['worker_threads.Worker', 'do the work in the main thread, or in another program of the scenario'],
   ])('call %s, and touches nothing real', (call, advice) => {
     const file = join(temporaryFolder(), 'real');
     const [module, name] = call.split('.');
     const source = `const { ${name} } = require('node:${module}');\nsetTimeout(() => {\n  ${name}('touch ${file}');\n}, 9);`;
-    const exec = module === 'dgram' ? '' : '; on Linux, `exec: node program.cjs` in place of `run` allows it';
+    const exec = '; on Linux, `exec: node program.cjs` in place of `run` allows it';
     expect(violationsOf(source)).toEqual([`3: server calls ${call}, which cannot be simulated; ${advice}${exec}`]);
     expect(existsSync(file)).toBe(false);
   });

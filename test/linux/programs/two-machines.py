@@ -6,7 +6,15 @@ import sys
 import threading
 
 
+def serve_udp():
+    server = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    server.bind(("::", 3000))
+    while True:
+        server.sendto(socket.gethostname().encode(), server.recvfrom(9)[1])
+
+
 def serve():
+    threading.Thread(target=serve_udp).start()
     listener = socket.create_server(("::", 3000), family=socket.AF_INET6, dualstack_ipv6=True)
     while True:
         with listener.accept()[0] as peer:
@@ -35,6 +43,14 @@ def echo(sent):
         return name
 
 
+def ask_over_udp(*address):
+    with socket.socket(type=socket.SOCK_DGRAM) as peer:
+        peer.connect(address)
+        while not select.select([peer], [], [], 1)[0]:
+            peer.send(b"name?")
+        return peer.recv(9)
+
+
 if sys.argv[1:]:
     serve()
 assert {echo(bytes(range(251)) * 2000), echo(b"a")} == {"echo1", "echo2"}
@@ -42,5 +58,7 @@ assert socket.gethostbyaddr(socket.gethostbyname("echo2"))[0] == "echo2"
 assert error_of(socket.getaddrinfo, "nowhere", 80) == socket.EAI_NONAME
 assert error_of(socket.create_connection, ("echo1", 1)) == errno.ECONNREFUSED
 assert error_of(socket.create_connection, ("2001:db8::1", 1)) == errno.ENETUNREACH
-assert error_of(socket.socket(type=socket.SOCK_DGRAM).sendto, b"a", ("echo1", 8125)) == errno.ENETUNREACH
+assert {ask_over_udp("echo1", 3000), ask_over_udp("echo2", 3000)} == {b"echo1", b"echo2"}
+assert ask_over_udp("echo", 3000).startswith(b"echo")
+assert error_of(ask_over_udp, "echo1", 1) == errno.ECONNREFUSED
 print("all checked")

@@ -1,4 +1,4 @@
-/** The receive buffer of a socket whose messages never leave the machine. */
+/** The receive buffer of a Unix or netlink socket. */
 import { type Message, releaseRights } from './socket.ts';
 
 /** `net.core.rmem_default` */

@@ -1,4 +1,4 @@
-/** The system calls for stream sockets, as in socket(7), tcp(7) and unix(7). Every socket is non-blocking. */
+/** The system calls for sockets, as in socket(7), tcp(7), udp(7) and unix(7). Every socket is non-blocking. */
 import type { Failure } from '../failure.ts';
 
 /** Unique until the machine reboots. */
@@ -17,7 +17,8 @@ export interface UnixAddress {
 
 export type SocketAddress = InetAddress | UnixAddress;
 
-export type Family = 'inet' | 'inet6' | 'unix';
+export type InetFamily = 'inet' | 'inet6';
+export type Family = InetFamily | 'unix';
 
 export interface KeepAlive {
   readonly idleUs: number;
@@ -83,6 +84,42 @@ export interface SocketCalls {
   resolve(name: string): string | Failure;
   /** The host name of an address. */
   reverse(address: string): string | Failure;
+}
+
+export interface UdpOptions {
+  /** `SO_REUSEADDR` or `SO_REUSEPORT` */
+  readonly sharesPort?: boolean;
+  /** `IPV6_V6ONLY` */
+  readonly ipv6Only?: boolean;
+}
+
+export interface Datagram {
+  readonly bytes: Uint8Array;
+  readonly from: InetAddress;
+}
+
+export interface UdpStatus {
+  readonly local: InetAddress;
+  readonly peer: InetAddress | undefined;
+  /** The size of the next datagram. Undefined if none has arrived. */
+  readonly nextBytes: number | undefined;
+  readonly hasError: boolean;
+}
+
+/** The socket must be open. It gets the event `readable` for each datagram or error from another machine. */
+export interface UdpCalls {
+  socket(family: InetFamily): SocketId;
+  setOptions(socket: SocketId, options: UdpOptions): void;
+  bind(socket: SocketId, address: InetAddress): Failure | undefined;
+  /** Without an address, the socket is disconnected. */
+  connect(socket: SocketId, address: InetAddress | undefined): Failure | undefined;
+  /** Within a machine, a datagram or its error arrives at once and without an event. The result is its receiver. */
+  send(socket: SocketId, bytes: Uint8Array, to: InetAddress | undefined): SocketId | Failure | undefined;
+  receive(socket: SocketId, isPeek: boolean): Datagram | Failure;
+  /** `SO_ERROR` */
+  takeError(socket: SocketId): Failure | undefined;
+  status(socket: SocketId): UdpStatus;
+  close(socket: SocketId): void;
 }
 
 /**

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../contract/index.ts';
 import type { MachineHost } from '../../../simulator/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
-import { type Packet, resetFor, type Syn } from './packets.ts';
+import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
 import { type Medium, TcpConnection, type TcpEnvironment } from './tcp.ts';
 
 /** The simulator's network, timers and randomness for one machine. */
@@ -23,7 +23,7 @@ export class ConnectionTable {
   readonly #host: NetworkHost;
   readonly #hosts: Hosts;
   readonly #remote = new Map<string, OpenConnection & { readonly connection: TcpConnection }>();
-  readonly #localSegments: (readonly [receiver: TcpConnection, Packet])[] = [];
+  readonly #localSegments: (readonly [receiver: TcpConnection, TcpPacket])[] = [];
   readonly #watchers = new WeakMap<TcpConnection, () => void>();
   readonly #unflushed = new Set<TcpConnection>();
   #link: LinkState = 'up';
@@ -78,7 +78,7 @@ export class ConnectionTable {
   }
 
   /** Returns whether the packet belongs to a connection. */
-  deliver(packet: Packet): boolean {
+  deliver(packet: TcpPacket): boolean {
     const connection = this.#remote.get(packet.connection)?.connection;
     if (connection === undefined) return false;
     connection.receive(packet);
@@ -117,7 +117,7 @@ export class ConnectionTable {
   }
 
   #addRemote(id: string, peer: NodeId, isOutgoing: boolean): TcpConnection {
-    const send = (packet: Packet) => {
+    const send = (packet: TcpPacket) => {
       if (this.#link !== 'silent') this.#host.send(peer, packet);
     };
     const { traceSocket } = this.#host;

@@ -6,6 +6,8 @@
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
 
+type Transport = 'tcp' | 'udp';
+
 interface Service {
   readonly name: string;
   /** The names of its copies. */
@@ -24,7 +26,7 @@ interface Route {
 export class Hosts {
   readonly #addresses = new Map<string, string>();
   readonly #routes = new Map<string, Route>();
-  readonly #openPorts = new Map<NodeId, readonly number[]>();
+  readonly #openPorts = { tcp: new Map<NodeId, readonly number[]>(), udp: new Map<NodeId, readonly number[]>() };
   readonly #haveListened = new Set<NodeId>();
   /** For each client, the name that it tried to connect to before that target had ever listened. */
   readonly #earlyTargets = new Map<NodeId, string>();
@@ -48,25 +50,30 @@ export class Hosts {
     return this.#routes.get(address)?.name;
   }
 
-  /** The machine that gets a new connection. A client's first copy depends only on the client's id. */
-  route(client: NodeId, address: string, port: number): NodeId | undefined {
+  /** The machine that gets a new connection or UDP flow. A client's first copy depends only on the client's id. */
+  route(client: NodeId, address: string, transport: Transport, port: number): NodeId | undefined {
     const route = this.#routes.get(address);
     if (route === undefined) return undefined;
     const { copies, isSticky, latest } = route;
     const previous = latest.get(client);
     const first = previous === undefined ? client - 1 : previous + (isSticky ? 0 : 1);
     const order = copies.map((_, nth) => (first + nth) % copies.length);
-    const index = order.find((each) => this.#openPorts.get(copies[each]!)?.includes(port)) ?? order[0]!;
+    const index = order.find((each) => this.isOpen(copies[each]!, transport, port)) ?? order[0]!;
     latest.set(client, index);
+    if (transport === 'udp') return copies[index];
     if (copies.some((copy) => this.#haveListened.has(copy))) this.#earlyTargets.delete(client);
     else this.#earlyTargets.set(client, route.name);
     return copies[index];
   }
 
   /** The ports on which other machines can reach the node. */
-  setOpenPorts(node: NodeId, ports: readonly number[]): void {
-    this.#openPorts.set(node, ports);
+  setOpenPorts(node: NodeId, transport: Transport, ports: readonly number[]): void {
+    this.#openPorts[transport].set(node, ports);
     if (ports.length > 0) this.#haveListened.add(node);
+  }
+
+  isOpen(node: NodeId, transport: Transport, port: number): boolean {
+    return this.#openPorts[transport].get(node)?.includes(port) ?? false;
   }
 
   recordSuccessfulConnect(client: NodeId): void {
@@ -79,7 +86,7 @@ export class Hosts {
   }
 
   isListening(node: NodeId): boolean {
-    return (this.#openPorts.get(node)?.length ?? 0) > 0;
+    return Object.values(this.#openPorts).some((ports) => (ports.get(node)?.length ?? 0) > 0);
   }
 
   /** Numbers a machine's connections or ephemeral ports, from 1. Each named counter survives a power loss. */

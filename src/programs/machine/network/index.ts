@@ -2,6 +2,7 @@
  * The network of programs. A run has one `Hosts`, its name service. A machine has one `NetworkStack` for each boot.
  *
  *     system call → stack → tcp → connection-table → simulated network → connection-table → tcp → socket → event
+ *     system call → udp → simulated network → udp → udp-socket → event
  */
 export { addressOf } from './addresses.ts';
 export { Capture } from './capture/capture.ts';

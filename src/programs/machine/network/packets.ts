@@ -1,4 +1,7 @@
-/** TCP segments as simulated packets. Sequence numbers count bytes from 0 and never wrap; a FIN counts as one. */
+/**
+ * TCP segments and UDP datagrams as simulated packets. Sequence numbers count bytes from 0 and never wrap; a FIN
+ * counts as one.
+ */
 import { format } from '../../../contract/bytes/index.ts';
 import type { Codec } from '../../../contract/index.ts';
 
@@ -17,6 +20,8 @@ const header = {
   summary: text,
 };
 
+const udpHeader = { sourcePort: u32, port: u32, summary: text };
+
 const packetFormat = variants({
   syn: { ...header, sourcePort: u32, port: u32 },
   'syn-ack': header,
@@ -26,20 +31,25 @@ const packetFormat = variants({
   probe: header,
   fin: header,
   rst: header,
+  udp: { ...udpHeader, bytes: byteString },
+  /** ICMP's answer to a datagram that no socket takes. Its ports are those that a reply would have. */
+  'port-unreachable': udpHeader,
 });
 export type Packet = format.ValueOf<typeof packetFormat>;
 
+export type TcpPacket = Extract<Packet, { readonly connection: string }>;
+export type UdpPacket = Exclude<Packet, TcpPacket>;
 export type Syn = Extract<Packet, { readonly kind: 'syn' }>;
 
 export const codec: Codec<Packet> = {
   ...framed(packetFormat),
   // A replay finds the packet to drop or delay as the nth of its kind on its connection. A byte offset would change
   // with each earlier message.
-  key: (packet) => packet.connection,
+  key: (packet) => ('connection' in packet ? packet.connection : `${packet.sourcePort}.${packet.port}`),
 };
 
 /** The answer to a segment that belongs to no connection (RFC 9293, 3.10.7.1). */
-export function resetFor({ kind, connection, epoch, acknowledged }: Packet): Packet {
+export function resetFor({ kind, connection, epoch, acknowledged }: TcpPacket): TcpPacket {
   const summary = kind === 'syn' ? 'RST (connection refused)' : 'RST';
   return { kind: 'rst', connection, epoch, sequence: acknowledged, acknowledged: 0, windowEnd: 0, summary };
 }

@@ -1,5 +1,5 @@
 /**
- * The sockets of one machine, from its boot to the next power loss. Left out: UDP, IPv6 between machines, and the limit
+ * The sockets of one machine, from its boot to the next power loss. Left out: IPv6 between machines, and the limit
  * of a listener's backlog.
  */
 import type { NodeId } from '../../../contract/index.ts';
@@ -10,9 +10,10 @@ import { Bindings, type SocketFiles } from './bindings.ts';
 import type { Family, InetAddress, SocketAddress, SocketCalls, SocketEvent, SocketId, SocketOptions } from './calls.ts';
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
-import { type Packet, resetFor, type Syn } from './packets.ts';
+import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
 import { Socket } from './socket.ts';
 import type { TcpConnection } from './tcp.ts';
+import { Udp } from './udp.ts';
 
 interface NetworkOptions {
   readonly host: NetworkHost;
@@ -57,6 +58,7 @@ export class NetworkStack {
     reverse: (address) =>
       isLoopback(address) ? 'localhost' : (this.#options.hosts.reverse(unmapIpv4(address)) ?? { errno: 'EAI_NONAME' }),
   };
+  readonly udp: Udp;
   readonly #options: NetworkOptions;
   readonly #address: string;
   readonly #table: ConnectionTable;
@@ -71,6 +73,12 @@ export class NetworkStack {
     this.#address = addressOf(host.id);
     this.#table = new ConnectionTable(host, hosts);
     this.#bindings = new Bindings(this.#address, socketFiles, () => hosts.nextSerial(`port ${host.id}`));
+    this.udp = new Udp({
+      ...options,
+      resolver: this.calls,
+      link: () => this.#table.link,
+      nextId: () => ++this.#lastId,
+    });
   }
 
   connections(): readonly OpenConnection[] {
@@ -78,6 +86,11 @@ export class NetworkStack {
   }
 
   receive(from: NodeId, packet: Packet): void {
+    if ('connection' in packet) this.#receiveSegment(from, packet);
+    else this.udp.receive(from, packet);
+  }
+
+  #receiveSegment(from: NodeId, packet: TcpPacket): void {
     if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
     // A fault can take the machine offline. Then it drops packets (`silent`), or answers them with resets (`down`).
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
@@ -97,6 +110,7 @@ export class NetworkStack {
   processEnded(): void {
     const sockets = [...this.#sockets.values()];
     this.#sockets.clear();
+    this.udp.closeAll();
     for (const socket of sockets) {
       this.#close(socket);
       this.#changed(socket);
@@ -105,7 +119,8 @@ export class NetworkStack {
   }
 
   powerLost(): void {
-    this.#options.hosts.setOpenPorts(this.#options.host.id, []);
+    this.#options.hosts.setOpenPorts(this.#options.host.id, 'tcp', []);
+    this.udp.closeAll();
   }
 
   #use<Result>(id: SocketId, call: (socket: Socket) => Result): Result | Failure {
@@ -152,7 +167,7 @@ export class NetworkStack {
     if ('port' in local && this.#bindings.isTaken(socket, local)) return { errno: 'EADDRINUSE' };
     socket.isListening = true;
     const { host, hosts } = this.#options;
-    hosts.setOpenPorts(host.id, this.#bindings.openPorts);
+    hosts.setOpenPorts(host.id, 'tcp', this.#bindings.openPorts);
     return undefined;
   }
 
@@ -226,7 +241,7 @@ export class NetworkStack {
     const { host, hosts, diagnostics } = this.#options;
     const { port } = to;
     const address = isWildcard(to.address) ? loopbackFor(to.address) : unmapIpv4(to.address);
-    const node = isLoopback(address) ? host.id : hosts.route(host.id, address, port);
+    const node = isLoopback(address) ? host.id : hosts.route(host.id, address, 'tcp', port);
     if (node === undefined) diagnostics.unknownHosts.add(address);
     if (node === undefined || (node !== host.id && this.#table.link === 'down')) return { errno: 'ENETUNREACH' };
     const source = this.#sourceOf(socket, address);
@@ -269,7 +284,7 @@ export class NetworkStack {
     this.#bindings.release(socket);
     socket.connection?.close();
     if (!socket.isListening) return;
-    this.#options.hosts.setOpenPorts(this.#options.host.id, this.#bindings.openPorts);
+    this.#options.hosts.setOpenPorts(this.#options.host.id, 'tcp', this.#bindings.openPorts);
     for (const waiting of [...socket.handshakes, ...socket.acceptQueue]) {
       waiting.connection?.abort();
       this.#changed(waiting);

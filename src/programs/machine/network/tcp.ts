@@ -6,7 +6,7 @@
 import type { SocketCall } from '../../../simulator/index.ts';
 import type { Failure } from '../failure.ts';
 import type { SocketOptions, SocketStatus } from './calls.ts';
-import { type Packet, resetFor, type Syn } from './packets.ts';
+import { resetFor, type Syn, type TcpPacket } from './packets.ts';
 import { RoundTripTime } from './round-trip-time.ts';
 import { finTimeoutUs, maxRetries, mssBytes, sendBufferBytes } from './tcp-defaults.ts';
 import { TcpReceiver } from './tcp-receiver.ts';
@@ -20,7 +20,7 @@ export type TcpTimer = 'retransmit' | 'window-probe' | 'keep-alive' | 'fin-timeo
 
 export interface TcpEnvironment {
   readonly medium: Medium;
-  send(packet: Packet): void;
+  send(packet: TcpPacket): void;
   /** Undefined if the run is not traced, and within a machine. */
   readonly trace: ((call: SocketCall) => void) | undefined;
   nowUs(): number;
@@ -170,7 +170,7 @@ export class TcpConnection {
     this.#end(errno);
   }
 
-  receive(packet: Packet): void {
+  receive(packet: TcpPacket): void {
     if (this.state === 'syn-sent' && packet.kind === 'syn-ack') this.#epoch = packet.epoch;
     if (packet.kind === 'syn') {
       if (this.state === 'syn-received') this.#sendControl('syn-ack');
@@ -248,7 +248,7 @@ export class TcpConnection {
     else if (sequence === next) this.#end('ECONNRESET');
   }
 
-  #receiveSegment(packet: Packet): void {
+  #receiveSegment(packet: TcpPacket): void {
     const isProgress = this.#sender.acknowledge(packet.acknowledged, packet.windowEnd) || this.state !== 'established';
     if (this.state === 'syn-sent') this.#trace('connect');
     this.state = 'established';

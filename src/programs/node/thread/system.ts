@@ -138,6 +138,7 @@ function stubs(send: (message: ThreadMessage) => unknown): unknown {
     });
   return {
     sockets: stubsOf('sockets'),
+    udp: stubsOf('udp'),
     files: stubsOf('files'),
     process: stubsOf('process'),
     modules: stubsOf('modules'),

@@ -9,12 +9,12 @@ import type { NodeId } from '../../../../contract/index.ts';
 import type { TraceEntry, Tracer } from '../../../../simulator/index.ts';
 import { hashText } from '../../../../simulator/random/index.ts';
 import { addressOf } from '../addresses.ts';
-import type { Packet, Syn } from '../packets.ts';
+import type { Packet, Syn, TcpPacket, UdpPacket } from '../packets.ts';
+import { type Endpoint, portUnreachablePacket, tcpFlags, tcpPacket, udpPacket } from './ip.ts';
 import { headerBlocks, packetBlock } from './pcapng.ts';
-import { type Endpoint, ipPacketOf, tcpFlags } from './tcp-ip.ts';
 
 interface Sent {
-  readonly packet: Packet;
+  readonly packet: TcpPacket;
   readonly comment: string | undefined;
 }
 
@@ -47,11 +47,17 @@ export class Capture implements Tracer {
     // A packet for a machine that is down was captured when it was sent.
     if (what !== 'send' && (what !== 'lost' || name === 'down')) return;
     const packet = detail as Packet;
+    const comment = name && `lost in the network (${name})`;
+    if (!('connection' in packet)) {
+      const ipPacket = ipPacketOf(packet, node, other);
+      this.#write(packetBlock(atUs, ipPacket, ipPacket.length, comment));
+      return;
+    }
     if (packet.kind === 'syn' && !this.#connections.has(packet.connection))
       this.#connections.set(packet.connection, connectionOf(packet, node, other));
     const { clientNode, client, server } = this.#connections.get(packet.connection)!;
     const [from, to] = node === clientNode ? [client, server] : [server, client];
-    const sent = { packet, comment: name && `lost in the network (${name})` };
+    const sent = { packet, comment };
     if (packet.kind !== 'data' && packet.kind !== 'fin') {
       this.#capture(sent, from, to, atUs);
       return;
@@ -73,13 +79,19 @@ export class Capture implements Tracer {
     // A retransmission may end with new bytes. An ACK may follow a gap.
     const offset = isNew ? capturedEnd : Math.min(sequence, capturedEnd);
     const payload = isNew ? bytes.subarray(offset - sequence) : bytes;
-    const ipPacket = ipPacketOf({ from, to, payload, ...headerOf({ ...packet, sequence: offset }, from, to) });
+    const ipPacket = tcpPacket({ from, to, payload, ...headerOf({ ...packet, sequence: offset }, from, to) });
     this.#write(packetBlock(atUs, ipPacket, ipPacket.length - (isNew ? 0 : payload.length), comment));
   }
 }
 
 function addressBytesOf(node: NodeId): Uint8Array {
   return Uint8Array.from(addressOf(node).split('.'), Number);
+}
+
+function ipPacketOf(packet: UdpPacket, sender: NodeId, receiver: NodeId): Uint8Array {
+  const from = { address: addressBytesOf(sender), port: packet.sourcePort };
+  const to = { address: addressBytesOf(receiver), port: packet.port };
+  return packet.kind === 'udp' ? udpPacket(from, to, packet.bytes) : portUnreachablePacket(from, to);
 }
 
 /** A port may be used again, and Wireshark tells its connections apart by their initial sequence numbers. */
@@ -94,7 +106,7 @@ function connectionOf({ connection, sourcePort, port }: Syn, clientNode: NodeId,
   return { clientNode, client: senderOf(clientNode, sourcePort), server: senderOf(serverNode, port) };
 }
 
-const flagsOfKinds: Readonly<Record<Packet['kind'], number>> = {
+const flagsOfKinds: Readonly<Record<TcpPacket['kind'], number>> = {
   syn: tcpFlags.syn,
   'syn-ack': tcpFlags.syn | tcpFlags.ack,
   data: tcpFlags.push | tcpFlags.ack,
@@ -104,7 +116,7 @@ const flagsOfKinds: Readonly<Record<Packet['kind'], number>> = {
   rst: tcpFlags.rst | tcpFlags.ack,
 };
 
-function headerOf({ kind, sequence, acknowledged, windowEnd }: Packet, from: Sender, to: Sender) {
+function headerOf({ kind, sequence, acknowledged, windowEnd }: TcpPacket, from: Sender, to: Sender) {
   // A SYN has the number before the first byte, and a probe repeats the number before the next one.
   const offset = kind === 'syn' || kind === 'syn-ack' || kind === 'probe' ? sequence - 1 : sequence;
   // A machine that has lost the connection knows nothing to acknowledge (RFC 9293, 3.10.7.1).

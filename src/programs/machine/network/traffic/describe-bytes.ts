@@ -1,6 +1,6 @@
 /**
- * Summarizes the application messages in a TCP segment, for traces. Each segment is recognized by its content alone,
- * whatever its port. A segment that begins within a message shows as text or as its size.
+ * Summarizes the application messages in a TCP segment or datagram, for traces. Each is recognized by its content
+ * alone, whatever its port. A segment that begins within a message shows as text or as its size.
  */
 import { decodeAmqp } from './amqp.ts';
 import { type Decoder, isText, shorten } from './decoder.ts';

@@ -19,7 +19,7 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** Each name includes its submodules, such as `fs/promises` and `_http_agent`. */
 const allowedModules =
-  words(`assert async_hooks buffer console constants crypto diagnostics_channel dns domain events fs
+  words(`assert async_hooks buffer console constants crypto dgram diagnostics_channel dns domain events fs
   http http2 https module net os path perf_hooks process punycode querystring readline sea stream string_decoder sys test timers
   tls tty url util vm zlib`);
 
@@ -38,12 +38,11 @@ const allowedBindings =
   constants contextify credentials crypto diagnostics_channel encoding_binding errors fs fs_dir fs_event_wrap http2
   http_parser icu js_stream messaging mksnapshot module_wrap modules options os performance permission pipe_wrap
   process_methods report sea serdes stream_pipe stream_wrap string_decoder symbols task_queue tcp_wrap timers tls_wrap trace_events
-  types url url_pattern util uv v8 wasm_web_api zlib`);
+  types udp_wrap url url_pattern util uv v8 wasm_web_api zlib`);
 
 const remedies: Readonly<Record<string, string>> = {
   child_process: 'write the other process as a program of the scenario',
   cluster: 'use `count` of the program to run several',
-  dgram: 'use TCP, or turn this feature off in tests',
   module: 'its hooks need a thread; leave it out in tests, as tutti loads TypeScript itself',
   sqlite: 'it would use the real disk; use a database in WebAssembly, such as PGlite or sql.js',
   worker_threads: 'do the work in the main thread, or in another program of the scenario',
@@ -51,7 +50,7 @@ const remedies: Readonly<Record<string, string>> = {
 
 function adviceFor(moduleName: string): string {
   const remedy = remedies[moduleName] ?? 'turn this feature off in tests';
-  return moduleName === 'dgram' ? remedy : `${remedy}; ${execAdvice()}`;
+  return `${remedy}; ${execAdvice()}`;
 }
 
 /** Wraps a function or class so that it refuses every call, unless `isAllowedNow` returns true. */
@@ -77,7 +76,6 @@ function refuseCalls(owner: NodeInternal, moduleName: string, names: readonly st
 const modulesOfBindings: Readonly<Record<string, string>> = {
   process_wrap: 'child_process',
   spawn_sync: 'child_process',
-  udp_wrap: 'dgram',
   worker: 'worker_threads',
 };
 

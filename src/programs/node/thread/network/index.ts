@@ -1,4 +1,4 @@
-/** Replaces the bindings of `net`, `dns`, `tls` and `http` with simulated sockets. `fetch` builds on these. */
+/** Replaces the bindings of `net`, `dgram`, `dns`, `tls` and `http` with simulated sockets. `fetch` builds on these. */
 import { subscribe } from '../event-loop.ts';
 import { BuiltinModule, beforeBuiltinLoads, binding, internal, replace } from '../system.ts';
 import { installDns } from './dns.ts';
@@ -9,12 +9,17 @@ import { Pipe } from './pipe.ts';
 import { dispatchSocketEvent } from './socket-handle.ts';
 import { TCP } from './tcp.ts';
 import { installTls } from './tls.ts';
+import { dispatchUdpEvent, UDP } from './udp.ts';
 
 export function installNetwork(): void {
   if (BuiltinModule.map.get('net').loaded) throw new Error('net has loaded before the sockets are installed');
   replace(binding('tcp_wrap'), { TCP });
   replace(binding('pipe_wrap'), { Pipe });
-  subscribe('socket', dispatchSocketEvent);
+  replace(binding('udp_wrap'), { UDP });
+  subscribe('socket', (event) => {
+    dispatchSocketEvent(event);
+    dispatchUdpEvent(event);
+  });
   skipIPv6Pattern();
   installDns();
   beforeBuiltinLoads('_http_common', installHttpParser);

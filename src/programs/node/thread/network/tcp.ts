@@ -98,13 +98,16 @@ export class TCP extends SocketHandle {
     if (this.#delayedStatus !== 0 || this.socket === undefined) return this.#delayedStatus || uvError('EBADF');
     const name = simulator.sockets[call](this.socket);
     if (isFailure(name)) return statusOf(name);
-    const { address, port } = name as InetAddress;
-    Object.assign(result, { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port });
+    Object.assign(result, describeAddress(name as InetAddress));
     return 0;
   }
 }
 
-function parseAddress(family: Family, text: string, port: number): InetAddress | undefined {
+export function describeAddress({ address, port }: InetAddress): object {
+  return { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port };
+}
+
+export function parseAddress(family: Family, text: string, port: number): InetAddress | undefined {
   const address: string | undefined = binding('cares_wrap').canonicalizeIP(text);
   if (address === undefined || address.includes(':') !== (family === 'inet6')) return undefined;
   return { address, port: port & 0xffff };
