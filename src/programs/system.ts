@@ -5,6 +5,7 @@ import type { NodeId } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
+import { Accounts, defaultAccount } from './accounts.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
 import { systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
@@ -103,7 +104,7 @@ function diskImageOf({ files, exec }: Program, processSpec: MachineOptions['proc
 function processSpecOf(program: Program, hostName: string, id: NodeId): MachineOptions['processSpec'] {
   const { file, cwd, sourceRoot, mountPoint, binaries, searchPath } = program.paths;
   const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
-  const env: Record<string, string> = { HOME: '/home/app', HOSTNAME: hostName, PATH: searchPath.join(':') };
+  const env: Record<string, string> = { HOME: defaultAccount.home, HOSTNAME: hostName, PATH: searchPath.join(':') };
   for (const [name, value] of Object.entries(program.env)) env[name] = withHostName(value, hostName);
   return {
     file,
@@ -111,12 +112,35 @@ function processSpecOf(program: Program, hostName: string, id: NodeId): MachineO
     args,
     env,
     cwd,
+    account: defaultAccount,
     sourceRoot,
     mountPoint,
     binaries,
     addons: program.addons,
     hostName,
     address: addressOf(id),
+  };
+}
+
+/** Applies `user:` to the process, and makes the disk image, whose files that user owns. */
+function withUser(
+  program: Program,
+  processSpec: MachineOptions['processSpec'],
+): Pick<MachineOptions, 'processSpec' | 'diskImage'> {
+  const diskImage = diskImageOf(program, processSpec);
+  const { system, initialFiles } = diskImage;
+  if (system === undefined) return { processSpec, diskImage };
+  const accounts = new Accounts([...system.files, ...initialFiles]);
+  const account = program.user === undefined ? defaultAccount : accounts.resolve(program.user);
+  const env = 'HOME' in program.env ? processSpec.env : { ...processSpec.env, HOME: account.home };
+  return {
+    processSpec: { ...processSpec, account, env },
+    diskImage: {
+      ...diskImage,
+      owner: { uid: account.uid, gid: account.gid },
+      initialFiles: accounts.update(initialFiles),
+      system: { ...system, files: accounts.update(system.files) },
+    },
   };
 }
 
@@ -133,8 +157,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
   };
   return cachedSetupResult({
     program: program.name,
-    processSpec,
-    diskImage: diskImageOf(program, processSpec),
+    ...withUser(program, processSpec),
     createGuest: guestOf(program),
   });
 }
@@ -146,10 +169,10 @@ function nodeOf(
   hosts: Hosts,
 ): ProgramNodeSpec<Packet> {
   const { role, restartUs, after } = program;
-  const processSpec = processSpecOf(program, name, id);
+  const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   const options: MachineOptions = {
     processSpec,
-    diskImage: { ...diskImageOf(program, processSpec), saved },
+    diskImage: { ...diskImage, saved },
     hosts,
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader),

@@ -1,4 +1,5 @@
 /** The `programs:` section: unmodified Node and Linux programs, each on its own nodes. */
+
 import { isMap } from 'yaml';
 import type { z } from 'zod';
 import type { FaultRule } from '../faults/kinds/index.ts';
@@ -6,9 +7,22 @@ import { command } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
 import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
-import { addIssue, count, flag, keyword, list, mapOf, mapping, quantity, sortedKeys, text } from './values/fields.ts';
+import {
+  addIssue,
+  count,
+  flag,
+  keyword,
+  list,
+  mapOf,
+  mapping,
+  quantity,
+  scalar,
+  sortedKeys,
+  text,
+} from './values/fields.ts';
 import type { Target } from './values/targets.ts';
 import { duration } from './values/units.ts';
+import { quoteValue } from './values/wording.ts';
 
 /** Reports show this in place of a protocol's name. */
 export const programsProtocol = 'programs';
@@ -16,6 +30,15 @@ export const programsProtocol = 'programs';
 const maxCopies = 100;
 
 const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
+const userPattern = /^(\d{1,9}|[A-Za-z_][\w.-]*)(:(\d{1,9}|[A-Za-z_][\w.-]*))?$/;
+
+const account = scalar<string>(
+  (value) =>
+    (typeof value === 'string' || typeof value === 'number') && userPattern.test(`${value}`)
+      ? { value: `${value}` }
+      : { problem: `expected a user such as root, 999 or redis:adm, found ${quoteValue(value)}` },
+  { type: ['string', 'integer'] },
+);
 
 const programSchema = mapping({
   run: text()
@@ -27,6 +50,9 @@ const programSchema = mapping({
   setup: command()
     .optional()
     .describe('With exec: a command that prepares the disk, without network. Its result is cached.'),
+  user: account
+    .optional()
+    .describe('With exec: the user of exec and setup, as USER or USER:GROUP, by name or number. Default: app, 1000.'),
   count: count(1, maxCopies).prefault(1).describe('Number of copies, each on a node of its own.'),
   balance: keyword(['sticky', 'round-robin'])
     .prefault('sticky')
@@ -106,9 +132,15 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
     });
   });
 
-function commandProblem({ run, exec, setup }: Pick<ProgramPlan, 'run' | 'exec' | 'setup'>): string | undefined {
+function commandProblem({
+  run,
+  exec,
+  setup,
+  user,
+}: Pick<ProgramPlan, 'run' | 'exec' | 'setup' | 'user'>): string | undefined {
   if (run === undefined) return exec === undefined ? '"run" or "exec" is missing' : undefined;
   if (exec !== undefined) return 'a program has run or exec, and this one has both';
+  if (user !== undefined) return `user needs exec; write exec: node ${run}`;
   return setup === undefined ? undefined : `setup needs exec; write exec: node ${run}`;
 }
 

@@ -32,7 +32,7 @@ export function compile(file: string, { files, flags = [] }: CompileOptions = {}
   return folder;
 }
 
-interface CompareOptions extends CompileOptions, Pick<LoneOptions, 'within'> {
+interface CompareOptions extends CompileOptions, Pick<LoneOptions, 'within' | 'program'> {
   /** The simulator must print the same with each of them. */
   readonly seeds?: readonly number[];
 }

@@ -1,4 +1,5 @@
 /** The parts of the emulated kernel. A system call that no table lists fails, with a warning. */
+
 import { Descriptors, descriptorCalls } from './descriptors/index.ts';
 import { fileCalls, fileSubsystems } from './files/index.ts';
 import { futexCalls } from './ipc/futex-calls.ts';
@@ -6,6 +7,7 @@ import { Futexes } from './ipc/futexes.ts';
 import { SystemV, systemVCalls } from './ipc/system-v.ts';
 import type { CallTable } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
+import { capabilityCalls } from './processes/capability-calls.ts';
 import { cloneCalls } from './processes/clone.ts';
 import { execCalls } from './processes/exec.ts';
 import { ForkBackoff } from './processes/fork-backoff.ts';
@@ -14,6 +16,7 @@ import { Limits, limitCalls } from './processes/limits.ts';
 import { prctlCalls } from './processes/prctl.ts';
 import { ProcessTree } from './processes/process-tree.ts';
 import { schedulingCalls } from './processes/scheduling-calls.ts';
+import { userCalls } from './processes/user-calls.ts';
 import { waitCalls } from './processes/wait-calls.ts';
 import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
@@ -33,6 +36,8 @@ export const callTables: readonly CallTable[] = [
   signalCalls,
   waitCalls,
   identityCalls,
+  userCalls,
+  capabilityCalls,
   limitCalls,
   prctlCalls,
   schedulingCalls,

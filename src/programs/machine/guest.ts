@@ -83,6 +83,14 @@ export interface Guest {
   kill(): void;
 }
 
+export interface Account {
+  readonly uid: number;
+  readonly gid: number;
+  /** The supplementary groups, in ascending order. */
+  readonly groups: readonly number[];
+  readonly home: string;
+}
+
 /** The environment of a process. Paths are as the guest sees them. */
 export interface ProcessSpec {
   /** The main module, or the binary. Absolute. */
@@ -93,6 +101,8 @@ export interface ProcessSpec {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
+  /** The user that a Linux guest starts as. */
+  readonly account: Account;
   readonly hostName: string;
   /** The machine's IP address. */
   readonly address: string;

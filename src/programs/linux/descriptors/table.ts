@@ -8,8 +8,10 @@ interface Entry {
   closesOnExec: boolean;
 }
 
-/** `RLIMIT_NOFILE` of the first process. */
-export const maxDescriptors = 16_384;
+/** The soft `RLIMIT_NOFILE` of the first process. It is low, because some programs close each possible descriptor. */
+export const defaultDescriptorLimit = 16_384;
+/** The hard limit, as under systemd. */
+export const maxDescriptors = 524_288;
 
 const tables = new WeakMap<Process, DescriptorTable>();
 
@@ -22,7 +24,7 @@ export function descriptorsOf(process: Process): DescriptorTable {
 
 class DescriptorTable {
   /** The soft `RLIMIT_NOFILE`. */
-  limit = maxDescriptors;
+  limit = defaultDescriptorLimit;
   readonly #owner: Process;
   readonly #entries: (Entry | undefined)[] = [];
 

@@ -1,12 +1,15 @@
 /** The calls that set modes, owners and times. The file system has no extended attributes. */
-import type { Attributes } from '../../machine/files/calls.ts';
+import { type Attributes, S_ISGID } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
+import { CAP_CHOWN, isCapable, ownerOf } from '../kernel/credentials.ts';
 import { fail } from '../kernel/errno.ts';
-import { programUid } from '../kernel/kernel.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
+import { idArgument } from '../processes/user-calls.ts';
 import { AT_EMPTY_PATH, lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
 
+const S_ISUID = 0o4000;
+const S_IXGRP = 0o10;
 const UTIME_NOW = 2 ** 30 - 1;
 const UTIME_OMIT = 2 ** 30 - 2;
 
@@ -43,8 +46,15 @@ function chmod(call: Call, target: ResolvedFile, mode: number): Result {
 
 /** chown(2). The owner and the group are the arguments from `index` on. */
 function chown(call: Call, target: ResolvedFile, index: number): Result {
-  const isUnchanged = [call.int(index), call.int(index + 1)].every((id) => id === -1 || id === programUid);
-  return isUnchanged ? set(call, target, {}) : fail('EPERM');
+  if (!(target instanceof Inode)) return 0;
+  const { credentials } = call.thread;
+  const [caller, old] = [ownerOf(credentials), target.metadata];
+  const given = [idArgument(call, index), idArgument(call, index + 1)];
+  const [uid = old.uid, gid = old.gid] = given;
+  const isOwn = old.uid === caller.uid && uid === old.uid && [old.gid, caller.gid, ...credentials.groups].includes(gid);
+  if (!isOwn && given.some((id) => id !== undefined) && !isCapable(credentials, CAP_CHOWN)) fail('EPERM');
+  const lostBits = target.kind === 'directory' ? 0 : S_ISUID | (old.mode & S_IXGRP ? S_ISGID : 0);
+  return set(call, target, { uid, gid, mode: old.mode & ~lostBits });
 }
 
 function wallUs({ kernel: { clock } }: Call): number {

@@ -5,6 +5,7 @@ import { kindBits, kindMask } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
+import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import { alignUp, i64, struct, u8, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
@@ -59,13 +60,23 @@ export const nameCalls: CallTable = {
 
 /** mkdir(2) */
 function mkdir(call: Call, path: string, mode: number): Blocking<Result> {
-  return awaitDisk(call, files(call).mkdir(path, mode & ~pathContextOf(call.process).umask));
+  return awaitDisk(
+    call,
+    files(call).mkdir(path, mode & ~pathContextOf(call.process).umask, ownerOf(call.thread.credentials)),
+  );
 }
 
 /** mknod(2), only for FIFOs. */
 function mknod(call: Call, path: string, mode: number): Blocking<Result> {
   if ((mode & kindMask) !== kindBits.fifo) fail('EPERM');
-  return awaitDisk(call, call.kernel.machine.inodes.mkfifo(path, mode & ~pathContextOf(call.process).umask));
+  return awaitDisk(
+    call,
+    call.kernel.machine.inodes.mkfifo(
+      path,
+      mode & ~pathContextOf(call.process).umask,
+      ownerOf(call.thread.credentials),
+    ),
+  );
 }
 
 /** unlink(2) and rmdir(2) */
@@ -81,7 +92,7 @@ function link(call: Call, existing: string, path: string, flags: number): Blocki
 
 /** symlink(2) */
 function symlink(call: Call, path: string): Blocking<Result> {
-  return awaitDisk(call, files(call).symlink(call.string(0), path));
+  return awaitDisk(call, files(call).symlink(call.string(0), path, ownerOf(call.thread.credentials)));
 }
 
 /** rename(2). As on NFS, any flag gives EINVAL, but `RENAME_NOREPLACE` gives EEXIST if `to` exists. */

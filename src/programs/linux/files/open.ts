@@ -5,6 +5,7 @@ import { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_CLOEXEC, O_RDWR, O_WRONLY, OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
+import { ownerOf } from '../kernel/credentials.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
@@ -38,7 +39,10 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const { kernel, process } = call;
   const add = (description: OpenDescription) => descriptorsOf(process).add(description, flags);
   if (flags & O_PATH || isSynthetic(path)) return add(openExisting(call, path, flags));
-  const file = yield* awaitDisk(call, kernel.machine.files.open(path, flags, mode & ~pathContextOf(process).umask));
+  const file = yield* awaitDisk(
+    call,
+    kernel.machine.files.open(path, flags, mode & ~pathContextOf(process).umask, ownerOf(call.thread.credentials)),
+  );
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);
   // A program that keeps opening other files is not in an endless loop.
@@ -76,7 +80,7 @@ function statusFlags(flags: number): number {
 
 /** memfd_create(2), without seals. */
 function memfdCreate(call: Call): Result {
-  const node = call.kernel.machine.inodes.createAnonymous(`memfd:${call.string(0)}`);
+  const node = call.kernel.machine.inodes.createAnonymous(`memfd:${call.string(0)}`, ownerOf(call.thread.credentials));
   const description = new InodeDescription(call.kernel, node, statusFlags(O_RDWR));
   return descriptorsOf(call.process).add(description, call.int(1) & MFD_CLOEXEC ? O_CLOEXEC : 0);
 }

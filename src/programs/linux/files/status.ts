@@ -1,11 +1,11 @@
-/** The calls that read the attributes of files and file systems. The program's user owns every file. */
+/** The calls that read the attributes of files and file systems. */
 import type { FileStatus } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { blockBytes, kindBits } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
+import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
-import { programUid } from '../kernel/kernel.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
 import { statStruct } from '../x86-64.ts';
 import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
@@ -86,8 +86,10 @@ class AnonymousInodes {
   }
 }
 
-function statusOf({ kernel }: Call, target: ResolvedFile): FileStatus {
-  return target instanceof OpenDescription ? kernel.get(AnonymousInodes).statusOf(target) : target.status;
+/** A pipe or socket belongs to the caller. */
+function statusOf({ kernel, thread }: Call, target: ResolvedFile): FileStatus {
+  if (!(target instanceof OpenDescription)) return target.status;
+  return { ...kernel.get(AnonymousInodes).statusOf(target), ...ownerOf(thread.credentials) };
 }
 
 function fileSystemOf(target: ResolvedFile) {
@@ -109,8 +111,8 @@ function fieldsOf(call: Call, target: ResolvedFile) {
     ino: status.ino,
     nlink: status.nlink,
     mode: (target.kind === 'anonymous' ? 0 : kindBits[target.kind]) | status.mode,
-    uid: programUid,
-    gid: programUid,
+    uid: status.uid,
+    gid: status.gid,
     size: status.size,
     blockBytes,
     blocks: Math.ceil(status.allocatedBytes / S_BLKSIZE),

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { FileKind, FileStatus } from '../../machine/files/calls.ts';
 import { childPath, inodeNumberOf } from '../../machine/files/source-tree.ts';
 import type { Process } from '../kernel/kernel.ts';
-import { type Content, procContent } from '../system/proc.ts';
+import { type Content, procContent, processAt } from '../system/proc.ts';
 
 export class SyntheticNode {
   readonly path: string;
@@ -32,7 +32,9 @@ export class SyntheticNode {
   }
 
   get status(): FileStatus {
-    return emptyStatus(this.kind, inodeNumberOf(this.path), this.kind === 'file' ? 0o444 : 0o555);
+    const status = emptyStatus(this.kind, inodeNumberOf(this.path), this.kind === 'file' ? 0o444 : 0o555);
+    const credentials = processAt(this.#reader, this.path)?.credentials;
+    return { ...status, uid: credentials?.uid.effective ?? 0, gid: credentials?.gid.effective ?? 0 };
   }
 
   children(): readonly SyntheticNode[] {

@@ -10,7 +10,6 @@ import { getOrCreate } from '../../../contract/maps.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
-import { programUid } from '../kernel/kernel.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
 const publicSettings = /^(alternatives|ld\.so\.cache|protocols|services|mime\.types|os-release|java.*|php|mono)$/;
@@ -54,8 +53,8 @@ export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, '
   return {
     mounts: systemMounts(binaries),
     files: Object.entries({
-      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:${programUid}:${programUid}::/home/app:/bin/sh\n`,
-      '/etc/group': `root:x:0:\napp:x:${programUid}:\n`,
+      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:1000:1000::/home/app:/bin/sh\n`,
+      '/etc/group': `root:x:0:\napp:x:1000:\n`,
       '/etc/hostname': `${hostName}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
@@ -65,6 +64,7 @@ export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, '
       '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
       '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
       '/proc/': '',
+      '/root/': '',
       '/sys/': '',
       // Debian's Postgres puts its socket here.
       '/var/run/postgresql/': '',

@@ -2,13 +2,13 @@
  * The types of the emulated kernel: its subsystems, processes and threads. Pids and tids are those of the sandbox's pid
  * namespace, and start at 2.
  */
+
 import type { MachineCalls, MachineEvent, ProcessSpec } from '../../machine/guest.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
+import { type Credentials, firstCredentials } from './credentials.ts';
 import type { Memory } from './memory.ts';
 import { WaitQueue } from './wait.ts';
-
-export const programUid = 1000;
 
 export interface Kernel {
   /** The binary, arguments and environment with which the program starts. */
@@ -75,6 +75,8 @@ export class Process {
   args: readonly string[];
   /** Equal for processes that share their memory, as after vfork(2). execve(2) replaces it. */
   addressSpace: object = {};
+  /** The credentials that were last set for one of its threads. Signals and /proc report them. */
+  credentials: Credentials;
 
   /** `parent` is given at fork(2). */
   constructor(kernel: Kernel, pid: number, parent: Process | undefined) {
@@ -83,6 +85,7 @@ export class Process {
     this.parent = parent;
     this.executable = parent?.executable ?? kernel.processSpec.file;
     this.args = parent?.args ?? [];
+    this.credentials = parent?.credentials ?? firstCredentials(kernel.processSpec.account);
   }
 }
 
@@ -96,11 +99,23 @@ export class Thread {
   clearTidAddress = 0;
   /** Interrupts the thread's wait. Set only during an interruptible wait. */
   interrupt: (() => void) | undefined;
+  #credentials: Credentials;
 
-  constructor(process: Process, tid: number, tracee: Tracee) {
+  constructor(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined) {
     this.process = process;
     this.tid = tid;
     this.tracee = tracee;
+    this.#credentials = (creator ?? process).credentials;
+  }
+
+  /** Each thread has its own. For setuid(2), the C library repeats the call in all threads. */
+  get credentials(): Credentials {
+    return this.#credentials;
+  }
+
+  set credentials(credentials: Credentials) {
+    this.#credentials = credentials;
+    this.process.credentials = credentials;
   }
 
   get memory(): Memory {

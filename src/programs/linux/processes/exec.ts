@@ -1,8 +1,10 @@
 /** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
+
 import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
 import { Futexes } from '../ipc/futexes.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
+import { afterExec } from '../kernel/credentials.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
@@ -54,7 +56,8 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
       : call.injectSyscall('execve', realPath, args, env);
   const result = kernel.get(Futexes).releaseAtExec(thread, execve);
   if (result < 0) return result;
-  prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes));
+  thread.credentials = afterExec(thread.credentials);
+  prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes), thread.credentials);
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

@@ -1,7 +1,7 @@
-/** Ids of processes, groups, sessions and the user. There is one user, who has no privileges. */
-import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
+/** Ids of processes, process groups and sessions. */
+import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import { type Process, programUid } from '../kernel/kernel.ts';
+import type { Process } from '../kernel/kernel.ts';
 import { initPid, ProcessTree } from './process-tree.ts';
 
 export const identityCalls: CallTable = {
@@ -13,24 +13,6 @@ export const identityCalls: CallTable = {
   getsid: (call) => call.kernel.get(ProcessTree).of(targetProcess(call)).sessionId,
   setpgid,
   setsid,
-  getuid: 'passed',
-  geteuid: 'passed',
-  getresuid: 'passed',
-  getgid: 'passed',
-  getegid: 'passed',
-  getresgid: 'passed',
-  getgroups: () => 0,
-  setgroups: 'EPERM',
-  setuid: setIds(1),
-  setgid: setIds(1),
-  setreuid: setIds(2),
-  setregid: setIds(2),
-  setresuid: setIds(3),
-  setresgid: setIds(3),
-  setfsuid: () => programUid,
-  setfsgid: () => programUid,
-  capget: 'passed',
-  capset: 'passed',
 };
 
 /** The process that the first argument names. 0 is the caller. */
@@ -62,12 +44,4 @@ function setsid({ kernel, process }: Call): Result {
   tree.of(process).groupId = process.pid;
   tree.of(process).sessionId = process.pid;
   return process.pid;
-}
-
-/** setuid(2) and its relatives, with `count` ids. An id of -1 stays as it is. */
-function setIds(count: number): Handler {
-  return (call) => {
-    const ids = Array.from({ length: count }, (_, index) => call.int(index));
-    return ids.every((id) => id === programUid || id === -1) ? 0 : -errno.EPERM;
-  };
 }

@@ -1,5 +1,5 @@
 /** Resource limits. Their initial values are fixed, not taken from the host. Only `RLIMIT_NOFILE` is enforced. */
-import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
+import { defaultDescriptorLimit, descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process, Subsystem } from '../kernel/kernel.ts';
@@ -9,17 +9,36 @@ import { targetProcess } from './identity-calls.ts';
 const RLIMIT_STACK = 3;
 const RLIMIT_CORE = 4;
 const RLIMIT_NOFILE = 7;
-const RLIM_NLIMITS = 16;
 const RLIM_INFINITY = 2n ** 64n - 1n;
 
 const rlimit = struct({ soft: u64, hard: u64 });
 type Limit = ValueOf<typeof rlimit>;
 
-const firstLimits = new Array<Limit>(RLIM_NLIMITS)
+/** The name and the unit of each resource, by number. */
+const resources = [
+  ['cpu time', 'seconds'],
+  ['file size', 'bytes'],
+  ['data size', 'bytes'],
+  ['stack size', 'bytes'],
+  ['core file size', 'bytes'],
+  ['resident set', 'bytes'],
+  ['processes', 'processes'],
+  ['open files', 'files'],
+  ['locked memory', 'bytes'],
+  ['address space', 'bytes'],
+  ['file locks', 'locks'],
+  ['pending signals', 'signals'],
+  ['msgqueue size', 'bytes'],
+  ['nice priority', ''],
+  ['realtime priority', ''],
+  ['realtime timeout', 'us'],
+] as const;
+
+const firstLimits = new Array<Limit>(resources.length)
   .fill({ soft: RLIM_INFINITY, hard: RLIM_INFINITY })
   .with(RLIMIT_STACK, { soft: 8n << 20n, hard: RLIM_INFINITY })
   .with(RLIMIT_CORE, { soft: 0n, hard: RLIM_INFINITY })
-  .with(RLIMIT_NOFILE, { soft: BigInt(maxDescriptors), hard: BigInt(maxDescriptors) });
+  .with(RLIMIT_NOFILE, { soft: BigInt(defaultDescriptorLimit), hard: BigInt(maxDescriptors) });
 
 export const limitCalls: CallTable = {
   getrlimit: (call) => prlimit(call, call.process, call.int(0), 0, call.pointer(1)),
@@ -39,7 +58,19 @@ export class Limits implements Subsystem {
   }
 }
 
-/** getrlimit(2) */
+/** proc_pid_limits(5). Some programs read it by column. */
+export function limitsTable(process: Process): string {
+  const row = (name: string, soft: string, hard: string, unit: string) =>
+    `${name.padEnd(26)}${soft.padEnd(21)}${hard.padEnd(21)}${unit === '' ? '' : unit.padEnd(10)}\n`;
+  const textOf = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : `${value}`);
+  const limits = process.kernel.get(Limits).of(process);
+  const rows = resources.map(([name, unit], resource) =>
+    row(`Max ${name}`, textOf(limits[resource]!.soft), textOf(limits[resource]!.hard), unit),
+  );
+  return row('Limit', 'Soft Limit', 'Hard Limit', 'Units') + rows.join('');
+}
+
+/** getrlimit(2). As in a container, not even root may raise a hard limit. */
 function prlimit(call: Call, target: Process, resource: number, newAddress: number, oldAddress: number): Result {
   const limits = call.kernel.get(Limits).of(target);
   const previous = limits[resource] ?? fail('EINVAL');

@@ -1,19 +1,18 @@
 /** The options of prctl(2). Any other option fails as on a kernel that was built without it. */
+
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { i32 } from '../kernel/struct.ts';
 import { isSignal } from '../signals/signal.ts';
+import { capabilityOptions } from './capability-calls.ts';
 import { ProcessTree } from './process-tree.ts';
 
 const PR_SET_PDEATHSIG = 1;
 const PR_GET_PDEATHSIG = 2;
 const PR_GET_DUMPABLE = 3;
 const PR_SET_DUMPABLE = 4;
-const PR_GET_KEEPCAPS = 7;
-const PR_SET_KEEPCAPS = 8;
 const PR_SET_NAME = 15;
 const PR_GET_NAME = 16;
-const PR_CAPBSET_READ = 23;
 const PR_SET_TIMERSLACK = 29;
 const PR_GET_TIMERSLACK = 30;
 const PR_SET_CHILD_SUBREAPER = 36;
@@ -28,6 +27,7 @@ const runInRealKernel: Handler = (call) => call.runInRealKernel();
 const relations = (call: Call) => call.kernel.get(ProcessTree).of(call.process);
 
 const options: Readonly<Record<number, Handler>> = {
+  ...capabilityOptions,
   [PR_SET_PDEATHSIG](call) {
     if (call.int(1) !== 0 && !isSignal(call.int(1))) return -errno.EINVAL;
     relations(call).parentDeathSignal = call.int(1);
@@ -44,11 +44,8 @@ const options: Readonly<Record<number, Handler>> = {
   [PR_GET_DUMPABLE]: () => 1,
   [PR_SET_TIMERSLACK]: () => 0,
   [PR_GET_TIMERSLACK]: () => timerSlackNs,
-  [PR_SET_KEEPCAPS]: runInRealKernel,
-  [PR_GET_KEEPCAPS]: runInRealKernel,
   [PR_SET_NAME]: runInRealKernel,
   [PR_GET_NAME]: runInRealKernel,
-  [PR_CAPBSET_READ]: runInRealKernel,
   [PR_SET_NO_NEW_PRIVS]: runInRealKernel,
   [PR_GET_NO_NEW_PRIVS]: runInRealKernel,
   [PR_SET_THP_DISABLE]: runInRealKernel,

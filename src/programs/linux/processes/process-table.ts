@@ -37,7 +37,7 @@ export class ProcessTable {
   addThread(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined): Thread {
     if (++this.#threadCount > maxThreads)
       throw new ProgramViolation('limit-exceeded', `has more than ${maxThreads} threads`);
-    const thread = new Thread(process, tid, tracee);
+    const thread = new Thread(process, tid, tracee, creator);
     process.threads.add(thread);
     this.hooks.each((hook) => hook.onThreadStart?.(thread, creator));
     return thread;

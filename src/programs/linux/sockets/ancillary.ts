@@ -6,7 +6,7 @@ import type { Call } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { alignUp, array, encode, i32, i64, struct } from '../kernel/struct.ts';
 import { SOL_SOCKET } from './option-values.ts';
-import { credentialsOf } from './options.ts';
+import { type Ucred, ucred } from './socket.ts';
 
 const SCM_RIGHTS = 1;
 const SCM_CREDENTIALS = 2;
@@ -36,8 +36,8 @@ export class ControlBuffer {
     this.#capacityBytes = capacityBytes;
   }
 
-  addCredentials(pid: number): void {
-    this.#add(SCM_CREDENTIALS, credentialsOf(pid));
+  addCredentials(sender: Ucred): void {
+    this.#add(SCM_CREDENTIALS, encode(ucred, sender));
   }
 
   addRights({ process }: Call, rights: readonly OpenDescription[], flags: number): void {

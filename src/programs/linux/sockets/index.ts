@@ -20,6 +20,7 @@ import {
   SOCK_STREAM,
   type Socket,
   socketOf,
+  ucredOf,
   writeName,
 } from './socket.ts';
 import { TcpSocket } from './tcp.ts';
@@ -76,9 +77,9 @@ function withFlags(socket: Socket, flags: number): Socket {
 
 /** socketpair(2) */
 function socketpair(call: Call): Result {
-  const { pid } = call.process;
+  const creator = ucredOf(call, 'effective');
   const first = call.int(0) === AF_UNIX ? createUnix(call) : fail('EOPNOTSUPP');
-  const ends = [first, first.createPeer(pid, pid)].map((end) => withFlags(end, call.int(1)));
+  const ends = [first, first.createPeer(creator, creator)].map((end) => withFlags(end, call.int(1)));
   return addPair(call, call.pointer(3), ends, call.int(1));
 }
 

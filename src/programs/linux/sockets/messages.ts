@@ -97,10 +97,10 @@ function* recvmsg(call: Call, address: number, flags: number): Blocking<Result> 
   const header = memory.get(address, msghdr);
   const vectors = readVectors(memory, header.vectors, header.vectorCount);
   const message = yield* receive(call, socket, totalLength(vectors), flags);
-  const { bytes, name = noName, rights = [], pid } = message;
+  const { bytes, name = noName, rights = [], sender } = message;
   const control = new ControlBuffer(header.control === 0 ? 0 : header.controlLength);
   try {
-    if (pid !== undefined && socket.options.get('SO_PASSCRED')) control.addCredentials(pid);
+    if (sender !== undefined && socket.options.get('SO_PASSCRED')) control.addCredentials(sender);
     control.addRights(call, rights, flags & MSG_CMSG_CLOEXEC ? O_CLOEXEC : 0);
   } finally {
     releaseRights(message);

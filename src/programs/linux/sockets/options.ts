@@ -1,14 +1,12 @@
 /** Calls that read and set socket options. An unknown option fails as on a kernel without it. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { type ErrnoName, errno, fail } from '../kernel/errno.ts';
-import { programUid } from '../kernel/kernel.ts';
 import { type Codec, encode, i32, struct, timeval, type ValueOf } from '../kernel/struct.ts';
 import { AF_INET, AF_INET6 } from './addresses.ts';
 import { IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, type OptionName, optionNamed, SOL_SOCKET } from './option-values.ts';
-import { SOCK_STREAM, type Socket, socketOf } from './socket.ts';
+import { SOCK_STREAM, type Socket, socketOf, ucred } from './socket.ts';
 
 const linger = struct({ isOn: i32, seconds: i32 });
-const ucred = struct({ pid: i32, uid: i32, gid: i32 });
 /** `net.core.wmem_max` and `rmem_max`. Linux doubles the size that a program asks for. */
 const maxBufferBytes = 212_992;
 /** `SOCK_MIN_SNDBUF` and `SOCK_MIN_RCVBUF`. They apply to the doubled size. */
@@ -28,10 +26,6 @@ const computed: Partial<Record<OptionName, (socket: Socket) => number>> = {
 
 export const optionCalls: CallTable = { getsockopt, setsockopt };
 
-export function credentialsOf(pid: number): Buffer {
-  return encode(ucred, { pid, uid: programUid, gid: programUid });
-}
-
 /** getsockopt(2) */
 function getsockopt(call: Call): Result {
   const socket = socketOf(call);
@@ -49,7 +43,7 @@ function optionBytes(socket: Socket, name: OptionName): Buffer {
     case 'SO_LINGER':
       return encode(linger, options.lingerSeconds === undefined ? {} : { isOn: 1, seconds: options.lingerSeconds });
     case 'SO_PEERCRED':
-      return credentialsOf(socket.peerPid);
+      return encode(ucred, socket.peerCredentials);
     case 'IP_OPTIONS':
       return Buffer.alloc(0);
     case 'SO_RCVTIMEO':

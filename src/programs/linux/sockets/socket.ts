@@ -5,7 +5,7 @@ import { type MaybeBlocking, O_RDWR, OpenDescription, POLLHUP, POLLIN, POLLOUT }
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { i32 } from '../kernel/struct.ts';
+import { i32, struct, u32, type ValueOf } from '../kernel/struct.ts';
 import { interfaceIoctl } from './interfaces.ts';
 import { OptionValues } from './option-values.ts';
 
@@ -16,6 +16,14 @@ export const SOCK_SEQPACKET = 5;
 
 const SIOCOUTQ = 0x5411;
 
+export const ucred = struct({ pid: i32, uid: u32, gid: u32 });
+export type Ucred = ValueOf<typeof ucred>;
+
+/** `SO_PEERCRED` reports the effective ids, and `SCM_CREDENTIALS` the real ones. */
+export function ucredOf({ process, thread: { credentials } }: Call, kind: 'real' | 'effective'): Ucred {
+  return { pid: process.pid, uid: credentials.uid[kind], gid: credentials.gid[kind] };
+}
+
 export interface Message {
   readonly bytes: Uint8Array;
   /** The destination of a sent message, or the source of a received one. */
@@ -23,7 +31,7 @@ export interface Message {
   /** The open files that the message passes (`SCM_RIGHTS`). The receiver must release its references to them. */
   readonly rights?: readonly OpenDescription[] | undefined;
   /** The sender, for `SCM_CREDENTIALS`. */
-  readonly pid?: number | undefined;
+  readonly sender?: Ucred | undefined;
 }
 
 export const endOfStream: Message = { bytes: new Uint8Array(0) };
@@ -40,7 +48,7 @@ export abstract class Socket extends OpenDescription {
   options = new OptionValues();
   isListening = false;
   /** `SO_PEERCRED` */
-  peerPid = 0;
+  peerCredentials: Ucred = { pid: 0, uid: -1, gid: -1 };
   protected error: Failure | undefined;
   protected readonly isShutDown: Directions = { read: false, write: false };
 

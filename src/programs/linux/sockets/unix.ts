@@ -1,14 +1,24 @@
 /** Unix domain sockets of all three types, as in unix(7). Left out: the limit of a listener's backlog. */
 
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
-import { absolutePath } from '../files/paths.ts';
+import { absolutePath, pathContextOf } from '../files/paths.ts';
 import type { Call, Result } from '../kernel/call.ts';
+import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { AF_UNIX, decodeUnix, encodeUnix } from './addresses.ts';
 import { Inbox, inboxBytes } from './inbox.ts';
 import { OptionValues } from './option-values.ts';
-import { type Directions, endOfStream, type Message, SOCK_DGRAM, SOCK_STREAM, Socket } from './socket.ts';
+import {
+  type Directions,
+  endOfStream,
+  type Message,
+  SOCK_DGRAM,
+  SOCK_STREAM,
+  Socket,
+  type Ucred,
+  ucredOf,
+} from './socket.ts';
 
 /** Linux never splits a smaller write to a stream. */
 const minChunkBytes = 32_768;
@@ -44,14 +54,9 @@ function keyOf(call: Call, path: string): number | string {
   return orFail(call.kernel.machine.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
 }
 
-/** Creates only the file, by binding and closing a socket in the machine's own socket layer. No data goes there. */
-function createSocketFile(call: Call, path: string): void {
-  const { sockets } = call.kernel.machine;
-  const address = { path: absolutePath(call.process, path) };
-  const id = sockets.socket('unix');
-  const failure = sockets.bind(id, address);
-  sockets.close(id);
-  orFail(failure);
+function createSocketFile({ kernel, process, thread }: Call, path: string): void {
+  const mode = 0o777 & ~pathContextOf(process).umask;
+  orFail(kernel.machine.inodes.createSocket(absolutePath(process, path), mode, ownerOf(thread.credentials)));
 }
 
 export class UnixSocket extends Socket {
@@ -69,12 +74,12 @@ export class UnixSocket extends Socket {
   }
 
   /** Connects this socket to a new one, and returns the new socket. */
-  createPeer(ownPid: number, peerPid: number): UnixSocket {
+  createPeer(own: Ucred, other: Ucred): UnixSocket {
     const peer = new UnixSocket(this.#kernel, this.type);
     this.#peer = peer;
-    this.peerPid = peerPid;
+    this.peerCredentials = other;
     peer.#peer = this;
-    peer.peerPid = ownPid;
+    peer.peerCredentials = own;
     return peer;
   }
 
@@ -99,7 +104,7 @@ export class UnixSocket extends Socket {
     if (this.type === SOCK_DGRAM) fail('EOPNOTSUPP');
     if (this.#path === '' || this.#peer !== undefined) fail('EINVAL');
     this.isListening = true;
-    this.peerPid = call.process.pid;
+    this.peerCredentials = ucredOf(call, 'effective');
   }
 
   override accept() {
@@ -116,7 +121,7 @@ export class UnixSocket extends Socket {
     }
     if (!target.isListening || target.isShutDown.read) fail('ECONNREFUSED');
     if (this.#peer !== undefined) fail('EISCONN');
-    const accepted = this.createPeer(call.process.pid, target.peerPid);
+    const accepted = this.createPeer(ucredOf(call, 'effective'), target.peerCredentials);
     accepted.#path = target.#path;
     accepted.options = new OptionValues(target.options);
     target.#acceptQueue.push(accepted.retain());
@@ -146,7 +151,7 @@ export class UnixSocket extends Socket {
       ? message.bytes.subarray(0, Math.max(minChunkBytes, target.#inbox.freeBytes))
       : message.bytes;
     const name = this.#path === '' ? undefined : this.localName();
-    target.#inbox.add({ bytes, name, rights: message.rights, pid: call.process.pid });
+    target.#inbox.add({ bytes, name, rights: message.rights, sender: ucredOf(call, 'real') });
     target.notify(POLLIN);
     if (target.#inbox.freeBytes === 0) target.#blockedSenders.add(this);
     return bytes.length;

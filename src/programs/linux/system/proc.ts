@@ -2,7 +2,9 @@
 
 import { posix } from 'node:path';
 import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
-import { type Kernel, type Process, programUid } from '../kernel/kernel.ts';
+import { CAP_LAST_CAP, type Ids } from '../kernel/credentials.ts';
+import type { Kernel, Process } from '../kernel/kernel.ts';
+import { limitsTable } from '../processes/limits.ts';
 import { initPid, ProcessTree } from '../processes/process-tree.ts';
 import { secondNs, tickNs, toTimespec } from '../time/time-values.ts';
 import { pageBytes } from '../x86-64.ts';
@@ -37,6 +39,7 @@ const machineFiles: Files = {
   '/proc/uptime': ({ kernel }) => `${(kernel.clock.nowNs / secondNs).toFixed(2)} 0.00\n`,
   '/proc/version': `Linux version ${kernelRelease} ${kernelVersion}\n`,
   '/proc/sys/fs/file-max': `${maxDescriptors}\n`,
+  '/proc/sys/kernel/cap_last_cap': `${CAP_LAST_CAP}\n`,
   '/proc/sys/kernel/hostname': ({ kernel }) => `${kernel.processSpec.hostName}\n`,
   '/proc/sys/kernel/osrelease': `${kernelRelease}\n`,
   '/proc/sys/kernel/pid_max': '4194304\n',
@@ -61,8 +64,7 @@ const processFiles: Files = {
   '/comm': (process) => `${nameOf(process)}\n`,
   '/exe': ({ executable }) => ({ target: executable }),
   '/fd': (process) => descriptorsOf(process).numbers.map(String),
-  '/limits': (process) =>
-    `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${descriptorsOf(process).limit}  ${maxDescriptors}  files\n`,
+  '/limits': limitsTable,
   '/maps': maps,
   '/mountinfo': '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n',
   '/mounts': '/dev/sda1 / ext4 rw 0 0\n',
@@ -76,12 +78,18 @@ const processFiles: Files = {
 export function procContent(reader: Process, path: string): Content | undefined {
   const [, pid, tid, rest = ''] = /^\/proc\/(self(?=\/)|\d+)(?:\/task\/(\d+))?(\/.*)?$/.exec(path) ?? [];
   if (pid === undefined) return find(machineFiles, reader, path);
-  const process = pid === 'self' ? reader : reader.kernel.processes.get(Number(pid));
+  const process = processAt(reader, path);
   if (process === undefined) return undefined;
   if (tid !== undefined && reader.kernel.get(ProcessTree).thread(Number(tid))?.process !== process) return undefined;
   // Only a listing gets here: path resolution follows these links to the open file.
   if (/^\/fd\/\d+$/.test(rest)) return { target: '' };
   return find(processFiles, process, rest);
+}
+
+/** The process whose directory in /proc holds `path`. */
+export function processAt(reader: Process, path: string): Process | undefined {
+  const [, pid] = /^\/proc\/(self|\d+)(\/|$)/.exec(path) ?? [];
+  return pid === 'self' ? reader : reader.kernel.processes.get(Number(pid));
 }
 
 function find(files: Files, process: Process, path: string): Content | undefined {
@@ -135,7 +143,9 @@ function processStat(process: Process): string {
 
 /** proc_pid_status(5) */
 function processStatus(process: Process): string {
-  const ids = new Array(4).fill(programUid).join('\t');
+  const { credentials } = process;
+  const idsOf = ({ real, effective, saved, fileSystem }: Ids) => [real, effective, saved, fileSystem].join('\t');
+  const hex = (set: bigint) => set.toString(16).padStart(16, '0');
   return fields({
     Name: nameOf(process),
     State: process.isStopped ? 'T (stopped)' : 'R (running)',
@@ -143,12 +153,18 @@ function processStatus(process: Process): string {
     Pid: process.pid,
     PPid: process.parent?.pid ?? initPid,
     TracerPid: 0,
-    Uid: ids,
-    Gid: ids,
+    Uid: idsOf(credentials.uid),
+    Gid: idsOf(credentials.gid),
+    Groups: `${credentials.groups.join(' ')} `,
     VmSize: kB(residentBytes),
     VmHWM: kB(residentBytes),
     VmRSS: kB(residentBytes),
     Threads: process.threads.size,
+    CapInh: hex(credentials.inheritable),
+    CapPrm: hex(credentials.permitted),
+    CapEff: hex(credentials.effective),
+    CapBnd: hex(credentials.bounding),
+    CapAmb: hex(credentials.ambient),
     Cpus_allowed_list: 0,
   });
 }

@@ -1,5 +1,7 @@
 /** Prepares the memory of a program between execve(2) and its first instruction. */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
+import type { Credentials } from '../kernel/credentials.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
 import { callNumbers, jumpTo, mmapStub, registers, sharedAddress, sharedCode } from '../x86-64.ts';
@@ -9,6 +11,8 @@ import type { Tracee } from './tracee.ts';
 /** getauxval(3) */
 const auxiliaryEntry = struct({ type: i64, value: i64 });
 const AT_NULL = 0;
+const [AT_UID, AT_EUID, AT_GID, AT_EGID] = [11, 12, 13, 14];
+const AT_SECURE = 23;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
 export const auxvRandomBytes = 16;
@@ -38,10 +42,11 @@ let vdsoPatches: readonly Patch[] | undefined;
 
 /**
  * Maps the pages that the process shares with the simulator, redirects the functions of vdso(7) to the code there, and
- * replaces the kernel's random bytes.
+ * replaces the kernel's random bytes and ids.
  */
-export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
+export function prepareProgram(tracee: Tracee, randomBytes: Buffer, credentials?: Credentials): void {
   const { memory } = tracee;
+  const ids = credentials && idEntries(credentials);
   // Writes through `/proc` also reach read-only pages.
   const file = openSync(`/proc/${tracee.realTid}/mem`, 'r+');
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
@@ -51,7 +56,9 @@ export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
     patch(entry, mmapStub);
     tracee.callAt(entry, callNumbers.get('mmap')!, sharedMapping);
     patch(entry, original);
-    for (const { type, value } of auxiliaryVector(memory, tracee.get(registers.stack))) {
+    for (const { type, value, address } of auxiliaryVector(memory, tracee.get(registers.stack))) {
+      const id = ids?.[type] ?? value;
+      if (id !== value) memory.set(address, auxiliaryEntry, { type, value: id });
       if (type === AT_RANDOM) memory.write(value, randomBytes);
       if (type !== AT_SYSINFO_EHDR) continue;
       vdsoPatches ??= findPatches(memory, value);
@@ -62,6 +69,16 @@ export function prepareProgram(tracee: Tracee, randomBytes: Buffer): void {
   }
 }
 
+function idEntries({ uid, gid }: Credentials): Readonly<Record<number, number>> {
+  return {
+    [AT_UID]: uid.real,
+    [AT_EUID]: uid.effective,
+    [AT_GID]: gid.real,
+    [AT_EGID]: gid.effective,
+    [AT_SECURE]: Number(uid.real !== uid.effective || gid.real !== gid.effective),
+  };
+}
+
 /** The stack holds the number of arguments, the arguments, null, the environment, null, and this vector. */
 function* auxiliaryVector(memory: Memory, stack: number) {
   let address = stack + (memory.get(stack, i64) + 2) * i64.size;
@@ -69,7 +86,7 @@ function* auxiliaryVector(memory: Memory, stack: number) {
   for (address += i64.size; ; address += auxiliaryEntry.size) {
     const entry = memory.get(address, auxiliaryEntry);
     if (entry.type === AT_NULL) return;
-    yield entry;
+    yield { ...entry, address };
   }
 }
 

@@ -4,7 +4,6 @@
  * That thread, the tracer, controls them with ptrace(2).
  */
 import { readFileSync, writeSync } from 'node:fs';
-import { programUid } from '../kernel/kernel.ts';
 import { array, encode, i64 } from '../kernel/struct.ts';
 import { unpinTracer } from './affinity.ts';
 import { checked, libc, memoryFile } from './libc.ts';
@@ -36,7 +35,7 @@ const stub = '/usr/bin/env';
 /** bubblewrap inherits these after `sharedDescriptor`, the file behind `Sandbox.pages`. */
 const filterDescriptor = sharedDescriptor + 1;
 const optionsDescriptor = sharedDescriptor + 2;
-const isolation = `--unshare-all --unshare-user --uid ${programUid} --gid ${programUid} --cap-drop ALL --as-pid-1 --die-with-parent`;
+const isolation = '--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --as-pid-1 --die-with-parent';
 
 const O_CLOEXEC = 0o2000000;
 const ADDR_NO_RANDOMIZE = 0x40000;

@@ -1,7 +1,7 @@
 /**
  * The system calls for files, named after their manual pages. Paths are absolute. A call that needs the disk returns
- * `Pending`, takes effect when the disk completes it, and is answered by an event. The process is root: modes and
- * owners are stored, and not enforced.
+ * `Pending`, takes effect when the disk completes it, and is answered by an event. Modes and owners are stored,
+ * and not enforced. A new file belongs to `owner`, by default the owner of the disk image.
  */
 import type { Failure } from '../failure.ts';
 
@@ -39,13 +39,18 @@ export const openFlags = {
   O_SYNC: 0o4010000,
 } as const;
 
+export const S_ISGID = 0o2000;
+
 export type FileKind = 'file' | 'directory' | 'symlink' | 'device' | 'socket' | 'fifo';
 
-export interface Attributes {
-  /** Permission bits only. */
-  mode: number;
+export interface Owner {
   uid: number;
   gid: number;
+}
+
+export interface Attributes extends Owner {
+  /** Permission bits only. */
+  mode: number;
   atimeUs: number;
   mtimeUs: number;
 }
@@ -71,7 +76,7 @@ export type FileTarget = number | { readonly path: string; readonly follows: boo
 
 /** `file` is an open file description, not a descriptor. Without `offset` the file position is used. */
 export interface FileCalls {
-  open(path: string, flags: number, mode: number): Answer<number>;
+  open(path: string, flags: number, mode: number, owner?: Owner): Answer<number>;
   close(file: number): void;
   seek(file: number, offset: number): void;
   read(file: number, length: number, offset?: number): Answer<Uint8Array>;
@@ -87,10 +92,10 @@ export interface FileCalls {
   readdir(path: string): readonly DirectoryEntry[] | Failure;
   readlink(path: string): string | Failure;
   realpath(path: string): string | Failure;
-  mkdir(path: string, mode: number): Answer<0>;
+  mkdir(path: string, mode: number, owner?: Owner): Answer<0>;
   rmdir(path: string): Answer<0>;
   link(existing: string, path: string): Answer<0>;
-  symlink(target: string, path: string): Answer<0>;
+  symlink(target: string, path: string, owner?: Owner): Answer<0>;
   unlink(path: string): Answer<0>;
   rename(from: string, to: string): Answer<0>;
   /** inotify(7). */

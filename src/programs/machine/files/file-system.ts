@@ -5,7 +5,15 @@
 import { posix } from 'node:path';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
 import { type Failure, isFailure } from '../failure.ts';
-import { type Answer, type Attributes, type FileCalls, type FileEvent, type FileTarget, openFlags } from './calls.ts';
+import {
+  type Answer,
+  type Attributes,
+  type FileCalls,
+  type FileEvent,
+  type FileTarget,
+  type Owner,
+  openFlags,
+} from './calls.ts';
 import { ChangeNotifier } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { InodeCalls } from './inode-calls.ts';
@@ -48,7 +56,7 @@ export class FileSystem {
   }
 
   readonly calls: FileCalls = {
-    open: (path, flags, mode) => this.#byName(() => this.#open(path, flags, mode)),
+    open: (path, flags, mode, owner) => this.#byName(() => this.#open(path, flags, mode, owner)),
     close: (file) => void this.#files.delete(file),
     seek: (file, offset) => void this.#withFile(file, (open) => (open.position = offset)),
     read: (file, length, offset) => this.#withFile(file, (open) => open.read(length, offset)),
@@ -69,10 +77,10 @@ export class FileSystem {
     readlink: (path) =>
       this.#withNode({ path, follows: false }, (node) => (node.kind === 'symlink' ? node.target : { errno: 'EINVAL' })),
     realpath: (path) => this.#withNode({ path, follows: true }, () => this.#realpath(path)),
-    mkdir: (path, mode) => this.#byName(() => this.#directories.mkdir(path, mode)),
+    mkdir: (path, mode, owner) => this.#byName(() => this.#directories.mkdir(path, mode, owner)),
     rmdir: (path) => this.#byName(() => this.#directories.rmdir(path)),
     link: (existing, path) => this.#byName(() => this.#directories.link(existing, path)),
-    symlink: (target, path) => this.#byName(() => this.#directories.symlink(target, path)),
+    symlink: (target, path, owner) => this.#byName(() => this.#directories.symlink(target, path, owner)),
     unlink: (path) => this.#byName(() => this.#directories.unlink(path)),
     rename: (from, to) => this.#byName(() => this.#directories.rename(from, to)),
     watch: (path) => this.#withNode({ path, follows: true }, (node) => this.#changes.watch(node)),
@@ -88,10 +96,11 @@ export class FileSystem {
     read: (file, offset, length) => this.#overlay.read(file, offset, length),
     open: (node, flags) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
     opened: (file) => this.#files.get(file)!,
-    createAnonymous: (name) => this.#changes.notifyAfter(() => this.#createAnonymous(name)),
+    createAnonymous: (name, owner) => this.#changes.notifyAfter(() => this.#createAnonymous(name, owner)),
+    createSocket: (path, mode, owner) => this.#changes.notifyAfter(() => this.#directories.bind(path, mode, owner)),
     setAttributes: (node, attributes) => this.#setAttributes(node, attributes),
     watch: (node, listener) => this.#changes.watch(node, listener),
-    mkfifo: (path, mode) => this.#byName(() => this.#directories.mkfifo(path, mode)),
+    mkfifo: (path, mode, owner) => this.#byName(() => this.#directories.mkfifo(path, mode, owner)),
     fallocate: (file, end, keepsSize) => this.#withFile(file, (open) => open.fallocate(end, keepsSize)),
     syncfs: () => this.#dispatcher.answer(this.#syncAll()),
     cancel: (pending) => this.#dispatcher.cancel(pending),
@@ -108,7 +117,7 @@ export class FileSystem {
 
   /** The socket files of Unix sockets. Both functions return an inode number. */
   readonly socketFiles = {
-    create: (path: string) => this.#changes.notifyAfter(() => this.#directories.bind(path)),
+    create: (path: string) => this.#changes.notifyAfter(() => this.#directories.bind(path, 0o755)),
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
   };
 
@@ -138,7 +147,7 @@ export class FileSystem {
     return isFailure(node) ? node : use(node);
   }
 
-  #open(path: string, flags: number, mode: number): Plan<number> {
+  #open(path: string, flags: number, mode: number, owner?: Owner): Plan<number> {
     if (!(flags & O_CREAT)) {
       return this.#withNode({ path, follows: !(flags & O_NOFOLLOW) }, (node) => this.#openExisting(node, flags));
     }
@@ -148,7 +157,7 @@ export class FileSystem {
     if (at.node !== undefined) return flags & O_EXCL ? { errno: 'EEXIST' } : this.#openExisting(at.node, flags);
     return this.#directories.create(
       at,
-      () => this.#overlay.allocate('file', mode, this.#changes.nowUs),
+      () => this.#directories.allocate(at, 'file', mode, owner),
       (node) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
     );
   }
@@ -164,8 +173,8 @@ export class FileSystem {
     return this.#register(open);
   }
 
-  #createAnonymous(name: string): Inode {
-    const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs);
+  #createAnonymous(name: string, owner: Owner): Inode {
+    const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs, owner);
     this.#withNode({ path: tmpfsDirectory, follows: true }, (directory) => (node.parent = directory));
     node.name = name;
     return node;

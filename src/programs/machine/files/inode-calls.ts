@@ -3,7 +3,7 @@
  * which the caller must not change.
  */
 import type { Failure } from '../failure.ts';
-import type { Answer, Attributes } from './calls.ts';
+import type { Answer, Attributes, Owner } from './calls.ts';
 import type { InodeListener } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { MappedMemory } from './mappings.ts';
@@ -21,10 +21,12 @@ export interface InodeCalls {
   /** The caller may set the position and the flags. */
   opened(file: number): Pick<OpenFile, 'node' | 'position' | 'flags'>;
   /** A file in memory without a link, for memfd_create(2). */
-  createAnonymous(name: string): Inode;
+  createAnonymous(name: string, owner: Owner): Inode;
   setAttributes(node: Inode, attributes: Partial<Attributes>): 0;
   watch(node: Inode, listener: InodeListener): number;
-  mkfifo(path: string, mode: number): Answer<0>;
+  mkfifo(path: string, mode: number, owner: Owner): Answer<0>;
+  /** The file of a Unix socket. Returns the inode number. */
+  createSocket(path: string, mode: number, owner: Owner): number | Failure;
   /** Reserves the space below `end`. */
   fallocate(file: number, end: number, keepsSize: boolean): Answer<0>;
   syncfs(): Answer<0>;

@@ -2,6 +2,7 @@
 
 import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
+import { type FileKind, type Owner, S_ISGID } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 import type { Overlay } from './overlay.ts';
@@ -18,6 +19,16 @@ export class DirectoryCalls {
     this.#changes = changes;
   }
 
+  /** A directory with the set-group-ID bit passes on its group, and to a new directory also the bit. */
+  allocate({ directory }: Location<Inode>, kind: FileKind, mode: number, owner: Owner | undefined): Inode {
+    const node = this.#overlay.allocate(kind, mode, this.#changes.nowUs, owner);
+    if (directory.metadata.mode & S_ISGID) {
+      node.metadata.gid = directory.metadata.gid;
+      if (kind === 'directory') node.metadata.mode |= S_ISGID;
+    }
+    return node;
+  }
+
   /** Adds a directory entry for the inode that `make` returns. The name must be unused. */
   create<Value>(at: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
     return new DiskWork<Value>('create', [pathOf(at)], (operationId) => {
@@ -28,35 +39,34 @@ export class DirectoryCalls {
     });
   }
 
-  mkdir(path: string, mode: number): Plan<0> {
+  mkdir(path: string, mode: number, owner?: Owner): Plan<0> {
     const at = this.#freeName(path.replace(/(?<=[^/])\/+$/, ''));
-    const make = () => this.#overlay.allocate('directory', mode, this.#changes.nowUs);
-    return isFailure(at) ? at : this.create(at, make, succeed);
+    return isFailure(at) ? at : this.create(at, () => this.allocate(at, 'directory', mode, owner), succeed);
   }
 
-  mkfifo(path: string, mode: number): Plan<0> {
+  mkfifo(path: string, mode: number, owner?: Owner): Plan<0> {
     const at = this.#freeName(path);
-    const make = () => this.#overlay.allocate('fifo', mode, this.#changes.nowUs);
-    return isFailure(at) ? at : this.create(at, make, succeed);
+    return isFailure(at) ? at : this.create(at, () => this.allocate(at, 'fifo', mode, owner), succeed);
   }
 
-  symlink(target: string, path: string): Plan<0> {
+  symlink(target: string, path: string, owner?: Owner): Plan<0> {
     if (target === '') return { errno: 'ENOENT' };
     const at = this.#freeName(path);
+    if (isFailure(at)) return at;
     const make = () => {
-      const link = this.#overlay.allocate('symlink', 0o777, this.#changes.nowUs);
+      const link = this.allocate(at, 'symlink', 0o777, owner);
       link.target = target;
       link.metadata.size = Buffer.byteLength(target);
       return link;
     };
-    return isFailure(at) ? at : this.create(at, make, succeed);
+    return this.create(at, make, succeed);
   }
 
   /** bind(2) of a Unix socket. It does not wait for the disk. Returns the inode number. */
-  bind(path: string): number | Failure {
+  bind(path: string, mode: number, owner?: Owner): number | Failure {
     const at = this.#freeName(path);
     if (isFailure(at)) return at.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : at;
-    const node = this.#overlay.allocate('socket', 0o755, this.#changes.nowUs);
+    const node = this.allocate(at, 'socket', mode, owner);
     this.#edit(this.#overlay.device.operations.nextId('create', 'socket'), [{ ...at, node }]);
     return node.metadata.ino;
   }

@@ -19,7 +19,7 @@ import { FileContent } from '../../../simulator/disk/file-content.ts';
 import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
 import type { Device, Volume } from '../../../simulator/disk/volume.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
-import type { DirectoryEntry, FileKind } from './calls.ts';
+import type { DirectoryEntry, FileKind, Owner } from './calls.ts';
 import { applyEdit, type EntryEdit, Inode } from './inode.ts';
 import { Mappings } from './mappings.ts';
 import { locate } from './resolve-path.ts';
@@ -44,6 +44,8 @@ export interface DiskImage {
   readonly system?: SystemLayer | undefined;
   /** The files after the program's `setup` command. They include `initialFiles`. */
   readonly saved?: SavedNode | undefined;
+  /** Owns the files of the image, except the installed files of the system. Default: root. */
+  readonly owner?: Owner | undefined;
   /** Default: `realFiles`. */
   readonly real?: RealFiles;
 }
@@ -72,15 +74,18 @@ export class Overlay implements Volume {
   readonly changedPaths = new Set<string>();
   readonly #source: SourceTree;
   readonly #mountPoint: string;
+  readonly #owner: Owner;
   #lastInodeNumber = 1;
 
-  constructor(device: Device, { sourceRoot, mountPoint, initialFiles, system, saved, real = realFiles }: DiskImage) {
+  constructor(device: Device, image: DiskImage) {
+    const { sourceRoot, mountPoint, initialFiles, system, saved, real = realFiles } = image;
+    this.#owner = image.owner ?? { uid: 0, gid: 0 };
     this.device = device;
     this.writeBack = new WriteBack(device, this.journal);
     this.mappings = new Mappings(device, this.writeBack);
     this.#source = new SourceTree(real, sourceRoot, mountPoint, system);
     this.#mountPoint = mountPoint;
-    this.root = new Inode(this.#source.root.status, this.#source.root);
+    this.root = new Inode({ ...this.#source.root.status, ...this.#owner }, this.#source.root);
     if (saved !== undefined) restoreTree(this, saved);
     else for (const [path, text] of initialFiles) this.#install(path, path.endsWith('/') ? undefined : text);
     this.journal.commit(this.journal.lastSequence);
@@ -90,7 +95,7 @@ export class Overlay implements Volume {
     if (directory.entries.has(name)) return directory.entries.get(name);
     const source = directory.source && this.#source.child(directory.source, name);
     if (source === undefined) return undefined;
-    const node = new Inode({ ...source.status, nlink: 0 }, source);
+    const node = new Inode({ ...source.status, ...(!source.isSystem && this.#owner), nlink: 0 }, source);
     node.addLink(directory, name);
     directory.entries.set(name, node);
     directory.durableEntries.set(name, node);
@@ -105,15 +110,15 @@ export class Overlay implements Volume {
   }
 
   /** Creates an inode without a link. */
-  allocate(kind: FileKind, mode: number, nowUs: number): Inode {
+  allocate(kind: FileKind, mode: number, nowUs: number, { uid, gid } = this.#owner): Inode {
     const size = kind === 'directory' ? blockBytes : 0;
     const node = new Inode({
       kind,
       ino: ++this.#lastInodeNumber,
       mode: mode & 0o7777,
       nlink: 0,
-      uid: 0,
-      gid: 0,
+      uid,
+      gid,
       size,
       allocatedBytes: size,
       atimeUs: nowUs,

@@ -3,13 +3,14 @@
  * belongs to the lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
 import { getOrCreate } from '../../../contract/maps.ts';
-import type { FileKind } from './calls.ts';
+import type { FileKind, Owner } from './calls.ts';
 import { applyEdit, type Inode } from './inode.ts';
 
 /** Hard links are the same object. */
 export interface SavedNode {
   readonly kind: FileKind;
   readonly mode: number;
+  readonly owner: Owner;
   /** The target of a symbolic link. */
   readonly target: string;
   readonly bytes: Uint8Array | undefined;
@@ -25,7 +26,7 @@ interface Tree {
   child(directory: Inode, name: string): Inode | undefined;
   list(directory: Inode): readonly { readonly name: string }[];
   bytesOf(file: Inode): Uint8Array;
-  allocate(kind: FileKind, mode: number, nowUs: number): Inode;
+  allocate(kind: FileKind, mode: number, nowUs: number, owner: Owner): Inode;
   markChanged(node: Inode, name?: string): void;
 }
 
@@ -45,7 +46,15 @@ export function saveTree(tree: Tree): SavedNode {
       const changed = [...node.entries].filter(([, child]) => isChanged(child) && child?.isOnTmpfs !== true);
       const entries = new Map(changed.map(([name, child]) => [name, child && save(child)]));
       const bytes = kind === 'file' ? tree.bytesOf(node) : undefined;
-      return { kind, mode: metadata.mode, target, bytes, isMerged, entries };
+      return {
+        kind,
+        mode: metadata.mode,
+        owner: { uid: metadata.uid, gid: metadata.gid },
+        target,
+        bytes,
+        isMerged,
+        entries,
+      };
     });
   return save(tree.root);
 }
@@ -53,8 +62,8 @@ export function saveTree(tree: Tree): SavedNode {
 /** The restored names are durable, and have the fixed timestamp of the lower layer. */
 export function restoreTree(tree: Tree, root: SavedNode): void {
   const nodes = new Map<SavedNode, Inode>();
-  const fill = (directory: Inode, { mode, entries }: SavedNode) => {
-    directory.metadata.mode = mode;
+  const fill = (directory: Inode, { mode, owner, entries }: SavedNode) => {
+    Object.assign(directory.metadata, owner, { mode });
     tree.markChanged(directory);
     for (const [name, saved] of entries) {
       let node = tree.child(directory, name);
@@ -70,8 +79,8 @@ export function restoreTree(tree: Tree, root: SavedNode): void {
   fill(tree.root, root);
 }
 
-function inodeOf(tree: Tree, { kind, mode, target, bytes }: SavedNode): Inode {
-  const node = tree.allocate(kind, mode, tree.root.metadata.mtimeUs);
+function inodeOf(tree: Tree, { kind, mode, owner, target, bytes }: SavedNode): Inode {
+  const node = tree.allocate(kind, mode, tree.root.metadata.mtimeUs, owner);
   node.target = target;
   node.content = undefined;
   node.lowerBytes = bytes;

@@ -50,6 +50,7 @@ export function isTmpfsPath(path: string): boolean {
   return path.startsWith(tmpfsDirectory) && (path[tmpfsDirectory.length] ?? '/') === '/';
 }
 
+const sharedDirectories = [tmpfsDirectory, '/tmp', '/var/tmp'];
 const standardDirectories = [tmpfsDirectory, '/etc', '/home/app', '/run', '/tmp', '/var/lib', '/var/log', '/var/tmp'];
 /** Client programs talk to the simulator through `/dev/tutti`. */
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr', 'tutti'];
@@ -88,7 +89,7 @@ export class SourceNode {
     return {
       kind,
       ino: inodeNumberOf(this.path),
-      mode: this.isExecutable ? 0o755 : defaultModes[kind],
+      mode: this.isExecutable ? 0o755 : sharedDirectories.includes(this.path) ? 0o1777 : defaultModes[kind],
       nlink: 1,
       uid: 0,
       gid: 0,
