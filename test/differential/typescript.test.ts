@@ -65,6 +65,15 @@ it('runs the circular imports and callable namespaces of NestJS projects', () =>
   expect(runAlone(folder, 'main.ts').lines).toEqual(['Users 2']);
 });
 
+it("ignores a package's tsconfig.json that extends a missing file", () => {
+  const folder = temporaryFolder({
+    'node_modules/lib/tsconfig.json': '{ "extends": "@absent/base/tsconfig.json" }',
+    'node_modules/lib/port.ts': 'export const port: number = 80;',
+    'main.ts': "import { port } from 'lib/port.ts'; console.log(port);",
+  });
+  expect(runAlone(folder, 'main.ts').lines).toEqual(['80']);
+});
+
 it('reports the line of a syntax error', () => {
   const { result } = runAlone(temporaryFolder({ 'main.ts': 'type A = 1;\n\nconst a: = 1;\n' }), 'main.ts');
   expect(JSON.stringify(result.violations)).toContain('main.ts:3:10');

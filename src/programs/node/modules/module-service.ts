@@ -116,6 +116,14 @@ export class ModuleService implements ModuleCalls {
     const { sourceRoot, mountPoint } = this.#processSpec;
     if (!file.startsWith(`${mountPoint}/`)) return null;
     const directory = dirname(join(sourceRoot, file.slice(mountPoint.length)));
-    return getOrCreate(this.#tsconfigs, directory, () => runUnguarded(() => tsconfigReader().getTsconfig(directory)));
+    return getOrCreate(this.#tsconfigs, directory, () => {
+      try {
+        return runUnguarded(() => tsconfigReader().getTsconfig(directory));
+      } catch (error) {
+        // The tsconfig.json of a package may extend one of its devDependencies, which are not installed.
+        if (file.includes('/node_modules/')) return null;
+        throw error;
+      }
+    });
   }
 }
