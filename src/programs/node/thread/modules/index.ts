@@ -68,13 +68,23 @@ function memoizeImport<Found>(verb: string, specifier: string, importer: string 
   return importer && !/^(?:\/|file:)/.test(specifier) ? memoize(importer, `${verb} ${specifier}`, find) : find();
 }
 
+/** `_resolveFilename`, `memoizeImport`, `memoize` and `find`. */
+const resolverFrames = 4;
+
 function extendRequire({ Module }: NodeInternal): void {
   const resolve = Module._resolveFilename;
   Module._resolveFilename = (specifier: string, parent?: NodeJS.Module, isMain?: boolean, options?: NodeInternal) => {
     const importer = options?.paths === undefined ? parent?.filename : undefined;
     const source = usesTypeScriptResolution(specifier, importer) ? resolveTypeScript(specifier, importer) : undefined;
     const find = () => resolve.call(Module, source ?? specifier, parent, isMain, options);
-    return providedModules.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
+    // Stack traces hide tutti's frames, but the limit counts them. They would displace the line of the program.
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit + resolverFrames);
+    try {
+      return providedModules.get(specifier)?.path ?? memoizeImport('require', specifier, importer, find);
+    } finally {
+      Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+    }
   };
 }
 
