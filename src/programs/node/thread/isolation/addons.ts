@@ -26,13 +26,25 @@ export function installAddons(): void {
   const { dlopen } = process;
   replace(process, {
     dlopen(module: NodeJS.Module, file: string, ...flags: number[]) {
-      checkAddon(packageNameOf(file) ?? file);
-      dlopen(module, realPathOf(file), ...flags);
+      // Only a file of the project that the program has not changed exists on the real disk.
+      const found = findIfUnchanged(file, true);
+      const source = found === undefined || isFailure(found) ? undefined : found;
+      checkAddon((source && installedNameOf(source.path)) ?? file);
+      if (source === undefined) failToLoad(`${file} is not a file of the project`);
+      dlopen(module, source.realPaths[0]!, ...flags);
       const { exports } = module;
       for (const value of Object.values<NodeInternal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
       wrapMethods(exports);
     },
   });
+}
+
+/** The name of the package that holds the file. Undefined if the program has changed or added its `package.json`. */
+function installedNameOf(path: string): string | undefined {
+  const folder = path.slice(0, path.lastIndexOf('/'));
+  const manifest = findIfUnchanged(`${folder}/package.json`, true);
+  if (manifest === undefined || folder === '') return undefined;
+  return isFailure(manifest) ? installedNameOf(folder) : packageNameOf(path);
 }
 
 function checkAddon(name: string): void {
@@ -50,13 +62,6 @@ function checkAddon(name: string): void {
   if (isListed) refuseUnsimulated(`the native addon of ${name}`, advice);
   simulatorOneWay.process.warn(`may not load the native addon of ${name}; ${advice}`);
   failToLoad(`the native addon of ${name} is not allowed; ${advice}`);
-}
-
-/** Only a file of the project that the program has not changed exists on the real disk. */
-function realPathOf(file: string): string {
-  const source = findIfUnchanged(file, true);
-  if (source === undefined || isFailure(source)) failToLoad(`${file} is not a file of the project`);
-  return source.realPaths[0]!;
 }
 
 function failToLoad(message: string): never {

@@ -6,6 +6,7 @@
 import { loadBuiltin, resetBuiltin } from '../builtins.ts';
 import {
   BuiltinModule,
+  beforeBindingUse,
   binding,
   execAdvice,
   internal,
@@ -56,10 +57,12 @@ function adviceFor(moduleName: string): string {
 /** Wraps a function or class so that it refuses every call, unless `isAllowedNow` returns true. */
 function refusing(real: NodeInternal, moduleName: string, name: string, isAllowedNow = () => false): unknown {
   const check = () => isAllowedNow() || refuseUnsimulated(`${moduleName}.${name}`, adviceFor(moduleName));
-  return new Proxy(real, {
+  const proxy = new Proxy(real, {
     apply: (_real, receiver, args) => check() && Reflect.apply(real, receiver, args),
     construct: (_real, args, newTarget) => check() && Reflect.construct(real, args, newTarget),
   });
+  if (real.prototype?.constructor === real) Reflect.set(real.prototype, 'constructor', proxy);
+  return proxy;
 }
 
 function functionsOf(owner: object): string[] {
@@ -82,7 +85,8 @@ const modulesOfBindings: Readonly<Record<string, string>> = {
 /** Wraps a binding so that its calls are refused, unless allowed. Calls pass while the importing module loads. */
 function checkedBinding(name: string, real: NodeInternal, isLoading?: () => boolean): NodeInternal {
   if (allowedBindings.has(name)) return real;
-  const checked = Object.create(real);
+  // A copy, because a program could reach a prototype.
+  const checked = Object.fromEntries(Object.getOwnPropertyNames(real).map((key) => [key, real[key]]));
   for (const call of functionsOf(real).filter((each) => !allowedFunctions[name]?.has(each))) {
     replace(checked, { [call]: refusing(real[call], modulesOfBindings[name] ?? name, call, isLoading) });
   }
@@ -100,6 +104,17 @@ export function restrictBindings(): void {
   };
   const legacyBinding = Reflect.get(process, 'binding');
   replace(process, { binding: (name: string) => checkedBinding(name, legacyBinding(name)) });
+  // OpenSSL loads engines as shared libraries, into tutti's own process.
+  beforeBindingUse('crypto', () => {
+    const crypto = binding('crypto');
+    refuseCalls(crypto, 'crypto', ['setEngine']);
+    refuseCalls(crypto.SecureContext.prototype, 'tls', ['setEngineKey', 'setClientCertEngine']);
+  });
+  // OpenSSL opens a key that is given as a URL itself: a real file, or a provider such as PKCS #11.
+  const getURLHref = () => refuseUnsimulated('crypto with the URL of a key', 'read the key with `fs`');
+  const withoutUrls = (id: string) => (id === 'internal/url' ? { ...internal(id), getURLHref } : internal(id));
+  resetBuiltin('internal/crypto/keys', { require: withoutUrls, binding });
+  refuseCalls(binding('process_methods'), 'process', ['dlopen', 'dlopenBinary']);
 }
 
 export function restrictModules(): void {
