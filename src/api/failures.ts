@@ -9,6 +9,7 @@ import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/
 import { createFolder, writeAtomically } from '../scenario/files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../scenario/loader/prepare.ts';
 import { registry } from '../scenario/loader/registry.ts';
+import { refusalOfProtocol } from '../scenario/loader/trust.ts';
 import {
   InputError,
   type ProtocolSource,
@@ -89,9 +90,15 @@ export function writeFailureFile(failure: Failure, folder: string, preferredName
   return file.replaceAll('\\', '/');
 }
 
-function prepareFailure(failure: Failure, { protocol = failure.protocol }: FailureOptions): PreparedScenario {
-  const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2) };
-  const prepared = prepare({ ...input, mutant: failure.mutant, folder: failure.folder }, protocolFor(protocol));
+function prepareFailure(failure: Failure, { protocol }: FailureOptions): PreparedScenario {
+  const refusal =
+    protocol === undefined && isProtocolFile(failure.protocol ?? '') && refusalOfProtocol(failure.protocol!);
+  if (refusal) throw InputError.of('failure.protocol', refusal.message, refusal.remedy);
+  const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2), isUntrusted: true };
+  const prepared = prepare(
+    { ...input, mutant: failure.mutant, folder: failure.folder },
+    protocolFor(protocol ?? failure.protocol),
+  );
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return prepared;
 }

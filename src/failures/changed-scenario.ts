@@ -2,12 +2,8 @@
  * A failure replays with the scenario that it stores, so a fix in the scenario file has no effect on it. This finds
  * such changes. Only failures of programs name the folder of their scenario.
  */
-import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { knownNamesOf } from '../run/index.ts';
-import { FileError } from '../scenario/files/file-error.ts';
-import { readFolder, readText } from '../scenario/files/read.ts';
-import { parseScenario } from '../scenario/index.ts';
+import { scenariosIn } from '../scenario/loader/scenarios-in.ts';
 import { seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure } from './failure.ts';
 
@@ -26,26 +22,11 @@ const comparedSections = ['programs', 'guarantees', 'deadlines', 'heal'];
 export function changedScenarioOf(failure: Failure, folder: string | undefined): ChangedScenario | undefined {
   if (folder === undefined) return undefined;
   const { scenario: stored, schedule } = asFound(failure);
-  const candidates = orNothing(() => readFolder(folder))
-    .filter((entry) => /\.ya?ml$/.test(entry.name) && (entry.isFile() || entry.isSymbolicLink()))
-    .map(({ name }) => join(folder, name))
-    .flatMap((file) =>
-      orNothing(() => {
-        const parsed = parseScenario(readText(file), file, knownNamesOf([]), { absolutePath: resolve(file) });
-        if ('errors' in parsed || parsed.data.name !== stored.name) return [];
-        const sections = comparedSections.filter((key) => !isDeepStrictEqual(parsed.data[key], stored[key]));
-        return [{ file, sections, seed: seedOf(schedule) }];
-      }),
-    );
+  const candidates = scenariosIn(folder)
+    .filter(({ data }) => data.name === stored.name)
+    .map(({ file, data }) => {
+      const sections = comparedSections.filter((key) => !isDeepStrictEqual(data[key], stored[key]));
+      return { file, sections, seed: seedOf(schedule) };
+    });
   return candidates.every(({ sections }) => sections.length > 0) ? candidates[0] : undefined;
-}
-
-/** A replay needs no scenario file, so one that cannot be read is no error. */
-function orNothing<Item>(read: () => readonly Item[]): readonly Item[] {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof FileError) return [];
-    throw error;
-  }
 }

@@ -169,7 +169,9 @@ export function failureFileName(
   }: Partial<FileNameParts> = {},
 ): string {
   const protocolLabel = mutant === undefined ? protocol : `${protocol}+${mutant}`;
-  return `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
+  const name = `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
+  // The parts may come from the file of a shard, and must not lead out of the folder.
+  return name.replace(/[/\\]/g, '_');
 }
 
 /**

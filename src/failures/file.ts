@@ -14,6 +14,7 @@ import {
   type PreparedScenario,
   prepare,
 } from '../scenario/loader/prepare.ts';
+import { refusalOfProtocol } from '../scenario/loader/trust.ts';
 import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import { decisionSchema, faultIdSchema } from './decision-schema.ts';
@@ -366,7 +367,7 @@ export function prepareFailure(
     const folder = findProgramsFolder(failure, file);
     // Large messages in the schedule must not count against the size limit of a scenario.
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
-    const prepared = prepare(input, chosen);
+    const prepared = prepare({ ...input, isUntrusted: true }, chosen);
     return 'errors' in prepared
       ? { errors: prepared.errors.map((error) => errorInFailureFile(error, failureFile)) }
       : prepared;
@@ -400,10 +401,16 @@ function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined
 function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string): ChosenProtocol {
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
   const base = findBaseFolder(file, protocolSpecifier);
-  if (base !== undefined) return chooseProtocol(base === '.' ? protocolSpecifier : join(base, protocolSpecifier));
+  const location = locationOfValue(text, file, ['protocol']);
+  if (base !== undefined) {
+    const path = base === '.' ? protocolSpecifier : join(base, protocolSpecifier);
+    const refusal = refusalOfProtocol(path);
+    if (refusal === undefined) return chooseProtocol(path);
+    throw new InputError([errorAt(location, refusal.message, refusal.remedy)]);
+  }
   throw new InputError([
     errorAt(
-      locationOfValue(text, file, ['protocol']),
+      location,
       `there is no protocol file ${protocolSpecifier}, neither in the current folder nor in one above the failure file`,
       'run tutti in the folder where the failure was found, or correct the path',
     ),

@@ -1,6 +1,6 @@
 /** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { delimiter, isAbsolute, join, resolve } from 'node:path';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 
@@ -22,6 +22,12 @@ const debianPackages = new Map([
 export function findBinary(name: string, cwd: string): string | undefined {
   const candidates = name.includes('/') ? [resolve(cwd, name)] : searchPath().map((folder) => join(folder, name));
   return candidates.find(isExecutable);
+}
+
+/** Whether the binary is tutti's own Node, or lies on the PATH or in /usr, which every Linux program sees. */
+export function isInstalled(binary: string): boolean {
+  const folders = ['/bin', '/sbin', ...searchPath()].map((folder) => resolve(folder));
+  return binary === process.execPath || binary.startsWith('/usr/') || folders.includes(dirname(binary));
 }
 
 /** Maps each command name in `exec` and `setup` to its installed binary. */

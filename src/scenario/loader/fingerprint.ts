@@ -53,7 +53,7 @@ export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): 
 }
 
 /** The main module, or the scripts and configuration files among the arguments of the commands. */
-function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
+export function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
   if (program.run !== undefined) return [resolve(folder, program.run)];
   const words = commandsOf(program).flatMap((command) => command.slice(1));
   const paths = words.filter((word) => !isAbsolute(word)).map((word) => resolve(folder, program.cwd ?? '.', word));

@@ -33,6 +33,7 @@ import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from '.
 import { loadProtocol } from './load.ts';
 import { missingPartOf } from './program-files.ts';
 import { registry } from './registry.ts';
+import { refusalOfProgram, trustProgram, trustProtocol } from './trust.ts';
 
 /** A protocol that replaces the one that the scenario names. */
 export interface ChosenProtocol {
@@ -56,6 +57,8 @@ export interface ScenarioInput {
   readonly mutant?: string | undefined;
   /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
+  /** Whether the text may come from a failure file, which limits the access of its programs. */
+  readonly isUntrusted?: boolean | undefined;
 }
 
 /** A scenario with its protocol, ready to run. */
@@ -93,6 +96,7 @@ export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
   const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+  trustProtocol(protocolSpecifier);
   return protocol === undefined
     ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
     : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
@@ -105,7 +109,7 @@ export function isProtocolFile(protocolSpecifier: string): boolean {
 
 /** Without `chosen`, the scenario names its protocol. */
 export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): PreparedScenario | InvalidScenario {
-  const { file, folder = dirname(file) } = input;
+  const { file, folder = dirname(file), isUntrusted } = input;
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
   const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file) };
@@ -116,7 +120,7 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   const loaded =
     scenario.programs === undefined
       ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
-      : loadedPrograms(scenario.programs, { ...parsed, file, folder }, chosen);
+      : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
   if ('errors' in loaded) return loaded;
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
   if (errors.length > 0) return { errors };
@@ -133,7 +137,8 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
 }
 
 type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
-type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file'> & { readonly folder: string };
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file'> &
+  Pick<ScenarioInput, 'isUntrusted'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
   return {
@@ -151,6 +156,7 @@ function loadedPrograms(
 ): LoadedSystem | InvalidScenario {
   const errors = programErrors(programs, source, chosen);
   if (errors.length > 0) return { errors };
+  if (!source.isUntrusted) for (const program of programs) trustProgram(program, source.folder);
   try {
     return {
       system: programSystem(programs, source.folder),
@@ -165,10 +171,10 @@ function loadedPrograms(
   }
 }
 
-/** Files that do not exist, and a protocol that was chosen for a scenario of programs. */
+/** Files that do not exist or may not be used, and a protocol that was chosen for a scenario of programs. */
 function programErrors(
   programs: readonly ProgramPlan[],
-  { errorAt: errorAtPath, file, folder }: ScenarioFile,
+  { errorAt: errorAtPath, file, folder, isUntrusted }: ScenarioFile,
   chosen: ChosenProtocol | undefined,
 ): readonly ScenarioError[] {
   if (chosen !== undefined) {
@@ -177,16 +183,16 @@ function programErrors(
   }
   return programs.flatMap((program) => {
     const missing = missingPartOf(program, folder);
-    return missing === undefined
-      ? []
-      : errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+    if (missing) return errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+    const refusal = isUntrusted && refusalOfProgram(program, folder);
+    return refusal ? errorAtPath(['programs', program.name], refusal.message, refusal.remedy) : [];
   });
 }
 
 /** A copy with other scenario data. Undefined if the data is not a valid scenario. */
 export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
   const { file, folder, mutant, handlerMs, leadingKind } = prepared;
-  const changed = prepare({ file, folder, text: JSON.stringify(data), mutant }, prepared.chosen);
+  const changed = prepare({ file, folder, text: JSON.stringify(data), mutant, isUntrusted: true }, prepared.chosen);
   return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
 }
 

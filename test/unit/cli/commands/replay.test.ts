@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
 import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
@@ -313,8 +313,11 @@ describe('tutti replay', () => {
 
   it('finds a protocol file beside the failure file', async () => {
     const content = edited(givenProtocol, '"protocol": "./mine.ts",\n  "mutant"');
-    const folder = temporaryFolder({ 'failure.json': content, 'mine.ts': 'export default 1;' });
-    const refusal = replayFailure(join(folder, 'failure.json'), {}, fakeTerminal().terminal);
+    const folder = temporaryFolder({ 'sub/failure.json': content, 'sub/mine.ts': 'export default 1;' });
+    const previous = process.cwd();
+    process.chdir(folder);
+    onTestFinished(() => process.chdir(previous));
+    const refusal = replayFailure(join(folder, 'sub/failure.json'), {}, fakeTerminal().terminal);
     await expect(refusal).rejects.toThrow('the default export must be a protocol');
   });
 

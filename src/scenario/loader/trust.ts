@@ -1,0 +1,94 @@
+/**
+ * A failure file may come from a stranger, so it gets no access that the user has not given. It may use the project in
+ * which tutti runs, installed binaries, and whatever the user's own scenarios and options name.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isInCurrentProject, isInstalled, locate } from '../../programs/index.ts';
+import type { ProgramPlan } from '../index.ts';
+import { entryFilesOf } from './fingerprint.ts';
+import { missingPartOf } from './program-files.ts';
+import { scenariosIn } from './scenarios-in.ts';
+
+interface Access {
+  /** `path`: a real folder or file that a program sees, or that tutti loads. */
+  readonly kind: 'path' | 'binary' | 'addon';
+  readonly name: string;
+}
+
+export interface Refusal {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** The accesses of the scenarios and protocols that the user has given to this thread. */
+const granted = new Set<string>();
+
+const keyOf = ({ kind, name }: Access): string => `${kind} ${name}`;
+const protocolAccess = (file: string): Access => ({
+  kind: 'path',
+  name: existsSync(resolve(file)) ? realpathSync(resolve(file)) : resolve(file),
+});
+
+function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
+  const { sourceRoot, binaries } = locate(program, folder);
+  const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
+  return [
+    ...paths.map((name): Access => ({ kind: 'path', name })),
+    ...binaries.map((name): Access => ({ kind: 'binary', name })),
+    ...program.addons.map((name): Access => ({ kind: 'addon', name })),
+  ];
+}
+
+export function trustProgram(program: ProgramPlan, folder: string): void {
+  for (const access of accessesOf(program, folder)) granted.add(keyOf(access));
+}
+
+export function trustProtocol(file: string): void {
+  granted.add(keyOf(protocolAccess(file)));
+}
+
+/** Undefined if a failure file may run the program. Its `cwd` and `run` must exist. */
+export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
+  // Paths come first, so only scenario files of the project are read.
+  const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
+  return refused && refusalOf(refused);
+}
+
+/** Undefined if a failure file may load the protocol. */
+export function refusalOfProtocol(file: string): Refusal | undefined {
+  const access = protocolAccess(file);
+  return isAllowed(access) ? undefined : refusalOf(access);
+}
+
+function isAllowed(access: Access): boolean {
+  const { kind, name } = access;
+  if (granted.has(keyOf(access))) return true;
+  return kind !== 'addon' && (isInCurrentProject(name) || (kind === 'binary' && isInstalled(name)));
+}
+
+/** Whether a scenario file in the folder names the binary or addon. */
+function isNamedIn(folder: string, { kind, name }: Access): boolean {
+  if (kind === 'path') return false;
+  const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
+  return programs.some((program) => (kind === 'addon' ? program.addons : binariesIn(program, folder)).includes(name));
+}
+
+function binariesIn(program: ProgramPlan, folder: string): readonly string[] {
+  return program.exec === undefined || missingPartOf(program, folder) ? [] : locate(program, folder).binaries;
+}
+
+function refusalOf({ kind, name }: Access): Refusal {
+  const [reason, remedy] = {
+    path: [
+      `${name}, which is outside the project of the current folder, ${resolve()}`,
+      'run tutti in the project of the failure; the home folder is no project',
+    ],
+    binary: [
+      `the binary ${name}, which is neither in the project nor on the PATH`,
+      "add the binary's folder to the PATH, or name the binary in your scenario file",
+    ],
+    addon: [`the native addon of ${name}`, 'list the package under `addons` in your scenario file'],
+  }[kind];
+  return { message: `a failure file may not use ${reason}`, remedy: `if you trust the file, ${remedy}` };
+}
