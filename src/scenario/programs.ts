@@ -54,10 +54,10 @@ const programSchema = mapping({
     .optional()
     .describe('With exec: the user of exec and setup, as USER or USER:GROUP, by name or number. Default: app, 1000.'),
   count: count(1, maxCopies).prefault(1).describe('Number of copies, each on a node of its own.'),
-  balance: keyword(['sticky', 'round-robin'])
+  balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')
     .describe(
-      'With count. sticky: a client keeps its copy while that listens. round-robin: each connection gets the next.',
+      'With count. sticky: a client keeps its copy while that listens. round-robin: each connection gets the next. dns: the name resolves to all copies.',
     ),
   role: keyword(['server', 'client'])
     .prefault('server')

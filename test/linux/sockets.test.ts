@@ -16,12 +16,13 @@ describeLinux('a UDP socket on port 53', ['gcc', 'sleep'], () => {
   });
 });
 
-describeLinux('sockets between machines', ['/usr/bin/python3'], () => {
+describeLinux('sockets between machines', ['/usr/bin/python3', 'sleep'], () => {
   it('resolve names, carry streams and datagrams over a lossy network, and warn about unknown hosts', () => {
     const exec = '/usr/bin/python3 two-machines.py';
     const programs = {
       main: { exec, after: ['echo'] },
       echo: { exec: `${exec} serve`, count: 2, balance: 'round-robin' },
+      peer: { exec: 'sleep 1000', count: 2, balance: 'dns' },
     };
     const folder = fileURLToPath(new URL('programs', import.meta.url));
     const { lines, result } = runAlone(folder, '', { scenario: { programs, network: { loss: '5%' } } });

@@ -80,6 +80,6 @@ export function listen({ calls }: NetworkStack, address = '0.0.0.0'): SocketId {
 
 export function connect({ calls }: NetworkStack, name = 'web1'): SocketId {
   const socket = calls.socket('inet');
-  succeeded(calls.connect(socket, { address: succeeded(calls.resolve(name)), port: 80 }));
+  succeeded(calls.connect(socket, { address: succeeded(calls.resolve(name))[0]!, port: 80 }));
   return socket;
 }

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
+import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A chat over HTTP/2. Its copies share nothing, and its client never reconnects its stream of messages. */
@@ -38,6 +39,16 @@ it.each([
 ])('copies that share nothing work only if all connections reach the same one: %o', (options) => {
   const { verdict, violations } = runChat(options);
   expect([verdict === 'held', violations[0]?.check]).toEqual([options.check === undefined, options.check]);
+});
+
+it('with `balance: dns`, a name resolves to the addresses of all copies', () => {
+  const source = `const dns = require('node:dns/promises');
+    const found = dns.lookup('peer', { all: true }).then((all) => all.map(({ address }) => address));
+    for (const query of [found, dns.resolve4('peer')])
+      query.then(async (addresses) => console.log(String(await Promise.all(addresses.sort().map((each) => dns.reverse(each))))));`;
+  const programs = { main: { run: './main.cjs' }, peer: { run: './idle.cjs', count: 3, balance: 'dns' } };
+  const folder = temporaryFolder({ 'main.cjs': source, 'idle.cjs': `require('node:net').createServer().listen(80);` });
+  expect(runAlone(folder, '', { scenario: { programs } }).lines).toEqual(Array(2).fill('peer1,peer2,peer3'));
 });
 
 it('connections survive a disconnect only if it is silent', () => {

@@ -55,6 +55,7 @@ if sys.argv[1:]:
     serve()
 assert {echo(bytes(range(251)) * 2000), echo(b"a")} == {"echo1", "echo2"}
 assert socket.gethostbyaddr(socket.gethostbyname("echo2"))[0] == "echo2"
+assert sorted(socket.gethostbyname_ex("peer")[2]) == [socket.gethostbyname(name) for name in ("peer1", "peer2")]
 assert error_of(socket.getaddrinfo, "nowhere", 80) == socket.EAI_NONAME
 assert error_of(socket.create_connection, ("echo1", 1)) == errno.ECONNREFUSED
 assert error_of(socket.create_connection, ("2001:db8::1", 1)) == errno.ENETUNREACH

@@ -80,8 +80,8 @@ export interface SocketCalls {
   localAddress(socket: SocketId): SocketAddress | Failure;
   /** getpeername(2) fails for a closed connection. accept(2) still returns its address (`evenIfClosed`). */
   peerAddress(socket: SocketId, options?: { readonly evenIfClosed: boolean }): SocketAddress | Failure;
-  /** The IPv4 address of a host name. Fails with `EAI_NONAME`. */
-  resolve(name: string): string | Failure;
+  /** The IPv4 addresses of a host name, at least one. Fails with `EAI_NONAME`. */
+  resolve(name: string): readonly string[] | Failure;
   /** The host name of an address. */
   reverse(address: string): string | Failure;
 }

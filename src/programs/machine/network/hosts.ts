@@ -1,7 +1,8 @@
 /**
  * The host names and addresses in a run. A program with several copies (replicas) has a virtual address, like a Service
  * of Kubernetes: each connection to it goes to one copy that listens on the port. The load balancer knows at once which
- * copies listen, and knows nothing of partitions or pauses.
+ * copies listen, and knows nothing of partitions or pauses. With `balance: dns` the name has the addresses of all
+ * copies instead, like a headless Service.
  */
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
@@ -12,7 +13,7 @@ interface Service {
   readonly name: string;
   /** The names of its copies. */
   readonly nodes: readonly string[];
-  readonly balance: 'sticky' | 'round-robin';
+  readonly balance: 'sticky' | 'round-robin' | 'dns';
 }
 
 interface Route {
@@ -24,7 +25,7 @@ interface Route {
 }
 
 export class Hosts {
-  readonly #addresses = new Map<string, string>();
+  readonly #addresses = new Map<string, readonly string[]>();
   readonly #routes = new Map<string, Route>();
   readonly #openPorts = { tcp: new Map<NodeId, readonly number[]>(), udp: new Map<NodeId, readonly number[]>() };
   readonly #haveListened = new Set<NodeId>();
@@ -38,12 +39,14 @@ export class Hosts {
     for (const [index, { name, nodes, balance }] of services.entries()) {
       const copies = nodes.map((node) => names.indexOf(node) + 1).filter((id) => id > 0);
       if (copies.length === 0 || this.#addresses.has(name)) continue;
-      this.#add(name, `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, copies, balance === 'sticky');
+      if (balance === 'dns') this.#addresses.set(name, copies.map(addressOf));
+      else this.#add(name, `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, copies, balance === 'sticky');
     }
   }
 
-  resolve(name: string): string | undefined {
-    return this.#addresses.get(name);
+  /** The first address depends on the client's id, so clients that use only the first spread over the copies. */
+  resolve(client: NodeId, name: string): readonly string[] | undefined {
+    return this.#addresses.get(name)?.map((_, nth, all) => all[(client - 1 + nth) % all.length]!);
   }
 
   reverse(address: string): string | undefined {
@@ -97,7 +100,7 @@ export class Hosts {
   }
 
   #add(name: string, address: string, copies: readonly NodeId[], isSticky: boolean): void {
-    this.#addresses.set(name, address);
+    this.#addresses.set(name, [address]);
     this.#routes.set(address, { name, copies, isSticky, latest: new Map() });
   }
 }

@@ -43,9 +43,9 @@ function lookUp(labels: readonly string[], type: number, resolver: Resolver): re
   }
   // Libraries probe for optional SRV and TXT records. Such names must not be reported as unknown hosts.
   if (type !== types.A && type !== types.AAAA) return [];
-  const address = resolver.resolve(labels.join('.'));
-  if (isFailure(address)) return address;
-  return type === types.A ? [Uint8Array.from(address.split('.'), Number)] : [];
+  const addresses = resolver.resolve(labels.join('.'));
+  if (isFailure(addresses)) return addresses;
+  return type === types.A ? addresses.map((address) => Uint8Array.from(address.split('.'), Number)) : [];
 }
 
 function encodeName(name: string): Buffer {

@@ -291,11 +291,12 @@ export class NetworkStack {
     }
   }
 
-  #resolve(given: string): string | Failure {
+  #resolve(given: string): readonly string[] | Failure {
+    const { host, hosts, diagnostics } = this.#options;
     const name = given.toLowerCase().replace(/\.$/, '');
-    const address = name === 'localhost' ? '127.0.0.1' : this.#options.hosts.resolve(name);
-    if (address === undefined) this.#options.diagnostics.unknownHosts.add(given);
-    return address ?? { errno: 'EAI_NONAME' };
+    const addresses = name === 'localhost' ? ['127.0.0.1'] : hosts.resolve(host.id, name);
+    if (addresses === undefined) diagnostics.unknownHosts.add(given);
+    return addresses ?? { errno: 'EAI_NONAME' };
   }
 }
 

@@ -1,5 +1,5 @@
-/** Node's binding `cares_wrap` on the simulated host names. Each name has one IPv4 address, and no other records. */
-import { isFailure } from '../../../machine/failure.ts';
+/** Node's binding `cares_wrap` on the simulated host names. A name has IPv4 addresses, and no other records. */
+import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { queueWork } from '../event-loop.ts';
 import { binding, replace, simulator } from '../system.ts';
 import { type Request, statusOf, uvError } from './stream-handle.ts';
@@ -31,11 +31,15 @@ export function installDns(): void {
 
 function getaddrinfo(request: Request, name: string, family: number, hints: number): number {
   queueWork('dns', () => {
-    const address = simulator.sockets.resolve(name);
-    if (isFailure(address)) request.oncomplete(statusOf(address), null);
-    else if (family !== 6) request.oncomplete(0, [address]);
-    else if (address === '127.0.0.1') request.oncomplete(0, ['::1']);
-    else if (hints & cares.AI_V4MAPPED) request.oncomplete(0, [`::ffff:${address}`]);
+    const addresses = simulator.sockets.resolve(name);
+    if (isFailure(addresses)) request.oncomplete(statusOf(addresses), null);
+    else if (family !== 6) request.oncomplete(0, [...addresses]);
+    else if (addresses[0] === '127.0.0.1') request.oncomplete(0, ['::1']);
+    else if (hints & cares.AI_V4MAPPED)
+      request.oncomplete(
+        0,
+        addresses.map((address) => `::ffff:${address}`),
+      );
     else request.oncomplete(uvError('EAI_NONAME'), null);
   });
   return 0;
@@ -56,20 +60,36 @@ class ChannelWrap {
   readonly #pending = new Set<Query>();
 
   queryA(query: Query, name: string): number {
-    return this.#ask(query, 'resolve', name, (address) => [0, [address], [ttlSeconds]]);
+    return this.#ask(
+      query,
+      () => simulator.sockets.resolve(name),
+      (addresses) => [0, addresses, addresses.map(() => ttlSeconds)],
+    );
   }
 
   queryAny(query: Query, name: string): number {
-    return this.#ask(query, 'resolve', name, (address) => [0, [{ address, ttl: ttlSeconds, type: 'A' }]]);
+    return this.#ask(
+      query,
+      () => simulator.sockets.resolve(name),
+      (addresses) => [0, addresses.map((address) => ({ address, ttl: ttlSeconds, type: 'A' }))],
+    );
   }
 
   queryAaaa(query: Query, name: string): number {
-    return this.#ask(query, 'resolve', name, () => ['ENODATA']);
+    return this.#ask(
+      query,
+      () => simulator.sockets.resolve(name),
+      () => ['ENODATA'],
+    );
   }
 
   getHostByAddr(query: Query, address: string): number {
     if (cares.canonicalizeIP(address) === undefined) return uvError('EINVAL');
-    return this.#ask(query, 'reverse', address, (name) => [0, [name]]);
+    return this.#ask(
+      query,
+      () => simulator.sockets.reverse(address),
+      (name) => [0, [name]],
+    );
   }
 
   getServers(): unknown {
@@ -94,10 +114,10 @@ class ChannelWrap {
     this.#pending.clear();
   }
 
-  #ask(query: Query, call: 'resolve' | 'reverse', nameOrAddress: string, answer: (found: string) => Answer): number {
+  #ask<Found>(query: Query, lookUp: () => Found | Failure, answer: (found: Found) => Answer): number {
     this.#pending.add(query);
     queueWork('dns', () => {
-      const found = simulator.sockets[call](nameOrAddress);
+      const found = lookUp();
       if (!this.#pending.delete(query)) query.oncomplete('ECANCELLED');
       else if (isFailure(found)) query.oncomplete('ENOTFOUND');
       else query.oncomplete(...answer(found));
