@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/shm.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -62,6 +63,8 @@ int main(int count, char **args) {
     if (syscall(SYS_ptrace, 0) < 0) printf("ptrace %#m\n");
     if (syscall(SYS_futex, NULL, 99) < 0) printf("futex %#m\n");
   }
+  WHEN("map") mmap(NULL, 4096, PROT_WRITE, MAP_SHARED, open("log", O_RDWR | O_CREAT, 0600), 0);
+  WHEN("map-in-vain") mmap(NULL, 0, PROT_WRITE, MAP_SHARED, open("log", O_RDWR | O_CREAT, 0600), 0);
   WHEN("race") {
     for (int i = 0; i < 3; i++) pthread_create(&threads[i], NULL, say, "abc" + i);
     for (int i = 0; i < 3; i++) pthread_join(threads[i], NULL);
