@@ -6,6 +6,7 @@ import { failureText, findProgramsFolder, readFailure } from '../failures/file.t
 import { availableFileName } from '../failures/file-names.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
+import { markOutputPath } from '../scenario/files/output-marker.ts';
 import { createFolder, writeAtomically } from '../scenario/files/write.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../scenario/loader/prepare.ts';
 import { registry } from '../scenario/loader/registry.ts';
@@ -85,6 +86,8 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
  */
 export function writeFailureFile(failure: Failure, folder: string, preferredName: string): string {
   const file = join(folder, availableFileName(folder, preferredName, failure));
+  // Only a failure of programs has a `folder`. A test runner starts in their project.
+  if (failure.folder !== undefined) markOutputPath(file, [process.cwd()]);
   createFolder(folder);
   writeAtomically(file, [failureText(failure)]);
   return file.replaceAll('\\', '/');

@@ -10,6 +10,7 @@ import { failureText, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
 import { pathInFolder } from '../report/index.ts';
 import { FileError } from '../scenario/files/file-error.ts';
+import { markOutputPath } from '../scenario/files/output-marker.ts';
 import { readText } from '../scenario/files/read.ts';
 import {
   appendText,
@@ -32,10 +33,12 @@ export class OutputFolder {
   readonly #appended = new Set<string>();
   readonly #problems = new Map<string, ScenarioError>();
   readonly #onProblem: (problem: ScenarioError) => void;
+  readonly #projects: readonly string[];
 
-  /** `onProblem` is called once for each kind of problem. */
-  constructor(folder: string, onProblem: (problem: ScenarioError) => void) {
+  /** `onProblem` is called once for each kind of problem. The programs of `projects` do not see the files. */
+  constructor(folder: string, onProblem: (problem: ScenarioError) => void, projects: readonly string[] = []) {
     this.path = folder;
+    this.#projects = projects;
     this.#onProblem = onProblem;
   }
 
@@ -93,6 +96,7 @@ export class OutputFolder {
   /** Whether the file was written. */
   #attempt(name: string, write: (path: string) => void): boolean {
     try {
+      markOutputPath(join(this.path, name), this.#projects);
       createFolder(this.path);
       write(join(this.path, name));
       this.failedFiles.delete(name);

@@ -1,12 +1,15 @@
 /** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
+import { orUndefined } from './machine/files/source-tree.ts';
 
 /** Debian keeps the servers of Postgres off the PATH, in one folder for each version. */
 const postgresFolder = '/usr/lib/postgresql';
 const anyExecuteBit = 0o111;
+/** Enough for a `#!` line, and for the first line of `pyvenv.cfg`. */
+const headBytes = 1_024;
 
 const debianPackages = new Map([
   ['redis-server', 'redis-server'],
@@ -39,6 +42,36 @@ export function binariesOf(program: ProgramPlan, scenarioFolder: string): Readon
       return path === undefined ? [] : [[name, path] as const];
     }),
   );
+}
+
+/** The binaries, the targets of their links, and the interpreters that run them. */
+export function withInterpreters(binaries: Iterable<string>): readonly string[] {
+  const all = new Set(binaries);
+  // The loop also visits the paths that it adds.
+  for (const path of all) {
+    const interpreter = /^#![ \t]*(\/\S+)/.exec(headOf(path))?.[1];
+    for (const next of [realpathSync(path), interpreter, basePythonOf(path)])
+      if (next !== undefined && isExecutable(next)) all.add(next);
+  }
+  return [...all];
+}
+
+/** For a binary in a virtual environment, the Python from which the environment was made. */
+export function basePythonOf(binary: string): string | undefined {
+  const home = /^home *= *(\/.*)/m.exec(headOf(join(dirname(binary), '../pyvenv.cfg')))?.[1];
+  return home && join(home, 'python3');
+}
+
+/** Empty if the file cannot be read. */
+function headOf(path: string): string {
+  const descriptor = orUndefined(() => (statSync(path).isFile() ? openSync(path, 'r') : undefined));
+  if (descriptor === undefined) return '';
+  try {
+    const head = Buffer.alloc(headBytes);
+    return head.toString('utf8', 0, readSync(descriptor, head));
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 export function commandsOf({ exec, setup }: ProgramPlan): readonly (readonly string[])[] {

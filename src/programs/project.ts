@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import type { ProgramPlan } from '../scenario/types.ts';
-import { binariesOf, commandsOf } from './binaries.ts';
+import { basePythonOf, binariesOf, commandsOf, withInterpreters } from './binaries.ts';
 import type { ProcessSpec } from './machine/guest.ts';
 
 /** Fixed, so that a run does not depend on the folder of the project. */
@@ -14,7 +14,8 @@ const mountPoint = '/app';
 
 const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
 
-export interface ProgramPaths extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint'> {
+export interface ProgramPaths
+  extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'> {
   /** The binary of `setup`. */
   readonly setupFile?: string | undefined;
   /** The binaries outside of the project. The program sees them at their real paths. */
@@ -57,6 +58,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
   const sourceRoot = projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder);
   const found = binariesOf(program, scenarioFolder);
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
+  const binaries = withInterpreters(found.values());
   const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
   return {
     file: fileOf(program.exec![0]),
@@ -64,7 +66,9 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
     cwd: mounted(cwd, sourceRoot),
     sourceRoot,
     mountPoint,
-    binaries: [...found.values()].filter((path) => !contains(sourceRoot, path)),
+    binaries: binaries.filter((path) => !contains(sourceRoot, path)),
+    // pip writes real paths into `#!` lines and editable installs. Other programs must not depend on the folder.
+    needsRealPath: binaries.some((path) => basePythonOf(path) !== undefined),
     searchPath: [...new Set(binaryFolders.filter((folder) => !systemPath.includes(folder))), ...systemPath],
   };
 }

@@ -7,6 +7,7 @@ import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
+import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
@@ -23,6 +24,8 @@ import { cachedSetupResult } from './setup/setup-cache.ts';
 
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
+  /** Only for a program with `exec`. */
+  readonly packages: PackageFiles | undefined;
 }
 
 interface Copy {
@@ -39,7 +42,10 @@ const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: tr
 
 /** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
 export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: string): SystemUnderTest {
-  const programs = plans.map((plan) => ({ ...plan, paths: locate(plan, scenarioFolder) }));
+  const programs = plans.map((plan) => {
+    const paths = locate(plan, scenarioFolder);
+    return { ...plan, paths, packages: plan.exec && packageFilesOf(paths.binaries) };
+  });
   const saved = new Map(copiesOf(programs, Infinity).map((copy) => [copy.name, filesAfterSetup(copy)]));
   const system: SystemUnderTest = {
     name: 'programs',
@@ -51,6 +57,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     positions: 'sparse',
     enforcesHandlerLimit: true,
     captureTraffic: (names, write) => new Capture(names, write),
+    projects: programs.map(({ paths }) => paths.sourceRoot),
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout({ clients }) {
@@ -90,19 +97,19 @@ function copiesOf(programs: readonly Program[], clientCount: number): readonly C
   return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
 }
 
-function diskImageOf({ files, exec }: Program, processSpec: MachineOptions['processSpec']): DiskImage {
+function diskImageOf({ files, packages }: Program, processSpec: MachineOptions['processSpec']): DiskImage {
   const { sourceRoot, mountPoint, cwd } = processSpec;
   // `join` keeps the final slash of a directory.
   const initialFiles = files.map(
     ([path, text]) => [posix.join(posix.isAbsolute(path) ? '/' : cwd, path), text] as const,
   );
   // Only `exec` programs get the files of an operating system, such as /etc/passwd.
-  return { sourceRoot, mountPoint, initialFiles, system: exec && systemLayer(processSpec) };
+  return { sourceRoot, mountPoint, initialFiles, system: packages && systemLayer(processSpec, packages) };
 }
 
 /** The file, arguments and environment with which a copy starts. */
 function processSpecOf(program: Program, hostName: string, id: NodeId): MachineOptions['processSpec'] {
-  const { file, cwd, sourceRoot, mountPoint, binaries, searchPath } = program.paths;
+  const { file, cwd, sourceRoot, mountPoint, binaries, needsRealPath, searchPath } = program.paths;
   const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
   const env: Record<string, string> = { HOME: defaultAccount.home, HOSTNAME: hostName, PATH: searchPath.join(':') };
   for (const [name, value] of Object.entries(program.env)) env[name] = withHostName(value, hostName);
@@ -116,6 +123,7 @@ function processSpecOf(program: Program, hostName: string, id: NodeId): MachineO
     sourceRoot,
     mountPoint,
     binaries,
+    needsRealPath,
     addons: program.addons,
     hostName,
     address: addressOf(id),

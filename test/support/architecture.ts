@@ -49,7 +49,7 @@ const folders: ReadonlyMap<string, readonly string[]> = new Map([
   ['faults', ['contract', 'simulator', 'scenario/values', 'scenario', 'faults/kinds']],
   ['checker', ['contract']],
   ['checker/logs', ['contract', 'checker', 'scenario', 'scenario/values']],
-  ['programs', ['contract', 'simulator', 'scenario', 'api/user.ts']],
+  ['programs', ['contract', 'simulator', 'scenario', 'scenario/files/output-names.ts', 'api/user.ts']],
   ['run', beforeRun],
   [
     'report/timeline',

@@ -101,7 +101,8 @@ export async function exploreScenarios(
   if (shardOption !== undefined && shardOption.from !== '--shard')
     terminal.log(`running shard ${shardOption.shard.index} of ${shardOption.shard.of}, as set by ${shardOption.from}`);
 
-  const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
+  const projects = plan.scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
+  const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)), projects);
   // Fails now rather than after hours of exploring.
   if (request.out !== undefined) output.requireWritable();
   if (plan.scenarios.every(({ prepared }) => !prepared.system.cost.needsCodeCache)) setV8Flags();

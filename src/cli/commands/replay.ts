@@ -3,6 +3,7 @@ import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
+import { markOutputFile } from '../../scenario/files/output-marker.ts';
 import { nearest } from '../../scenario/index.ts';
 import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
@@ -75,6 +76,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const { file, failure, prepared } = openedFailure;
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, ...inputFilesOf(prepared)]);
+  for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
   terminal.progress(`${file}  replaying`);
   const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
   const listing =

@@ -19,6 +19,7 @@ import {
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachKindFirst } from '../../run/index.ts';
+import { markOutputFile } from '../../scenario/files/output-marker.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { runOptionsOf } from '../../scenario/loader/prepare.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
@@ -125,8 +126,10 @@ export async function runScenarios(
     outcome.errors.push(error);
     if (!options.json) terminal.log(formatError(error));
   };
-  const output = new OutputFolder(options.out ?? defaultFolder, addError);
+  const projects = scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
+  const output = new OutputFolder(options.out ?? defaultFolder, addError, projects);
   checkOutputs(scenarios, runs, options, output);
+  for (const [, file] of [...traceFiles(options), ...pictureFiles(options)]) markOutputFile(file, projects);
   const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
   if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
   const interrupts = await watchInterruptsDuringRuns();

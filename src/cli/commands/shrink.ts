@@ -5,6 +5,7 @@ import { failureText } from '../../failures/file.ts';
 import { changesSinceRecording, replay } from '../../failures/replay.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { changesSinceRecordingSection, commandLine, pluralize, shortDuration, shrinkText } from '../../report/index.ts';
+import { markOutputFile } from '../../scenario/files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../scenario/files/write.ts';
 import { formatError } from '../../scenario/index.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -65,6 +66,7 @@ function shrinkAndReport(
   const target = options.out ?? unusedFileName(file);
   // Fails now rather than after minutes of shrinking.
   requireWritable(target);
+  markOutputFile(target, prepared.system.projects ?? []);
   const changes = { failure, toolVersion, ...changesSinceRecording(failure, prepared) };
   const common = { toolVersion, file, codeChanged: changes.isChanged };
   const shrunk = shrinkUntilInterrupted(opened, { runs, target, interrupts, terminal });

@@ -111,6 +111,8 @@ export interface ProcessSpec {
   readonly mountPoint: string;
   /** Binaries outside of the project, whose installed files a Linux guest sees at the same paths as on the host. */
   readonly binaries: readonly string[];
+  /** The project also appears at `sourceRoot`, because installed scripts name that path. */
+  readonly needsRealPath?: boolean | undefined;
   /** Seeds all randomness in the process. */
   readonly seed: number;
   /** Packages whose native addons may be loaded. */

@@ -116,7 +116,7 @@ function replaceableFile(path: string): string | undefined {
 }
 
 /** Unique, because several processes may write the same file. */
-function tempPathOf(target: string): string {
+export function tempPathOf(target: string): string {
   return `${target}.${randomBytes(4).toString('hex')}.part`;
 }
 

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isInCurrentProject, isInstalled, locate } from '../../programs/index.ts';
+import { isInCurrentProject, isInstalled, locate, withInterpreters } from '../../programs/index.ts';
 import type { ProgramPlan } from '../index.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { missingPartOf } from './program-files.ts';
@@ -33,9 +33,11 @@ const protocolAccess = (file: string): Access => ({
 function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
   const { sourceRoot, binaries } = locate(program, folder);
   const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
+  // An installed binary may be a link or a script that leads to a folder off the PATH.
+  const installed = withInterpreters(binaries.filter(isInstalled));
   return [
     ...paths.map((name): Access => ({ kind: 'path', name })),
-    ...binaries.map((name): Access => ({ kind: 'binary', name })),
+    ...binaries.filter((name) => !installed.includes(name)).map((name): Access => ({ kind: 'binary', name })),
     ...program.addons.map((name): Access => ({ kind: 'addon', name })),
   ];
 }
@@ -64,7 +66,7 @@ export function refusalOfProtocol(file: string): Refusal | undefined {
 function isAllowed(access: Access): boolean {
   const { kind, name } = access;
   if (granted.has(keyOf(access))) return true;
-  return kind !== 'addon' && (isInCurrentProject(name) || (kind === 'binary' && isInstalled(name)));
+  return kind !== 'addon' && isInCurrentProject(name);
 }
 
 /** Whether a scenario file in the folder names the binary or addon. */

@@ -55,7 +55,7 @@ it('`run` keeps the shrunk file of its failure', async () => {
   const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seed', '8', '--seeds', '1']);
   const [, name = ''] = /\n {2}clocks .* failures\/(\S+)/.exec(out) ?? [];
   await tutti(folder, ['run', 'chat.yaml', '--seed', '8']);
-  expect(readdirSync(join(folder, 'failures'))).toEqual([name]);
+  expect(readdirSync(join(folder, 'failures')).filter((each) => !each.startsWith('.'))).toEqual([name]);
   const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', name), 'utf8'));
   // The random decisions count as one element.
   expect(counterexample.sizeBeforeShrinking).toBeLessThan(100);

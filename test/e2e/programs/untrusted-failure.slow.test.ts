@@ -80,7 +80,7 @@ describe('a failure file', () => {
     const files = { 'chat/.git/HEAD': '', 'chat/test/tutti.yaml': JSON.stringify(scenario) };
     const { folder, command } = home({ ...files, 'chat/docs/package.json': '{}' });
     await command(['run', 'test/tutti.yaml']);
-    const [file] = readdirSync(join(folder, 'chat/failures'));
+    const file = readdirSync(join(folder, 'chat/failures')).find((name) => name.endsWith('.json'));
     expect((await command(['replay', `../failures/${file}`], 'chat/docs')).out).toContain('reproduced');
   });
 });

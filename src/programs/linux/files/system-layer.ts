@@ -1,6 +1,6 @@
 /**
  * The files of the operating system that a Linux program sees. It gets only those parts of the real /etc that libraries
- * need, because the rest may hold secrets and differs between real machines.
+ * need, and the configuration of its own packages, because the rest may hold secrets and differs between real machines.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,6 +10,7 @@ import { getOrCreate } from '../../../contract/maps.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
+import type { PackageFiles } from './debian-packages.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/nix/store', '/etc/ssl/certs'];
 const publicSettings = /^(alternatives|ld\.so\.cache|protocols|services|mime\.types|os-release|java.*|php|mono)$/;
@@ -49,12 +50,23 @@ function contains(folder: string, path: string): boolean {
   return real(path).startsWith(real(folder));
 }
 
-export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, 'seed'>): SystemLayer {
+export function systemLayer(processSpec: Omit<ProcessSpec, 'seed'>, packages: PackageFiles): SystemLayer {
+  const { binaries, hostName, address, sourceRoot, mountPoint, needsRealPath } = processSpec;
+  const mounts = systemMounts(binaries);
+  const isUnmounted = ([path]: readonly [string, string]) => !mounts.some((mount) => isWithin(path, mount));
+  const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);
+  const lines = (records: readonly string[]) => records.map((record) => `${record}\n`).join('');
   return {
-    mounts: systemMounts(binaries),
+    mounts,
+    links: [
+      ['/var/run', '/run'],
+      ...packages.links.filter(isUnmounted),
+      ...(hasAlias ? [[sourceRoot, mountPoint] as const] : []),
+    ],
     files: Object.entries({
-      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:1000:1000::/home/app:/bin/sh\n`,
-      '/etc/group': `root:x:0:\napp:x:1000:\n`,
+      ...Object.fromEntries(packages.files.filter(isUnmounted)),
+      '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:1000:1000::/home/app:/bin/sh\n${lines(packages.users)}`,
+      '/etc/group': `root:x:0:\napp:x:1000:\n${lines(packages.groups)}`,
       '/etc/hostname': `${hostName}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
@@ -66,8 +78,12 @@ export function systemLayer({ binaries, hostName, address }: Omit<ProcessSpec, '
       '/proc/': '',
       '/root/': '',
       '/sys/': '',
-      // Debian's Postgres puts its socket here.
-      '/var/run/postgresql/': '',
+      // Debian's Postgres puts its socket here, also if a script starts it and no command names it.
+      '/run/postgresql/': '',
     }),
   };
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
 }

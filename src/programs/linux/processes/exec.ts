@@ -29,7 +29,8 @@ export const execCalls: CallTable = {
 export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.processSpec;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
-  const variables = Object.entries({ TZ: 'UTC', ...noHardwareRandomEnv, ...env }).map(
+  // Python writes bytecode without a sync, and cannot start again if a power loss tears the file.
+  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...noHardwareRandomEnv, ...env }).map(
     ([name, value]) => `${name}=${value}`,
   );
   const failure = (cause: string | undefined) =>

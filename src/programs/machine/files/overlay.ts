@@ -167,7 +167,7 @@ export class Overlay implements Volume {
     this.mappings.collectMappedWrites(file, offset, length);
     if (file.content !== undefined) return file.content.read(offset, length);
     const available = Math.max(0, Math.min(length, file.metadata.size - offset));
-    if (file.source !== undefined && file.metadata.size > largeFileBytes)
+    if (file.source !== undefined && file.source.bytes === undefined && file.metadata.size > largeFileBytes)
       return readPart(file.source.realPaths[0]!, offset, available);
     return new Uint8Array(this.bytesOf(file).subarray(offset, offset + length));
   }

@@ -2,10 +2,12 @@
  * The read-only files that every machine starts with, like the lower layer of OverlayFS: a few standard directories,
  * and the project at its mount point. `/node_modules` merges the `node_modules` above the project, so that packages
  * resolve as they really do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing
- * else of the real disk is visible, and neither are its times, owners and inode numbers. A Linux program also gets a
+ * else of the real disk is visible, and neither are its times, owners and inode numbers, nor tutti's own output. A Linux program also gets a
  * `SystemLayer`, whose files keep their real mtime.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { markerName, tempName, wholeFolder } from '../../../scenario/files/output-names.ts';
+import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus } from './calls.ts';
 
 /** Access to the real disk. The methods may throw. */
@@ -24,6 +26,7 @@ export interface SystemLayer {
   readonly mounts: readonly string[];
   /** Paths with their text. A path that ends with a slash is a directory. */
   readonly files: readonly (readonly [path: string, text: string])[];
+  readonly links: readonly (readonly [path: string, target: string])[];
 }
 
 /** The bits of inode(7). */
@@ -107,16 +110,19 @@ export class SourceTree {
   readonly root = new SourceNode(undefined, '', 'directory');
   readonly #real: RealFiles;
   readonly #mounts: readonly string[];
+  readonly #isLinux: boolean;
   readonly #project: SourceNode;
   readonly #packages: SourceNode;
 
   constructor(real: RealFiles, sourceRoot: string, mountPoint: string, system?: SystemLayer) {
     this.#real = real;
     this.#mounts = system?.mounts ?? [];
+    this.#isLinux = system !== undefined;
     for (const path of standardDirectories) this.#add(path, 'directory');
     for (const name of devices) this.#add(`/dev/${name}`, 'device');
     for (const path of this.#mounts) this.#mount(path);
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
+    for (const [path, target] of system?.links ?? []) this.#addLink(path, target);
     const realRoot = real.realpath(sourceRoot);
     this.#project = this.#add(mountPoint, 'directory');
     this.#project.realPaths = [realRoot];
@@ -156,6 +162,12 @@ export class SourceTree {
     node.size = node.bytes.length;
   }
 
+  #addLink(path: string, target: string): void {
+    const directory = this.#add(posix.dirname(path), 'directory');
+    const link = linkTo(target, directory, posix.basename(path));
+    directory.children.set(link.name, link);
+  }
+
   #mount(path: string): void {
     const directory = this.#add(posix.dirname(path), 'directory');
     const name = posix.basename(path);
@@ -164,11 +176,37 @@ export class SourceTree {
 
   #load(directory: SourceNode, name: string): SourceNode | undefined {
     if (name.includes(sep)) return undefined;
-    const found = directory.realPaths.flatMap((path) => this.#nodeOfRealPath(directory, name, join(path, name)) ?? []);
+    const found = directory.realPaths.flatMap((path) => {
+      const node = this.#nodeOfRealPath(directory, name, join(path, name));
+      return node === undefined || this.#isOutput(node, path) ? [] : node;
+    });
     const [first] = found;
+    if (first?.kind === 'file' && !first.isSystem && this.#isLinux) this.#keepBytecodeValid(first);
     // The packages of one scope may lie in several `node_modules`.
     if (first?.kind === 'directory' && name.startsWith('@')) first.realPaths = found.flatMap((each) => each.realPaths);
     return first;
+  }
+
+  #isOutput({ name, kind, path, isSystem }: SourceNode, realDirectory: string): boolean {
+    if (isSystem || path.includes('/node_modules/')) return false;
+    if (name === markerName || tempName.test(name) || this.#outputIn(realDirectory).includes(name)) return true;
+    return kind === 'directory' && this.#outputIn(join(realDirectory, name)).includes(wholeFolder);
+  }
+
+  /** Not cached, because tutti may write more output during a run. */
+  #outputIn(realDirectory: string): readonly string[] {
+    const marker = join(realDirectory, markerName);
+    const bytes = orUndefined(() => this.#real.lstat(marker) && this.#real.read(marker));
+    return bytes === undefined ? [] : Buffer.from(bytes).toString().split('\n');
+  }
+
+  #keepBytecodeValid(file: SourceNode): void {
+    const source = sourceOfBytecode(file.realPaths[0]!);
+    const mtimeMs = source && orUndefined(() => this.#real.lstat(this.#real.realpath(source)))?.mtimeMs;
+    if (typeof mtimeMs !== 'number') return;
+    const cache = this.read(file);
+    file.bytes = cache && withSourceTime(cache, Math.floor(mtimeMs / 1_000), sourceTimeUs / 1_000_000);
+    if (file.bytes !== undefined) file.realPaths = [];
   }
 
   #nodeOfRealPath(

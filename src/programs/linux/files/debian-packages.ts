@@ -1,0 +1,175 @@
+/**
+ * Finds what the Debian packages of a program's binaries add outside /usr: configuration, empty directories and
+ * accounts. Everything comes from the lists and scripts of those packages, so the host's data and its other packages
+ * have no effect. Without dpkg the result is empty.
+ */
+import { createHash } from 'node:crypto';
+import { lstatSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { getOrCreate } from '../../../contract/maps.ts';
+import { orUndefined } from '../../machine/files/source-tree.ts';
+
+export interface PackageFiles {
+  /** Paths with their text. A path that ends with a slash is a directory. */
+  readonly files: readonly (readonly [path: string, text: string])[];
+  readonly links: readonly (readonly [path: string, target: string])[];
+  /** Lines of passwd(5) and group(5), without root. */
+  readonly users: readonly string[];
+  readonly groups: readonly string[];
+}
+
+interface Package {
+  readonly name: string;
+  readonly source: string;
+  readonly dependencies: readonly string[];
+  /** The MD5 hash of each configuration file, as the package ships it. */
+  readonly hashes: ReadonlyMap<string, string>;
+  /** The path of its files in dpkg's database, without their extension. */
+  readonly info: string;
+}
+
+const database = '/var/lib/dpkg';
+/** Debian Policy, 9.2.2: the ids that packages get in the order of their installation. */
+const dynamicIds = { first: 100, last: 999 };
+const serviceDefinition = /\/(systemd\/system|tmpfiles\.d|sysusers\.d)\/[^/]+\.(service|conf)$/;
+/** systemd.exec(5) */
+const unitDirectories = { Runtime: '/run', State: '/var/lib', Cache: '/var/cache', Logs: '/var/log' };
+
+const known = new Map<string, PackageFiles>();
+
+/** Reads all of dpkg's lists, which may take longer than `limits.handler`. So call this before a run. */
+export function packageFilesOf(binaries: readonly string[]): PackageFiles {
+  return getOrCreate(known, binaries.join('\0'), () => findPackageFiles(binaries));
+}
+
+function findPackageFiles(binaries: readonly string[]): PackageFiles {
+  const packages = packagesOf(binaries);
+  const paths = [...new Set(packages.flatMap(({ info }) => linesOf(`${info}.list`)))].sort();
+  const scripts = [
+    ...packages.map(({ info }) => `${info}.postinst`),
+    ...paths.filter((p) => serviceDefinition.test(p)),
+  ];
+  const scriptLines = scripts.flatMap(linesOf).filter((line) => !line.trimStart().startsWith('#'));
+  const { users, groups, serviceDirectories } = accountsOf(new Set(scriptLines.join(' ').split(/[^\w-]+/)));
+  const listed = paths.filter((path) => /^\/(etc|var|run)\//.test(path) && isDirectory(path));
+  const directories = [...listed, ...scriptLines.flatMap(declaredDirectories), ...serviceDirectories];
+  const settings = new Map(packages.flatMap(settingsOf));
+  return {
+    files: [...directories.map((path) => [join(path.replace(/^\/var\/run\b/, '/run'), '/'), ''] as const), ...settings],
+    links: listed.filter((path) => path.startsWith('/etc/')).flatMap((path) => linksTo(settings, path)),
+    users,
+    groups,
+  };
+}
+
+/**
+ * Debian splits a server: `mariadbd` is in mariadb-server-core, its configuration is in mariadb-server of the same
+ * source, and the file that includes it is in mysql-common.
+ */
+function packagesOf(binaries: readonly string[]): readonly Package[] {
+  const installed = installedPackages();
+  // With a merged /usr, a package may list /bin/x for /usr/bin/x.
+  const lines = binaries.flatMap((path) => [`\n${path}\n`, `\n${path.replace(/^\/usr/, '')}\n`]);
+  const owners = installed.filter(({ info }) => {
+    const list = orUndefined(() => readFileSync(`${info}.list`));
+    return lines.some((line) => list?.includes(line));
+  });
+  const related = installed.filter(({ source }) => owners.some((owner) => owner.source === source));
+  const common = related.flatMap(({ dependencies }) => dependencies.filter((name) => name.endsWith('-common')));
+  return installed.filter((each) => related.includes(each) || common.includes(each.name));
+}
+
+function installedPackages(): readonly Package[] {
+  const paragraphs = textOf(join(database, 'status')).split('\n\n');
+  return paragraphs.flatMap((paragraph) => {
+    const field = (name: string) => new RegExp(`^${name}: (.*)`, 'm').exec(paragraph)?.[1];
+    const name = field('Package');
+    if (name === undefined || !field('Status')?.endsWith(' installed')) return [];
+    const conffiles = paragraph.matchAll(/^ (\/etc\/\S+) ([0-9a-f]{32})$/gm);
+    return {
+      name,
+      source: field('Source')?.split(' ')[0] ?? name,
+      dependencies: field('Depends')?.split(/[\s,]+/) ?? [],
+      hashes: new Map(Array.from(conffiles, ([, path, hash]) => [path!, hash!])),
+      info: join(database, 'info', field('Multi-Arch') === 'same' ? `${name}:${field('Architecture')}` : name),
+    };
+  });
+}
+
+/** A file that the administrator has changed may hold a password, so it must be one that every user can read. */
+function settingsOf({ hashes }: Package): (readonly [path: string, text: string])[] {
+  return [...hashes].flatMap(([path, hash]) => {
+    const bytes = orUndefined(() => readFileSync(path));
+    if (bytes === undefined) return [];
+    const isShipped = createHash('md5').update(bytes).digest('hex') === hash;
+    // A link could lead into a home folder.
+    return isShipped || (realpathSync(path) === path && isPublic(path)) ? [[path, bytes.toString()] as const] : [];
+  });
+}
+
+function isPublic(path: string): boolean {
+  const othersMayRead = 0o004;
+  return path === '/' || ((statSync(path).mode & othersMayRead) !== 0 && isPublic(dirname(path)));
+}
+
+/** Installation scripts make such links, for example /etc/mysql/my.cnf and nginx's sites-enabled/default. */
+function linksTo(settings: ReadonlyMap<string, string>, directory: string): (readonly [string, string])[] {
+  return (orUndefined(() => readdirSync(directory)) ?? []).flatMap((name) => {
+    const path = join(directory, name);
+    const target = orUndefined(() => realpathSync(path)) ?? path;
+    return !settings.has(path) && settings.has(target) ? [[path, target] as const] : [];
+  });
+}
+
+/** The directories that a line of tmpfiles.d(5) or of a systemd unit creates. */
+function declaredDirectories(line: string): readonly string[] {
+  const temporary = /^[dD]\s+(\/(?:run|var)\/[\w./-]+)(?:\s|$)/.exec(line)?.[1];
+  if (temporary !== undefined) return [temporary];
+  return Object.entries(unitDirectories).flatMap(([kind, parent]) => {
+    const names = new RegExp(`^${kind}Directory=([\\w ./-]+)$`).exec(line)?.[1];
+    return names?.split(' ').map((name) => join(parent, name)) ?? [];
+  });
+}
+
+/**
+ * The accounts that every Debian has, and the host's system accounts that are among the `words` of the packages'
+ * scripts. The latter get new ids, because their real ids depend on other packages.
+ */
+function accountsOf(words: ReadonlySet<string>) {
+  const recordsOf = (path: string) => linesOf(path).map((line) => line.split(':'));
+  const standard = (name: string) =>
+    linesOf(`/usr/share/base-passwd/${name}.master`).filter((line) => !line.startsWith('root:'));
+  const isDynamic = ([, , id]: readonly string[]) => Number(id) >= dynamicIds.first && Number(id) <= dynamicIds.last;
+  const standardNames = standard('group').map((line) => line.split(':')[0]);
+  const [users, groups] = ['/etc/passwd', '/etc/group'].map((path) =>
+    recordsOf(path)
+      .filter((record) => isDynamic(record) && words.has(record[0]!) && !standardNames.includes(record[0]))
+      .sort(),
+  );
+  const names = [...new Set([...users!, ...groups!].map(([name]) => name))].sort();
+  // Debian's group `users` has the first id.
+  const idOf = (name: string | undefined) => dynamicIds.first + 1 + names.indexOf(name);
+  const userLines = users!.map(
+    ([name, , , , , home, shell]) => `${name}:x:${idOf(name)}:${idOf(name)}::${home}:${shell}`,
+  );
+  return {
+    users: [...standard('passwd'), ...userLines],
+    groups: [...standard('group'), ...names.map((name) => `${name}:x:${idOf(name)}:`)],
+    // Shell scripts create these, so no list has them.
+    serviceDirectories: users!.flatMap(([name]) => ['/run', '/var/lib', '/var/log'].map((at) => `${at}/${name}`)),
+  };
+}
+
+function isDirectory(path: string): boolean {
+  return orUndefined(() => lstatSync(path).isDirectory()) === true;
+}
+
+function linesOf(path: string): readonly string[] {
+  return textOf(path)
+    .split('\n')
+    .filter((line) => line !== '');
+}
+
+function textOf(path: string): string {
+  return orUndefined(() => readFileSync(path, 'utf8')) ?? '';
+}
