@@ -14,7 +14,7 @@ const files = {
 };
 
 describeLinux('root', ['gcc'], () => {
-  it.runIf(process.getuid?.() === 0).each(['users.c'])('runs %s as on Linux', (file) => {
+  it.runIf(process.getuid?.() === 0).each(['users.c', 'chroot.c'])('runs %s as on Linux', (file) => {
     expectSameOutput(file, { program: { user: 'root' } });
   });
 });
@@ -60,6 +60,13 @@ describeLinux('user', [], () => {
     expect(() => runAlone(temporaryFolder({ 'main.js': '' }), '', { scenario: { programs: { program } } })).toThrow(
       message,
     );
+  });
+});
+
+describeLinux('chroot', ['chroot'], () => {
+  it('needs root', () => {
+    expect(outputOf('/usr/sbin/chroot / true 2>/dev/null || echo refused')).toEqual(['refused']);
+    expect(outputOf('/usr/sbin/chroot --userspec=70:71 / id -u', { user: 'root' })).toEqual(['70']);
   });
 });
 

@@ -8,7 +8,7 @@ import type { Blocking } from '../kernel/wait.ts';
 import { InodeDescription, O_PATH, PathDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { flock } from './locks.ts';
-import { pathArgument } from './paths.ts';
+import { confined, pathArgument } from './paths.ts';
 
 const SEEK_SET = 0;
 const SEEK_CUR = 1;
@@ -61,7 +61,7 @@ function lseek(call: Call): Result {
 /** truncate(2) */
 function* truncate(call: Call): Blocking<Result> {
   const { files } = call.kernel.machine;
-  const file = yield* awaitDisk(call, files.open(pathArgument(call, 0), O_WRONLY, 0));
+  const file = yield* awaitDisk(call, files.open(confined(call.process, pathArgument(call, 0), true), O_WRONLY, 0));
   const answer = files.ftruncate(file, call.long(1));
   files.close(file);
   return yield* awaitDisk(call, answer);

@@ -1,11 +1,12 @@
-/** The calls that change and read directories, and those for the working directory. */
+/** The calls that change and read directories, and those for the working and the root directory. */
 
 import { isFailure } from '../../machine/failure.ts';
+import { Inode } from '../../machine/files/inode.ts';
 import { kindBits, kindMask } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { ownerOf } from '../kernel/credentials.ts';
+import { CAP_SYS_CHROOT, isCapable, ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import { alignUp, i64, struct, u8, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
@@ -15,6 +16,7 @@ import {
   AT_EMPTY_PATH,
   AT_SYMLINK_NOFOLLOW,
   asDirectory,
+  confined,
   lookUp,
   pathArgument,
   pathAt,
@@ -53,6 +55,7 @@ export const nameCalls: CallTable = {
   readlinkat: (call) => readlink(call, targetAt(call, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH), 2),
   chdir: (call) => chdir(call, lookUp(call.process, pathArgument(call, 0))),
   fchdir: (call) => chdir(call, targetOf(call.process, call.int(0))),
+  chroot,
   getcwd,
   getdents64,
   umask,
@@ -86,7 +89,8 @@ function unlink(call: Call, path: string, flags: number): Blocking<Result> {
 
 /** link(2) */
 function link(call: Call, existing: string, path: string, flags: number): Blocking<Result> {
-  const source = flags & AT_SYMLINK_FOLLOW ? orFail(files(call).realpath(existing)) : existing;
+  const source =
+    flags & AT_SYMLINK_FOLLOW ? orFail(files(call).realpath(confined(call.process, existing, true))) : existing;
   return awaitDisk(call, files(call).link(source, path));
 }
 
@@ -116,11 +120,21 @@ function chdir(call: Call, target: ResolvedFile): Result {
   return 0;
 }
 
+/** chroot(2) */
+function chroot(call: Call): Result {
+  const root = asDirectory(lookUp(call.process, pathArgument(call, 0)));
+  if (!isCapable(call.thread.credentials, CAP_SYS_CHROOT) || !(root instanceof Inode)) fail('EPERM');
+  pathContextOf(call.process).jail = root.parent === root ? undefined : root;
+  return 0;
+}
+
 /** getcwd(2) */
 function getcwd(call: Call): Result {
-  const { cwd } = pathContextOf(call.process);
+  const { cwd, jail } = pathContextOf(call.process);
   if (cwd.status.nlink === 0) fail('ENOENT');
-  const bytes = Buffer.from(`${cwd.path}\0`);
+  const isReachable = jail === undefined || (cwd instanceof Inode && cwd.isWithin(jail));
+  const path = isReachable ? cwd.path.slice(jail?.path.length) || '/' : `(unreachable)${cwd.path}`;
+  const bytes = Buffer.from(`${path}\0`);
   if (bytes.length > call.long(1)) fail('ERANGE');
   call.memory.write(call.pointer(0), bytes);
   return bytes.length;

@@ -13,7 +13,7 @@ import { TuttiDeviceDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { openFifo } from './fifos.ts';
-import { asDirectory, lookUp, pathArgument, pathAt, pathContextOf } from './paths.ts';
+import { asDirectory, confined, lookUp, pathArgument, pathAt, pathContextOf } from './paths.ts';
 import { isSynthetic } from './synthetic.ts';
 
 const { O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
@@ -39,9 +39,11 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const { kernel, process } = call;
   const add = (description: OpenDescription) => descriptorsOf(process).add(description, flags);
   if (flags & O_PATH || isSynthetic(path)) return add(openExisting(call, path, flags));
+  const target = confined(process, path, !(flags & (O_EXCL | O_NOFOLLOW)) || path.endsWith('/'));
+  const owner = ownerOf(call.thread.credentials);
   const file = yield* awaitDisk(
     call,
-    kernel.machine.files.open(path, flags, mode & ~pathContextOf(process).umask, ownerOf(call.thread.credentials)),
+    kernel.machine.files.open(target, flags, mode & ~pathContextOf(process).umask, owner),
   );
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);

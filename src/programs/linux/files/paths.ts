@@ -1,4 +1,4 @@
-/** The working directory and umask of each process, and the meaning of a path in a system call: path_resolution(7). */
+/** The root, working directory and umask of each process, and the meaning of a path: path_resolution(7). */
 
 import { posix } from 'node:path';
 import { Inode } from '../../machine/files/inode.ts';
@@ -24,6 +24,8 @@ export type ResolvedFile = Inode | SyntheticNode | OpenDescription;
 interface PathContext {
   cwd: Inode | SyntheticNode;
   umask: number;
+  /** The root directory after chroot(2). */
+  jail?: Inode | undefined;
 }
 
 export class PathContexts implements Subsystem {
@@ -58,12 +60,24 @@ export function asDirectory(target: ResolvedFile): Inode | SyntheticNode {
   return target instanceof OpenDescription || target.kind !== 'directory' ? fail('ENOTDIR') : target;
 }
 
-/** A relative `path` starts at the descriptor `directory`. */
+/** The path from the root of the machine. A relative `path` starts at the descriptor `directory`. */
 export function absolutePath(process: Process, path: string, directory = AT_FDCWD): string {
   if (path === '') fail('ENOENT');
-  if (path.startsWith('/')) return path;
+  if (path.startsWith('/')) return confined(process, (pathContextOf(process).jail?.path ?? '') + path, false);
   const start = asDirectory(targetOf(process, directory));
-  return start instanceof Inode && start.metadata.nlink === 0 ? fail('ENOENT') : childPath(start.path, path);
+  if (start instanceof Inode && start.metadata.nlink === 0) fail('ENOENT');
+  return confined(process, childPath(start.path, path), false);
+}
+
+/**
+ * The machine's file system knows one root. After chroot(2), this resolves `..` and symbolic links in its place. A call
+ * that follows a final link must pass the result of `absolutePath` here again.
+ */
+export function confined(process: Process, path: string, follows: boolean): string {
+  const { jail } = pathContextOf(process);
+  if (jail === undefined || isSynthetic(path)) return path;
+  const { directory, name, hasFinalSlash } = orFail(process.kernel.machine.inodes.locate(path, follows, jail));
+  return childPath(directory.path, directory === jail && name === '..' ? '.' : name) + (hasFinalSlash ? '/' : '');
 }
 
 /** The absolute path in an argument. */
@@ -85,7 +99,8 @@ export function targetAt(call: Call, flags: number): ResolvedFile {
 
 /** `path` is absolute. */
 export function lookUp(process: Process, path: string, follows = true): ResolvedFile {
-  if (!isSynthetic(path)) return orFail(process.kernel.machine.inodes.find(path, follows));
+  if (!isSynthetic(path))
+    return orFail(process.kernel.machine.inodes.find(confined(process, path, follows || path.endsWith('/')), follows));
   const normal = posix.resolve(path).replace(/^\/dev\/fd\b/, '/proc/self/fd');
   if (!isSynthetic(normal)) return lookUp(process, normal, follows);
   const found = findMagicLink(process, normal, follows) ?? findSynthetic(process, normal) ?? fail('ENOENT');

@@ -4,7 +4,7 @@ import { type ErrnoName, fail } from './errno.ts';
 
 /** These need a capability, or the default seccomp profile of containers forbids them. */
 const privilegedCalls = new Set(
-  `acct chroot delete_module fanotify_init finit_module fsmount fsopen fspick init_module ioperm iopl kcmp
+  `acct delete_module fanotify_init finit_module fsmount fsopen fspick init_module ioperm iopl kcmp
   kexec_file_load kexec_load mount mount_setattr move_mount open_by_handle_at open_tree personality pivot_root
   process_madvise process_vm_readv process_vm_writev ptrace quotactl quotactl_fd reboot setns swapoff swapon umount2
   unshare vhangup`.split(/\s+/),

@@ -1,7 +1,7 @@
 /** Unix domain sockets of all three types, as in unix(7). Left out: the limit of a listener's backlog. */
 
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
-import { absolutePath, pathContextOf } from '../files/paths.ts';
+import { absolutePath, confined, pathContextOf } from '../files/paths.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
@@ -51,7 +51,8 @@ class UnixNames {
 
 function keyOf(call: Call, path: string): number | string {
   if (path.startsWith('\0')) return path;
-  return orFail(call.kernel.machine.files.stat({ path: absolutePath(call.process, path), follows: true })).ino;
+  const file = confined(call.process, absolutePath(call.process, path), true);
+  return orFail(call.kernel.machine.files.stat({ path: file, follows: true })).ino;
 }
 
 function createSocketFile({ kernel, process, thread }: Call, path: string): void {

@@ -91,6 +91,7 @@ export class FileSystem {
 
   readonly inodes: InodeCalls = {
     find: (path, follows) => find(this.#overlay, path, follows),
+    locate: (path, follows, jail) => locate(this.#overlay, path, follows, jail),
     entries: (directory) =>
       this.#overlay.list(directory).map(({ name }) => [name, this.#overlay.child(directory, name)!]),
     read: (file, offset, length) => this.#overlay.read(file, offset, length),

@@ -2,16 +2,19 @@
  * File system calls for the emulated Linux kernel and other code in the simulator's thread. They return live inodes,
  * which the caller must not change.
  */
+
 import type { Failure } from '../failure.ts';
 import type { Answer, Attributes, Owner } from './calls.ts';
 import type { InodeListener } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { MappedMemory } from './mappings.ts';
 import type { OpenFile } from './open-file.ts';
+import type { Location } from './resolve-path.ts';
 import type { SavedNode } from './saved-tree.ts';
 
 export interface InodeCalls {
   find(path: string, follows: boolean): Inode | Failure;
+  locate(path: string, follows: boolean, jail: Inode): Location<Inode> | Failure;
   /** Sorted by name. */
   entries(directory: Inode): readonly (readonly [name: string, node: Inode])[];
   /** From the page cache, without a disk operation. */

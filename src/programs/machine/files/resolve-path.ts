@@ -26,11 +26,15 @@ const maxLinks = 40;
 const maxNameBytes = 255;
 const maxPathBytes = 4_095;
 
-/** The final component need not exist. `follows` says whether it is followed if it is a symbolic link. */
+/**
+ * The final component need not exist. `follows` says whether it is followed if it is a symbolic link. `path` starts at
+ * the root of the tree, but `..` stops at `jail`, and absolute links start there: see chroot(2).
+ */
 export function locate<Node extends TreeNode<Node>>(
   tree: Tree<Node>,
   path: string,
   follows: boolean,
+  jail = tree.root,
 ): Location<Node> | Failure {
   if (path === '') return { errno: 'ENOENT' };
   if (Buffer.byteLength(path) > maxPathBytes) return { errno: 'ENAMETOOLONG' };
@@ -40,13 +44,14 @@ export function locate<Node extends TreeNode<Node>>(
   for (let links = 0; links <= maxLinks; ) {
     const name = names.shift() ?? '.';
     if (Buffer.byteLength(name) > maxNameBytes) return { errno: 'ENAMETOOLONG' };
-    const node = name === '.' ? directory : name === '..' ? directory.parent : tree.child(directory, name);
+    const stays = name === '.' || (name === '..' && directory === jail);
+    const node = stays ? directory : name === '..' ? directory.parent : tree.child(directory, name);
     const isLast = names.length === 0;
     if (node?.kind === 'symlink' && (follows || !isLast)) {
       links++;
       names.unshift(...namesOf(node.target));
       hasFinalSlash ||= isLast && node.target.endsWith('/');
-      if (node.target.startsWith('/')) directory = tree.root;
+      if (node.target.startsWith('/')) directory = jail;
     } else if (isLast) return { directory, name, node, hasFinalSlash };
     else if (node?.kind === 'directory') directory = node;
     else return { errno: node === undefined ? 'ENOENT' : 'ENOTDIR' };
