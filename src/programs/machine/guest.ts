@@ -6,6 +6,7 @@
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
 import type { SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
+import type { InterfaceCounters } from './network/interface-counters.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
 
 /** The system calls of one process. None blocks. Arguments and results are plain data, so they can cross threads. */
@@ -19,6 +20,9 @@ export interface SystemCalls {
 /** A guest on the simulator's thread (a Linux binary) may also refer to files by their inode objects. */
 export interface MachineCalls extends SystemCalls {
   readonly inodes: InodeCalls;
+  readonly counters: InterfaceCounters;
+  /** The simulated time at which the machine was powered on. */
+  readonly bootUs: number;
 }
 
 export interface ThrownError {

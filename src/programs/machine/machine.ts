@@ -40,6 +40,7 @@ export class ProgramMachine implements Machine<Packet> {
   readonly #network: NetworkStack;
   readonly #files: FileSystem;
   readonly #requests: RequestQueue;
+  readonly #bootUs: number;
   #process: GuestProcess | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
@@ -54,6 +55,7 @@ export class ProgramMachine implements Machine<Packet> {
     const notify = (event: MachineEvent) => this.#process?.notify(event);
     this.#host = host;
     this.#options = options;
+    this.#bootUs = host.nowUs();
     this.#requests = new RequestQueue(host, diagnostics, (request) => notify({ type: 'request', request }));
     this.#files = new FileSystem({
       ...options.diskImage,
@@ -89,6 +91,8 @@ export class ProgramMachine implements Machine<Packet> {
       udp: this.#network.udp.calls,
       files: this.#files.calls,
       inodes: this.#files.inodes,
+      counters: this.#network.counters,
+      bootUs: this.#bootUs,
       process: this.#processCalls(),
     };
     const guest = createGuest({ ...processSpec, seed }, calls);

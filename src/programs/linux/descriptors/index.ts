@@ -23,13 +23,19 @@ export const descriptorCalls: CallTable = {
 };
 
 export class Descriptors implements Subsystem {
+  #program: Process | undefined;
+
+  /** Process 1 keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
   onProcessStart(process: Process): void {
     const { parent, kernel } = process;
     const descriptors = descriptorsOf(process);
     if (parent !== undefined) return;
+    this.#program = process;
     const print = (text: string) => kernel.machine.process.print(text);
-    for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)])
+    for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)]) {
+      descriptorsOf(kernel.init).add(stream);
       descriptors.add(stream);
+    }
   }
 
   onExec({ process }: Thread): void {
@@ -42,5 +48,6 @@ export class Descriptors implements Subsystem {
   onProcessExit(process: Process): void {
     const descriptors = descriptorsOf(process);
     for (const descriptor of descriptors.numbers) descriptors.close(descriptor);
+    if (process === this.#program) this.onProcessExit(process.kernel.init);
   }
 }

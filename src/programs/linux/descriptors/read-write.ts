@@ -35,16 +35,22 @@ function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Res
   const length = totalLength(vectors);
   const bytes = yield* new Transfer(call, description, 'read').whenReady(() => description.read(call, length, offset));
   scatter(call.memory, vectors, bytes);
+  call.process.io.syscr++;
+  call.process.io.rchar += bytes.length;
   return bytes.length;
 }
 
 /** write(2), pwrite(2), writev(2) */
-function write(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
+function* write(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Result> {
   const description = openFor('write', call, call.int(0));
   const offset = checkedOffset(description, givenOffset);
   description.checkAlignment?.('write', vectors, offset);
   const bytes = gather(call.memory, vectors);
-  return new Transfer(call, description, 'write').writeAll(bytes, (rest) => description.write(call, rest, offset));
+  const transfer = new Transfer(call, description, 'write');
+  const count = yield* transfer.writeAll(bytes, (rest) => description.write(call, rest, offset));
+  call.process.io.syscw++;
+  call.process.io.wchar += count;
+  return count;
 }
 
 function vectorsOf(call: Call): Vectors {

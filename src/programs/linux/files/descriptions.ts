@@ -90,6 +90,7 @@ export class InodeDescription extends PathDescription {
   override write(call: Call, bytes: Uint8Array, offset?: number): MaybeBlocking<number> {
     // Files live in memory, so the run ends if they grow too large.
     call.kernel.get(TotalFileSizeLimit).beforeWrite(bytes.length);
+    if (this.node.kind === 'file' && !this.node.isOnTmpfs) call.process.io.write_bytes += bytes.length;
     // fcntl(2) may have changed O_APPEND.
     this.#opened.flags = this.flags;
     return awaitDisk(call, call.kernel.machine.files.write(this.file, bytes, offset));

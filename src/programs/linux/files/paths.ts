@@ -8,6 +8,8 @@ import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import type { Process, Subsystem } from '../kernel/kernel.ts';
+import { processAt } from '../system/proc.ts';
+import { AnonymousInodes } from './anonymous-inodes.ts';
 import { PathDescription } from './descriptions.ts';
 import { findSynthetic, isSynthetic, SyntheticNode } from './synthetic.ts';
 
@@ -110,13 +112,14 @@ export function lookUp(process: Process, path: string, follows = true): Resolved
 
 /** The magic links of proc(5), which lead to an open file even if it is unlinked. */
 function findMagicLink(caller: Process, path: string, follows: boolean): ResolvedFile | undefined {
-  const [, pid, descriptor, rest] = /^\/proc\/(self|\d+)\/(?:cwd|fd\/(\d+))(\/.*)?$/.exec(path) ?? [];
-  const process = pid === 'self' ? caller : caller.kernel.processes.get(Number(pid));
+  const [match, descriptor, rest] = /^\/proc\/(?:self|\d+)\/(?:cwd|fd\/(\d+))(\/.*)?$/.exec(path) ?? [];
+  const process = match === undefined ? undefined : processAt(caller, path);
   if (process === undefined) return undefined;
   if (descriptor !== undefined && descriptorsOf(process).find(Number(descriptor)) === undefined) fail('ENOENT');
   const target = targetOf(process, Number(descriptor ?? AT_FDCWD));
   if (rest !== undefined) return lookUp(caller, asDirectory(target).path + rest, follows);
   if (follows) return target;
-  const name = target instanceof OpenDescription ? `${target.kind}:[${descriptor}]` : target.path;
+  const inodes = caller.kernel.get(AnonymousInodes);
+  const name = target instanceof OpenDescription ? `${target.kind}:[${inodes.numberOf(target)}]` : target.path;
   return new SyntheticNode(caller, path, { target: name });
 }

@@ -1,4 +1,5 @@
 /** The calls that read the attributes of files and file systems. */
+
 import type { FileStatus } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { blockBytes, kindBits } from '../../machine/files/source-tree.ts';
@@ -8,6 +9,7 @@ import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
 import { statStruct } from '../x86-64.ts';
+import { AnonymousInodes } from './anonymous-inodes.ts';
 import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
 import { emptyStatus } from './synthetic.ts';
 
@@ -75,21 +77,13 @@ export const statusCalls: CallTable = {
   faccessat2: (call) => access(call, targetAt(call, call.int(3)), call.int(2)),
 };
 
-/** Assigns inode numbers to pipes and sockets at their first stat(2). */
-class AnonymousInodes {
-  readonly #numbers = new WeakMap<OpenDescription, number>();
-  #count = 0;
-
-  statusOf(description: OpenDescription): FileStatus {
-    if (!this.#numbers.has(description)) this.#numbers.set(description, ++this.#count);
-    return emptyStatus('file', this.#numbers.get(description)!, 0o600);
-  }
-}
-
 /** A pipe or socket belongs to the caller. */
 function statusOf({ kernel, thread }: Call, target: ResolvedFile): FileStatus {
   if (!(target instanceof OpenDescription)) return target.status;
-  return { ...kernel.get(AnonymousInodes).statusOf(target), ...ownerOf(thread.credentials) };
+  return {
+    ...emptyStatus('file', kernel.get(AnonymousInodes).numberOf(target), 0o600),
+    ...ownerOf(thread.credentials),
+  };
 }
 
 function fileSystemOf(target: ResolvedFile) {

@@ -18,6 +18,8 @@ export interface Kernel {
   readonly clock: Clock;
   /** The live processes by pid. The first is the program itself: when it ends, all end, as in a container. */
   readonly processes: ReadonlyMap<number, Process>;
+  /** Process 1, as with `docker run --init`. It runs no code, and is not among `processes`. */
+  readonly init: Process;
   /** Derived from the seed of the run. */
   randomBytes(length: number): Buffer;
   /** Ends a process. The caller's own process ends after the handler of its system call has returned or blocked. */
@@ -52,6 +54,9 @@ export interface Subsystem {
   onCpuFault?(thread: Thread, signal: number, siginfo: Buffer): void;
 }
 
+/** Process 1 adopts orphans, and leads the first group and session. */
+export const initPid = 1;
+
 export type ExitStatus = { readonly code: number } | { readonly signal: number };
 
 /** The real parent of every process is the sandbox's init, so there are no real zombies and no real SIGCHLD. */
@@ -75,6 +80,8 @@ export class Process {
   args: readonly string[];
   /** Equal for processes that share their memory, as after vfork(2). execve(2) replaces it. */
   addressSpace: object = {};
+  /** The counters of proc_pid_io(5). They cover read(2), write(2) and their variants, without the children's calls. */
+  readonly io = { rchar: 0, wchar: 0, syscr: 0, syscw: 0, read_bytes: 0, write_bytes: 0, cancelled_write_bytes: 0 };
   /** The credentials that were last set for one of its threads. Signals and /proc report them. */
   credentials: Credentials;
 

@@ -1,8 +1,8 @@
 /** Ids of processes, process groups and sessions. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Process } from '../kernel/kernel.ts';
-import { initPid, ProcessTree } from './process-tree.ts';
+import { initPid, type Process } from '../kernel/kernel.ts';
+import { ProcessTree } from './process-tree.ts';
 
 export const identityCalls: CallTable = {
   getpid: 'passed',
@@ -19,6 +19,7 @@ export const identityCalls: CallTable = {
 export function targetProcess(call: Call): Process {
   const pid = call.int(0) || call.process.pid;
   if (pid < 0) fail('ESRCH');
+  if (pid === initPid) return call.kernel.init;
   return call.kernel.get(ProcessTree).select(call.process, pid)[0] ?? fail('ESRCH');
 }
 

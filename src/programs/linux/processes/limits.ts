@@ -50,11 +50,13 @@ export class Limits implements Subsystem {
   readonly #processes = new WeakMap<Process, Limit[]>();
 
   of(process: Process): Limit[] {
+    if (!this.#processes.has(process))
+      this.#processes.set(process, [...(process.parent === undefined ? firstLimits : this.of(process.parent))]);
     return this.#processes.get(process)!;
   }
 
   onProcessStart(process: Process): void {
-    this.#processes.set(process, [...(process.parent === undefined ? firstLimits : this.of(process.parent))]);
+    this.of(process);
   }
 }
 

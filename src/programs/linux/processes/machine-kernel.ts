@@ -2,7 +2,7 @@
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
-import type { ExitStatus, Kernel, Process } from '../kernel/kernel.ts';
+import { type ExitStatus, initPid, type Kernel, Process } from '../kernel/kernel.ts';
 import { ProcessTable } from './process-table.ts';
 
 const aesBlockBytes = 16;
@@ -15,6 +15,7 @@ export class MachineKernel implements Kernel {
   readonly processSpec: ProcessSpec;
   readonly machine: MachineCalls;
   readonly clock: Clock;
+  readonly init: Process;
   readonly #instances = new Map<unknown, object>();
   #random: Cipher | undefined;
 
@@ -22,6 +23,9 @@ export class MachineKernel implements Kernel {
     this.processSpec = processSpec;
     this.machine = machine;
     this.clock = clock;
+    this.init = new Process(this, initPid, undefined);
+    this.init.executable = '/sbin/tutti-init';
+    this.init.args = [this.init.executable];
   }
 
   get processes(): ReadonlyMap<number, Process> {

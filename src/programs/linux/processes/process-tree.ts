@@ -1,12 +1,9 @@
 /** Parents, zombies, process groups and sessions. There is no controlling terminal. See credentials(7). */
 import { ProgramViolation } from '../kernel/errno.ts';
-import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
+import { initPid, type Process, type Subsystem, type Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
 import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, siginfoFrom } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
-
-/** The init process of the simulated machine. It adopts orphans, and leads the first group and session. */
-export const initPid = 1;
 
 /** More zombies fail the run, with the violation `limit-exceeded`. */
 const maxZombies = 1024;
@@ -36,9 +33,10 @@ interface Relations {
 export class ProcessTree implements Subsystem {
   /** Live processes and zombies, oldest first. */
   readonly #processes = new Map<Process, Relations>();
+  readonly #init = relationsBelow(undefined);
 
   of(process: Process): Relations {
-    return this.#processes.get(process)!;
+    return process.pid === initPid ? this.#init : this.#processes.get(process)!;
   }
 
   /** `pid` is as in kill(2): one process, the caller's group (0), all others (-1), or a group. */
@@ -67,14 +65,7 @@ export class ProcessTree implements Subsystem {
         'limit-exceeded',
         `has more than ${maxZombies} zombies: it does not wait for its child processes`,
       );
-    const parent = process.parent && this.of(process.parent);
-    this.#processes.set(process, {
-      groupId: parent?.groupId ?? initPid,
-      sessionId: parent?.sessionId ?? initPid,
-      parentDeathSignal: 0,
-      isSubreaper: false,
-      childChanges: new WaitQueue(),
-    });
+    this.#processes.set(process, relationsBelow(process.parent && this.of(process.parent)));
     // The wait queue `jobControl` is woken when the process stops or continues.
     signalsOf(process).jobControl.add(() => this.#notifyParent(process));
   }
@@ -101,6 +92,16 @@ export class ProcessTree implements Subsystem {
     if (handler === SIG_IGN || (!isZombie(child) && flags & SA_NOCLDSTOP)) return;
     signalsOf(parent).send(childInfo(child, stateChange(child)!));
   }
+}
+
+function relationsBelow(parent: Relations | undefined): Relations {
+  return {
+    groupId: parent?.groupId ?? initPid,
+    sessionId: parent?.sessionId ?? initPid,
+    parentDeathSignal: 0,
+    isSubreaper: false,
+    childChanges: new WaitQueue(),
+  };
 }
 
 export function isZombie(process: Process): boolean {

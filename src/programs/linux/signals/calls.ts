@@ -1,11 +1,23 @@
 /** The system calls that send, block, catch and await signals. */
+
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
+import { initPid } from '../kernel/kernel.ts';
 import { encode, u64 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
 import { deadlineAfter } from '../time/time-values.ts';
-import { isSignal, maskHas, SI_TKILL, SIG_IGN, sigaction, siginfo, siginfoFrom, unblockable } from './signal.ts';
+import {
+  isSignal,
+  maskHas,
+  SI_TKILL,
+  SIG_IGN,
+  SIGCHLD,
+  sigaction,
+  siginfo,
+  siginfoFrom,
+  unblockable,
+} from './signal.ts';
 import { signalfd } from './signalfd.ts';
 import { readSignalMask, Signals, signalsOf, withSignalMask } from './signals.ts';
 
@@ -107,9 +119,18 @@ function* takeSignal(call: Call, awaited: bigint): Blocking<Result> {
 /** kill(2) */
 function kill(call: Call, info: Buffer): Result {
   const pid = call.int(0);
+  if (pid === initPid) return signalInit(call, siginfo.decode(info).signal);
   const targets = call.kernel.get(ProcessTree).select(call.process, pid);
   for (const target of targets) signalsOf(target).send(info);
   return targets.length > 0 ? 0 : -errno.ESRCH;
+}
+
+/** Like tini, process 1 forwards each signal that it can catch to the program. */
+function signalInit({ kernel }: Call, signal: number): Result {
+  const [program] = kernel.processes.values();
+  if (signal !== 0 && signal !== SIGCHLD && !maskHas(unblockable, signal))
+    signalsOf(program!).send(siginfoFrom(kernel.init, signal));
+  return 0;
 }
 
 /** tgkill(2) */

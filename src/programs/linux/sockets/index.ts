@@ -58,7 +58,8 @@ function create(call: Call): Socket {
   if (family === AF_NETLINK)
     return protocol === NETLINK_ROUTE ? new NetlinkSocket(family, type) : fail('EPROTONOSUPPORT');
   if (family !== AF_INET && family !== AF_INET6) fail('EAFNOSUPPORT');
-  if (type === SOCK_STREAM && [0, IPPROTO_TCP].includes(protocol)) return new TcpSocket(call.kernel, family);
+  if (type === SOCK_STREAM && [0, IPPROTO_TCP].includes(protocol))
+    return new TcpSocket(call.kernel, family, call.thread.credentials.uid.fileSystem);
   if (type === SOCK_DGRAM && [0, IPPROTO_UDP].includes(protocol)) return new UdpSocket(call.kernel, family);
   return fail(type === SOCK_RAW ? 'EPERM' : 'EPROTONOSUPPORT');
 }

@@ -23,6 +23,8 @@ export class TcpSockets implements Subsystem {
 }
 
 export class TcpSocket extends Socket {
+  /** The user who has created the socket, or its listener. */
+  readonly uid: number;
   readonly #kernel: Kernel;
   readonly #machine: SocketCalls;
   #id: SocketId;
@@ -34,8 +36,9 @@ export class TcpSocket extends Socket {
   /** The state of a loopback connection at its latest poll. `progress` grows with each arrival, and at the close. */
   #seen = { progress: 0, isWritable: false };
 
-  constructor(kernel: Kernel, family: number, accepted?: SocketId) {
+  constructor(kernel: Kernel, family: number, uid: number, accepted?: SocketId) {
     super(family, SOCK_STREAM);
+    this.uid = uid;
     this.#kernel = kernel;
     this.#machine = kernel.machine.sockets;
     this.#id = this.#open(accepted);
@@ -65,7 +68,7 @@ export class TcpSocket extends Socket {
   override accept() {
     const id = unlessWouldBlock(this.#machine.accept(this.#id));
     if (id === undefined) return undefined;
-    const socket = new TcpSocket(this.#kernel, this.family, id).retain();
+    const socket = new TcpSocket(this.#kernel, this.family, this.uid, id).retain();
     const peer = orFail(this.#machine.peerAddress(id, { evenIfClosed: true })) as InetAddress;
     socket.options = new OptionValues(this.options);
     socket.#isLoopback = isLoopback(unmapIpv4(peer.address));
@@ -83,6 +86,13 @@ export class TcpSocket extends Socket {
       if (error instanceof CallFailure && error.errno === 'EAGAIN') fail(isRepeated ? 'EALREADY' : 'EINPROGRESS');
       throw error;
     }
+  }
+
+  /** For /proc/net/tcp. */
+  describe(): { readonly status: SocketStatus; readonly local: InetAddress; readonly peer: InetAddress | undefined } {
+    const local = orFail(this.#machine.localAddress(this.#id)) as InetAddress;
+    const peer = this.#machine.peerAddress(this.#id);
+    return { status: this.#status, local, peer: isFailure(peer) ? undefined : (peer as InetAddress) };
   }
 
   localName(): Buffer {

@@ -1,15 +1,18 @@
 /** The parts of proc(5) and sysfs(5) that runtimes and databases read. Nothing in them describes the real machine. */
 
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import { CAP_LAST_CAP, type Ids } from '../kernel/credentials.ts';
-import type { Kernel, Process } from '../kernel/kernel.ts';
+import { initPid, type Kernel, type Process } from '../kernel/kernel.ts';
 import { limitsTable } from '../processes/limits.ts';
-import { initPid, ProcessTree } from '../processes/process-tree.ts';
+import { ProcessTree } from '../processes/process-tree.ts';
 import { secondNs, tickNs, toTimespec } from '../time/time-values.ts';
 import { pageBytes } from '../x86-64.ts';
 import { freeMemoryBytes, kernelRelease, kernelVersion, residentBytes, totalMemoryBytes } from './hardware.ts';
 import { memoryMap } from './memory-map.ts';
+import { networkFiles } from './network-files.ts';
 
 /** The text of a file, the names of a directory, or a symbolic link. */
 export type Content = string | readonly string[] | { readonly target: string };
@@ -19,9 +22,11 @@ type Files = Readonly<Record<string, string | ((process: Process) => Content)>>;
 
 const residentPages = residentBytes / pageBytes;
 const maxNameLength = 15;
+/** A random UUID has two more digits, which are fixed. */
+const uuidBytes = 15;
 
 const machineFiles: Files = {
-  '/proc': ({ kernel }) => [...namesIn(machineFiles, '/proc'), ...[...kernel.processes.keys()].map(String)],
+  '/proc': ({ kernel }) => [...namesIn(machineFiles, '/proc'), ...[initPid, ...kernel.processes.keys()].map(String)],
   '/proc/self': ({ pid }) => ({ target: `${pid}` }),
   '/proc/cpuinfo': 'processor\t: 0\nmodel name\t: tutti\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncpu cores\t: 1\n\n',
   '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
@@ -43,11 +48,9 @@ const machineFiles: Files = {
   '/proc/sys/kernel/hostname': ({ kernel }) => `${kernel.processSpec.hostName}\n`,
   '/proc/sys/kernel/osrelease': `${kernelRelease}\n`,
   '/proc/sys/kernel/pid_max': '4194304\n',
-  '/proc/sys/kernel/random/uuid': ({ kernel }) =>
-    kernel
-      .randomBytes(15)
-      .toString('hex')
-      .replace(/(.{8})(.{4})(.{3})(.{3})(.*)/, '$1-$2-4$3-8$4-$5\n'),
+  '/proc/sys/kernel/random/boot_id': ({ kernel: { processSpec, machine } }) =>
+    uuidOf(createHash('sha256').update(`${processSpec.hostName} ${machine.bootUs}`).digest()),
+  '/proc/sys/kernel/random/uuid': ({ kernel }) => uuidOf(kernel.randomBytes(uuidBytes)),
   '/proc/sys/net/core/somaxconn': '4096\n',
   '/proc/sys/vm/max_map_count': '262144\n',
   '/proc/sys/vm/overcommit_memory': '1\n',
@@ -55,15 +58,19 @@ const machineFiles: Files = {
   '/sys/devices/system/cpu/online': '0\n',
   '/sys/devices/system/cpu/possible': '0\n',
   '/sys/devices/system/cpu/present': '0\n',
+  '/sys/fs/cgroup/memory.max': 'max\n',
   '/sys/kernel/mm/transparent_hugepage/enabled': 'always madvise [never]\n',
+  ...networkFiles,
 };
 
 const processFiles: Files = {
   '/cgroup': '0::/\n',
   '/cmdline': ({ args }) => args.map((argument) => `${argument}\0`).join(''),
   '/comm': (process) => `${nameOf(process)}\n`,
+  '/environ': environment,
   '/exe': ({ executable }) => ({ target: executable }),
   '/fd': (process) => descriptorsOf(process).numbers.map(String),
+  '/io': ({ io }) => fields(io, ' '),
   '/limits': limitsTable,
   '/maps': maps,
   '/mountinfo': '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n',
@@ -89,7 +96,11 @@ export function procContent(reader: Process, path: string): Content | undefined 
 /** The process whose directory in /proc holds `path`. */
 export function processAt(reader: Process, path: string): Process | undefined {
   const [, pid] = /^\/proc\/(self|\d+)(\/|$)/.exec(path) ?? [];
-  return pid === 'self' ? reader : reader.kernel.processes.get(Number(pid));
+  return pid === 'self' ? reader : processWithId(reader.kernel, Number(pid));
+}
+
+function processWithId({ init, processes }: Kernel, pid: number): Process | undefined {
+  return pid === initPid ? init : processes.get(pid);
 }
 
 function find(files: Files, process: Process, path: string): Content | undefined {
@@ -108,9 +119,25 @@ function kB(bytes: number): string {
   return `${bytes / 1024} kB`;
 }
 
-function fields(values: Readonly<Record<string, string | number>>): string {
+function fields(values: Readonly<Record<string, string | number>>, separator = '\t'): string {
   return Object.entries(values)
-    .map(([name, value]) => `${name}:\t${value}\n`)
+    .map(([name, value]) => `${name}:${separator}${value}\n`)
+    .join('');
+}
+
+function uuidOf(bytes: Buffer): string {
+  return bytes.toString('hex', 0, uuidBytes).replace(/(.{8})(.{4})(.{3})(.{3})(.*)/, '$1-$2-4$3-8$4-$5\n');
+}
+
+function parentIdOf({ pid, parent }: Process): number {
+  return pid === initPid ? 0 : (parent?.pid ?? initPid);
+}
+
+/** proc_pid_environ(5). The real kernel reads it from the memory of the process. */
+function environment({ kernel, threads: [thread] }: Process): string {
+  if (thread !== undefined) return readFileSync(`/proc/${thread.tracee.realTid}/environ`, 'utf8');
+  return Object.entries(kernel.processSpec.env)
+    .map(([name, value]) => `${name}=${value}\0`)
     .join('');
 }
 
@@ -131,10 +158,10 @@ function processStat(process: Process): string {
     1: process.pid,
     2: `(${nameOf(process)})`,
     3: process.isStopped ? 'T' : 'R',
-    4: process.parent?.pid ?? initPid,
+    4: parentIdOf(process),
     5: groupId,
     6: sessionId,
-    20: process.threads.size,
+    20: process.threads.size || 1,
     23: residentBytes,
     24: residentPages,
   };
@@ -151,7 +178,7 @@ function processStatus(process: Process): string {
     State: process.isStopped ? 'T (stopped)' : 'R (running)',
     Tgid: process.pid,
     Pid: process.pid,
-    PPid: process.parent?.pid ?? initPid,
+    PPid: parentIdOf(process),
     TracerPid: 0,
     Uid: idsOf(credentials.uid),
     Gid: idsOf(credentials.gid),
@@ -159,7 +186,7 @@ function processStatus(process: Process): string {
     VmSize: kB(residentBytes),
     VmHWM: kB(residentBytes),
     VmRSS: kB(residentBytes),
-    Threads: process.threads.size,
+    Threads: process.threads.size || 1,
     CapInh: hex(credentials.inheritable),
     CapPrm: hex(credentials.permitted),
     CapEff: hex(credentials.effective),
@@ -172,7 +199,8 @@ function processStatus(process: Process): string {
 /** proc_pid_maps(5). glibc finds the stack of the main thread here. */
 function maps({ threads: [thread] }: Process): string {
   const hex = (value: number) => value.toString(16).padStart(8, '0');
-  return memoryMap(thread!)
+  if (thread === undefined) return '';
+  return memoryMap(thread)
     .map(
       ({ start, end, permissions, offset, name }) =>
         `${hex(start)}-${hex(end)} ${permissions} ${hex(offset)} 00:00 0 ${name}\n`,

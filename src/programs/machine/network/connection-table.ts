@@ -1,8 +1,10 @@
 /** The TCP connections of one machine, and the routing of their segments: over the simulated network, or locally. */
+
 import type { NodeId } from '../../../contract/index.ts';
 import type { MachineHost } from '../../../simulator/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import type { Hosts } from './hosts.ts';
+import { InterfaceCounters } from './interface-counters.ts';
 import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
 import { type Medium, TcpConnection, type TcpEnvironment } from './tcp.ts';
 
@@ -20,6 +22,7 @@ export interface NetworkHost
 export type LinkState = 'up' | 'down' | 'silent';
 
 export class ConnectionTable {
+  readonly counters = new InterfaceCounters();
   readonly #host: NetworkHost;
   readonly #hosts: Hosts;
   readonly #remote = new Map<string, OpenConnection & { readonly connection: TcpConnection }>();
@@ -77,6 +80,11 @@ export class ConnectionTable {
     return [client, server];
   }
 
+  send(peer: NodeId, packet: Packet): void {
+    this.counters.sent.add(packet);
+    this.#host.send(peer, packet);
+  }
+
   /** Returns whether the packet belongs to a connection. */
   deliver(packet: TcpPacket): boolean {
     const connection = this.#remote.get(packet.connection)?.connection;
@@ -96,6 +104,7 @@ export class ConnectionTable {
     this.#update(connection);
     for (let next = this.#localSegments.shift(); next !== undefined; next = this.#localSegments.shift()) {
       const [receiver, packet] = next;
+      if (receiver.id === 'loopback') this.counters.loopback.add(packet);
       receiver.receive(packet);
       this.#update(receiver);
     }
@@ -118,7 +127,7 @@ export class ConnectionTable {
 
   #addRemote(id: string, peer: NodeId, isOutgoing: boolean): TcpConnection {
     const send = (packet: TcpPacket) => {
-      if (this.#link !== 'silent') this.#host.send(peer, packet);
+      if (this.#link !== 'silent') this.send(peer, packet);
     };
     const { traceSocket } = this.#host;
     const connection = this.#create(id, 'ethernet', send, traceSocket && ((call) => traceSocket(call, peer)));

@@ -2,6 +2,7 @@
  * The sockets of one machine, from its boot to the next power loss. Left out: IPv6 between machines, and the limit
  * of a listener's backlog.
  */
+
 import type { NodeId } from '../../../contract/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import { type Failure, isFailure } from '../failure.ts';
@@ -10,6 +11,7 @@ import { Bindings, type SocketFiles } from './bindings.ts';
 import type { Family, InetAddress, SocketAddress, SocketCalls, SocketEvent, SocketId, SocketOptions } from './calls.ts';
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
+import type { InterfaceCounters } from './interface-counters.ts';
 import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
 import { Socket } from './socket.ts';
 import type { TcpConnection } from './tcp.ts';
@@ -76,9 +78,15 @@ export class NetworkStack {
     this.udp = new Udp({
       ...options,
       resolver: this.calls,
+      loopback: this.counters.loopback,
+      send: (node, packet) => this.#table.send(node, packet),
       link: () => this.#table.link,
       nextId: () => ++this.#lastId,
     });
+  }
+
+  get counters(): InterfaceCounters {
+    return this.#table.counters;
   }
 
   connections(): readonly OpenConnection[] {
@@ -86,6 +94,7 @@ export class NetworkStack {
   }
 
   receive(from: NodeId, packet: Packet): void {
+    if (this.#table.link === 'up') this.counters.received.add(packet);
     if ('connection' in packet) this.#receiveSegment(from, packet);
     else this.udp.receive(from, packet);
   }
@@ -94,7 +103,7 @@ export class NetworkStack {
     if (packet.kind === 'syn-ack') this.#options.hosts.recordSuccessfulConnect(this.#options.host.id);
     // A fault can take the machine offline. Then it drops packets (`silent`), or answers them with resets (`down`).
     if (this.#table.link === 'silent' || this.#table.deliver(packet) || packet.kind === 'rst') return;
-    if (packet.kind !== 'syn' || !this.#acceptSyn(from, packet)) this.#options.host.send(from, resetFor(packet));
+    if (packet.kind !== 'syn' || !this.#acceptSyn(from, packet)) this.#table.send(from, resetFor(packet));
   }
 
   /** Call this at the end of each event, after the process has run. */

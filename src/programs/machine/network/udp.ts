@@ -2,12 +2,14 @@
  * The UDP sockets of one machine, as in udp(7). A datagram to another machine is one packet of the simulated network,
  * whatever its size. Left out: fragments, broadcast, multicast, and the rate limit of ICMP errors.
  */
+
 import type { NodeId } from '../../../contract/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { addressOf, isIpv6, isLoopback, isWildcard, loopbackFor, nameServerAddress, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, InetFamily, SocketEvent, SocketId, UdpCalls, UdpStatus } from './calls.ts';
 import type { LinkState, NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
+import type { FrameCounter } from './interface-counters.ts';
 import { answerQuery, dnsPort, type Resolver } from './name-server.ts';
 import type { UdpPacket } from './packets.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
@@ -21,6 +23,8 @@ interface UdpEnvironment {
   readonly hosts: Hosts;
   readonly resolver: Resolver;
   readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };
+  readonly loopback: FrameCounter;
+  send(node: NodeId, packet: UdpPacket): void;
   link(): LinkState;
   nextId(): SocketId;
   notify(event: SocketEvent): void;
@@ -53,7 +57,7 @@ export class Udp {
   }
 
   receive(node: NodeId, packet: UdpPacket): void {
-    const { host, link, notify } = this.#environment;
+    const { send, link, notify } = this.#environment;
     if (link() !== 'up') return;
     const { kind, sourcePort, port } = packet;
     const to = { address: this.#address, port };
@@ -64,7 +68,7 @@ export class Udp {
       if (hasChanged) notify({ type: 'socket', socket: socket.id, readiness: 'readable' });
     } else if (kind === 'udp') {
       const summary = `ICMP: UDP port ${port} is unreachable`;
-      host.send(node, { kind: 'port-unreachable', sourcePort: port, port: sourcePort, summary });
+      send(node, { kind: 'port-unreachable', sourcePort: port, port: sourcePort, summary });
     }
   }
 
@@ -133,12 +137,13 @@ export class Udp {
   }
 
   #sendLocally(bytes: Uint8Array, from: InetAddress, to: InetAddress): SocketId | undefined {
+    this.#environment.loopback.addFrame('udp', bytes.length);
     const target = this.#socketFor(from, to);
     return target?.enqueue(bytes, from) ? target.id : undefined;
   }
 
   #sendRemotely(socket: UdpSocket, bytes: Uint8Array, to: InetAddress): Failure | undefined {
-    const { host, link, diagnostics } = this.#environment;
+    const { send, link, diagnostics } = this.#environment;
     if (isLoopback(socket.local.address)) return { errno: 'EINVAL' };
     const node = this.#route(socket, to);
     if (node === undefined) diagnostics.unknownHosts.add(to.address);
@@ -146,7 +151,7 @@ export class Udp {
     diagnostics.hasUsedNetwork = true;
     const [sourcePort, port] = [socket.local.port, to.port];
     const summary = `UDP to port ${port}: ${describeBytes(bytes) || 'empty'}`;
-    if (link() === 'up') host.send(node, { kind: 'udp', sourcePort, port, bytes: new Uint8Array(bytes), summary });
+    if (link() === 'up') send(node, { kind: 'udp', sourcePort, port, bytes: new Uint8Array(bytes), summary });
     return undefined;
   }
 

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { type LoneOptions, runAlone } from '../support/single-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { describeLinux, expectSameOutput } from './compare.ts';
+
+function outputOf(script: string, options: LoneOptions = {}): readonly string[] {
+  const folder = temporaryFolder({ 'package.json': '{}' });
+  return runAlone(folder, '', { ...options, key: 'exec', program: { exec: ['sh', '-c', script] } }).lines;
+}
+
+describeLinux('/proc', ['gcc'], () => {
+  it('agrees with the system calls, as on Linux', () => void expectSameOutput('proc.c'));
+
+  it('shows the address of eth0', () => {
+    expect(outputOf('cat /sys/class/net/eth0/address')).toEqual([expect.stringMatching(/^02:42:0a(:\w\w){3}$/)]);
+  });
+
+  it.each([
+    ['crash', 1],
+    ['power-loss', 2],
+  ])('has, with a %s, %i boot ids', (kind, count) => {
+    const faults = [{ at: '1s', [kind]: 'main', restart: '1s' }];
+    const lines = outputOf('cat /proc/sys/kernel/random/boot_id; sleep 10', { faults, within: '5s' });
+    const ids = lines.flatMap((line) => /[\da-f-]{36}/.exec(line) ?? []);
+    expect([ids.length, new Set(ids).size]).toEqual([2, count]);
+  });
+});
+
+describeLinux('process 1', [], () => {
+  it('keeps the output that the program has redirected', () => {
+    expect(outputOf('exec >/dev/null 2>&1; echo hidden; printf logged >> /proc/1/fd/1')).toEqual(['logged']);
+  });
+
+  it('forwards signals to the program, except SIGKILL', () => {
+    expect(outputOf('trap "echo caught" TERM; kill -9 1; kill 1; echo alive')).toEqual(['caught', 'alive']);
+  });
+
+  it('has all files of a process', () => {
+    const script =
+      'cd /proc/1; for file in *; do [ ! -f $file -o -L $file ] || cat $file >/dev/null; done; ls /proc | grep -x 1';
+    expect(outputOf(script)).toEqual(['1']);
+  });
+});
