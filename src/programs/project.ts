@@ -13,6 +13,7 @@ import type { ProcessSpec } from './machine/guest.ts';
 const mountPoint = '/app';
 
 const systemPath = ['/usr/local/bin', '/usr/bin', '/bin'];
+const administrationPath = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 export interface ProgramPaths
   extends Pick<ProcessSpec, 'file' | 'cwd' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'> {
@@ -60,6 +61,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
   const binaries = withInterpreters(found.values());
   const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
+  const ownFolders = binaryFolders.filter((folder) => !systemPath.includes(folder));
   return {
     file: fileOf(program.exec![0]),
     setupFile: program.setup && fileOf(program.setup[0]),
@@ -69,7 +71,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
     binaries: binaries.filter((path) => !contains(sourceRoot, path)),
     // pip writes real paths into `#!` lines and editable installs. Other programs must not depend on the folder.
     needsRealPath: binaries.some((path) => basePythonOf(path) !== undefined),
-    searchPath: [...new Set(binaryFolders.filter((folder) => !systemPath.includes(folder))), ...systemPath],
+    searchPath: [...new Set([...ownFolders, ...systemPath, ...administrationPath])],
   };
 }
 

@@ -65,15 +65,15 @@ describeLinux('user', [], () => {
 
 describeLinux('chroot', ['chroot'], () => {
   it('needs root', () => {
-    expect(outputOf('/usr/sbin/chroot / true 2>/dev/null || echo refused')).toEqual(['refused']);
-    expect(outputOf('/usr/sbin/chroot --userspec=70:71 / id -u', { user: 'root' })).toEqual(['70']);
+    expect(outputOf('chroot / true 2>/dev/null || echo refused')).toEqual(['refused']);
+    expect(outputOf('chroot --userspec=70:71 / id -u', { user: 'root' })).toEqual(['70']);
   });
 });
 
 describeLinux('an entrypoint', ['gosu', 'setpriv'], () => {
   it.each(['gosu db', 'setpriv --reuid db --regid db --init-groups --inh-caps=-all'])('drops root with %s', (drop) => {
     const server = `${drop} sh -c 'id -u; id -G; touch /data/log; stat -c %U /data /data/log; grep CapEff /proc/self/status'`;
-    const lines = outputOf(`PATH=$PATH:/usr/sbin; mkdir /data; chown db /data; exec ${server}`, {
+    const lines = outputOf(`mkdir /data; chown db /data; exec ${server}`, {
       user: 'root',
       files,
     });
