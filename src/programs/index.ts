@@ -1,4 +1,4 @@
-export { binariesOf, commandsOf, findBinary, installationRemedy, isInstalled, withInterpreters } from './binaries.ts';
+export { binariesOf, commandsOf, findBinary, installationRemedy, isInstalled } from './binaries.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
 export { isInCurrentProject, locate } from './project.ts';
 export { SetupFailure } from './setup/run-setup.ts';

@@ -4,10 +4,9 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isInCurrentProject, isInstalled, locate, withInterpreters } from '../../programs/index.ts';
+import { binariesOf, isInCurrentProject, isInstalled, locate } from '../../programs/index.ts';
 import type { ProgramPlan } from '../index.ts';
 import { entryFilesOf } from './fingerprint.ts';
-import { missingPartOf } from './program-files.ts';
 import { scenariosIn } from './scenarios-in.ts';
 
 interface Access {
@@ -31,13 +30,11 @@ const protocolAccess = (file: string): Access => ({
 });
 
 function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
-  const { sourceRoot, binaries } = locate(program, folder);
+  const { sourceRoot } = locate(program, folder);
   const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
-  // An installed binary may be a link or a script that leads to a folder off the PATH.
-  const installed = withInterpreters(binaries.filter(isInstalled));
   return [
     ...paths.map((name): Access => ({ kind: 'path', name })),
-    ...binaries.filter((name) => !installed.includes(name)).map((name): Access => ({ kind: 'binary', name })),
+    ...binariesIn(program, folder).map((name): Access => ({ kind: 'binary', name })),
     ...program.addons.map((name): Access => ({ kind: 'addon', name })),
   ];
 }
@@ -66,7 +63,7 @@ export function refusalOfProtocol(file: string): Refusal | undefined {
 function isAllowed(access: Access): boolean {
   const { kind, name } = access;
   if (granted.has(keyOf(access))) return true;
-  return kind !== 'addon' && isInCurrentProject(name);
+  return kind !== 'addon' && (isInCurrentProject(name) || (kind === 'binary' && isInstalled(name)));
 }
 
 /** Whether a scenario file in the folder names the binary or addon. */
@@ -76,8 +73,9 @@ function isNamedIn(folder: string, { kind, name }: Access): boolean {
   return programs.some((program) => (kind === 'addon' ? program.addons : binariesIn(program, folder)).includes(name));
 }
 
+/** Their links and interpreters need no check: the user's files name these. */
 function binariesIn(program: ProgramPlan, folder: string): readonly string[] {
-  return program.exec === undefined || missingPartOf(program, folder) ? [] : locate(program, folder).binaries;
+  return [...binariesOf(program, realpathSync(folder)).values()];
 }
 
 function refusalOf({ kind, name }: Access): Refusal {

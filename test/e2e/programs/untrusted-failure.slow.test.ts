@@ -102,6 +102,8 @@ describe.skipIf(whyLinuxIsUnavailable() !== undefined)('a failure file with exec
     expect(await open(failure)).toMatchObject(refused);
     const PATH = `${process.env.PATH}:${join(folder, 'private/bin')}`;
     expect(await open(failure, 'replay', 'chat', { PATH })).toMatchObject(ran);
+    symlinkSync(main.exec, join(folder, 'chat/tool'));
+    expect(await open(failureWith({ exec: './tool' }))).toMatchObject(ran);
     writeFileSync(join(folder, 'chat/tutti.yaml'), JSON.stringify({ ...rest, programs: { main } }));
     expect(await open(failure)).toMatchObject(ran);
   });
