@@ -70,7 +70,11 @@ describeLinux('chroot', ['chroot'], () => {
   });
 });
 
-describeLinux('an entrypoint', ['gosu', 'setpriv'], () => {
+describeLinux('an entrypoint', ['gosu', 'setpriv', 'su', 'runuser'], () => {
+  it.each(['su db', 'su - db', 'runuser db'])('changes the user with %s', (command) => {
+    expect(outputOf(`mkdir /data; ${command} -c 'id -u; id -G'`, { user: 'root', files })).toEqual(['70', '71 4']);
+  });
+
   it.each(['gosu db', 'setpriv --reuid db --regid db --init-groups --inh-caps=-all'])('drops root with %s', (drop) => {
     const server = `${drop} sh -c 'id -u; id -G; touch /data/log; stat -c %U /data /data/log; grep CapEff /proc/self/status'`;
     const lines = outputOf(`mkdir /data; chown db /data; exec ${server}`, {

@@ -17,6 +17,10 @@ const publicSettings = /^(alternatives|ld\.so\.cache|protocols|services|mime\.ty
 /** Java needs `conf`, and a virtual environment of Python needs `pyvenv.cfg`. */
 const standardParts = ['bin', 'sbin', 'lib', 'lib64', 'libexec', 'share', 'conf', 'pyvenv.cfg'];
 
+/** Root may become any user. Nobody else may, because there are no passwords. */
+const pamRules = 'auth required pam_rootok.so\naccount required pam_permit.so\nsession required pam_permit.so\n';
+const pamServices = ['su', 'su-l', 'runuser', 'runuser-l'];
+
 const knownMounts = new Map<string, readonly string[]>();
 
 /** Host paths to mount at the same place for the program. Some are symbolic links. None lies within another. */
@@ -70,6 +74,7 @@ export function systemLayer(processSpec: Omit<ProcessSpec, 'seed'>, packages: Pa
       '/etc/hostname': `${hostName}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
+      ...Object.fromEntries(pamServices.map((name) => [`/etc/pam.d/${name}`, pamRules])),
       '/etc/resolv.conf': `nameserver ${nameServerAddress}\n`,
       '/etc/timezone': 'Etc/UTC\n',
       // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
