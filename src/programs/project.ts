@@ -75,16 +75,12 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
   };
 }
 
-/**
- * Whether a real path lies in the project or repository of the current folder, or in tutti's installation with its
- * examples. A folder that holds the home folder is no project.
- */
-export function isInCurrentProject(path: string): boolean {
+/** Whether a real path lies in the project or repository of a folder. A folder that holds the home folder is none. */
+export function isInProjectOf(folder: string, path: string): boolean {
   const home = existsSync(homedir()) ? realpathSync(homedir()) : homedir();
-  const foldersFrom = (start: string) => ancestorsOf(start).filter((folder) => !contains(folder, home));
-  const current = realpathSync('.');
-  const roots = [current, import.meta.dirname].map((start) => projectOf(foldersFrom(start), [], start));
-  return [...roots, nearestWith('.git', foldersFrom(current))].some((root) => root && contains(root, path));
+  const start = realpathSync(folder);
+  const folders = ancestorsOf(start).filter((each) => !contains(each, home));
+  return [projectOf(folders, [], start), nearestWith('.git', folders)].some((root) => root && contains(root, path));
 }
 
 /** The smallest of the nested `folders` that holds the program's package, workspace, dependencies and `paths`. */

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { binariesOf, isInCurrentProject, isInstalled, locate } from '../../programs/index.ts';
+import { binariesOf, isInProjectOf, isInstalled, locate } from '../../programs/index.ts';
 import type { ProgramPlan } from '../index.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { scenariosIn } from './scenarios-in.ts';
@@ -49,7 +49,6 @@ export function trustProtocol(file: string): void {
 
 /** Undefined if a failure file may run the program. Its `cwd` and `run` must exist. */
 export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
-  // Paths come first, so only scenario files of the project are read.
   const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
   return refused && refusalOf(refused);
 }
@@ -63,13 +62,18 @@ export function refusalOfProtocol(file: string): Refusal | undefined {
 function isAllowed(access: Access): boolean {
   const { kind, name } = access;
   if (granted.has(keyOf(access))) return true;
-  return kind !== 'addon' && (isInCurrentProject(name) || (kind === 'binary' && isInstalled(name)));
+  // tutti's own installation has the examples.
+  const isInProject = ['.', import.meta.dirname].some((folder) => isInProjectOf(folder, name));
+  return kind !== 'addon' && (isInProject || (kind === 'binary' && isInstalled(name)));
 }
 
-/** Whether a scenario file in the folder names the binary or addon. */
+/**
+ * Whether a scenario file in the folder names the binary or addon. It also gives access to its own project, because
+ * the user may have run it from another folder.
+ */
 function isNamedIn(folder: string, { kind, name }: Access): boolean {
-  if (kind === 'path') return false;
   const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
+  if (kind === 'path') return programs.length > 0 && isInProjectOf(folder, name);
   return programs.some((program) => (kind === 'addon' ? program.addons : binariesIn(program, folder)).includes(name));
 }
 
