@@ -11,14 +11,14 @@ export function isRoutine(line: string): boolean {
 }
 
 /** Equal for lines that differ only in times and process ids. */
-export function patternOf(line: string): string {
+export function templateOf(line: string): string {
   return line.replace(/\d+/g, '#');
 }
 
 /** Leaves out a finished recovery, routine lines, and repetitions of the lines of the first start. */
 export function withoutRoutine(lines: readonly string[], startupLines: readonly string[]): readonly string[] {
-  const known = new Set(startupLines.map(patternOf));
+  const known = new Set(startupLines.map(templateOf));
   return lines
     .slice(lines.findLastIndex((line) => readyLine.test(line)) + 1)
-    .filter((line) => !isRoutine(line) && !known.has(patternOf(line)));
+    .filter((line) => !isRoutine(line) && !known.has(templateOf(line)));
 }

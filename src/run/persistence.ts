@@ -12,7 +12,7 @@ import type { RunPhases } from './run-phases.ts';
 
 type RunBaseline = (schedule: Schedule) => RunHistory | undefined;
 
-/** A failing run is executed several times to explain it, and each execution has the same baseline. */
+/** A run that is repeated, to check its digest, has the same baseline. */
 const latestBaselines = new WeakMap<Scenario, { readonly digest: string; readonly history: RunHistory | undefined }>();
 
 interface EndedRun {

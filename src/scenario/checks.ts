@@ -3,7 +3,7 @@ import { kindOf } from '../faults/kinds/index.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
-import { copiesOf } from './programs.ts';
+import { nodesOfProgram } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { StatedTopology } from './topology.ts';
@@ -84,7 +84,7 @@ class SectionChecker {
     if (typeof workload.senders === 'string') return;
     const clientPrograms = this.#scenario.programs?.filter(({ role }) => role === 'client');
     for (const [index, sender] of workload.senders.entries())
-      this.#checkClient(copiesOf(sender, clientPrograms)[0]!, ['workload', 'senders', index]);
+      this.#checkClient(nodesOfProgram(sender, clientPrograms)[0]!, ['workload', 'senders', index]);
   }
 
   /** `straggle-delay` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */

@@ -205,7 +205,7 @@ export function wordOf(target: Target): string | undefined {
 }
 
 /** The nodes of the program with this name. Any other name stands for itself. */
-export function copiesOf(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
+export function nodesOfProgram(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
   return programs.find((program) => program.name === name)?.nodes ?? [name];
 }
 
@@ -214,7 +214,9 @@ export function expandProgramsInRegions(network: NetworkPlan, programs: readonly
   const regions = network.regions.map((region) => ({
     ...region,
     members: region.members.map((member) =>
-      member.kind === 'named' ? { ...member, names: member.names.flatMap((name) => copiesOf(name, programs)) } : member,
+      member.kind === 'named'
+        ? { ...member, names: member.names.flatMap((name) => nodesOfProgram(name, programs)) }
+        : member,
     ),
   }));
   return { ...network, regions };

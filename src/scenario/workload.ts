@@ -2,7 +2,7 @@
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
 import { clientNumber, clientSchema } from './clients.ts';
-import { copiesOf, type ProgramPlan } from './programs.ts';
+import { nodesOfProgram, type ProgramPlan } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import { anyRoomName } from './topology.ts';
 import {
@@ -110,7 +110,7 @@ export function resolveSenders(
 ): WorkloadPlan {
   const { senders } = workload;
   if (typeof senders === 'string') return { ...workload, senders };
-  const numbers = senders.flatMap((name) => copiesOf(name, programs)).map((name) => clientNumber(name, programs));
+  const numbers = senders.flatMap((name) => nodesOfProgram(name, programs)).map((name) => clientNumber(name, programs));
   return { ...workload, senders: numbers.filter((number) => number <= clients) };
 }
 

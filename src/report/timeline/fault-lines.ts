@@ -1,6 +1,6 @@
 /** Rule 2: the faults, and programs that exit by themselves. The nearer to the path a fault is, the higher its rank. */
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { patternOf } from '../../programs/routine-output.ts';
+import { templateOf } from '../../programs/routine-output.ts';
 import { describeEvent, describeLostData } from '../../run/describe.ts';
 import { indexOfId } from '../../run/mentions.ts';
 import {
@@ -81,7 +81,7 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
     const reason = what === 'crash' && name === 'exit' ? reasons.get(node) : undefined;
     const line = faultLine(story, at, reason ?? entry);
     if (reason === undefined || signalled.has(node)) faults.push(line);
-    else exits.push({ line, key: `${node} ${patternOf(String(reason.detail))}` });
+    else exits.push({ line, key: `${node} ${templateOf(String(reason.detail))}` });
   }
   const distinct = groupBy(exits, ({ key }) => key).map((same, nth, all) => {
     const { line } = same[0]!;

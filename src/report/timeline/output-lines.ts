@@ -1,6 +1,6 @@
 /** Rule 3, within a node: what its process prints and reports next to the story. */
 import type { NodeId } from '../../contract/index.ts';
-import { isRoutine, patternOf } from '../../programs/routine-output.ts';
+import { isRoutine, templateOf } from '../../programs/routine-output.ts';
 import { describeEvent, printable } from '../../run/describe.ts';
 import { isEvent } from '../../run/event-list.ts';
 import { isTcpPacket, mentions } from '../../run/mentions.ts';
@@ -31,7 +31,7 @@ export function outputLines(story: Story, moments: readonly number[], nodes: Rea
     });
   });
   const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
-  const best = groupBy(printed, ({ node, line }) => `${node} ${patternOf(line)}`)
+  const best = groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)
     .filter(([first]) => first!.at > workloadAt)
     .map((same) => same.sort(byRelevance)[0]!)
     .sort(byRelevance);
