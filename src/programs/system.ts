@@ -125,6 +125,7 @@ function processSpecOf(program: Program, hostName: string, id: NodeId): MachineO
     binaries,
     needsRealPath,
     addons: program.addons,
+    cpus: program.cpus,
     hostName,
     address: addressOf(id),
   };

@@ -28,6 +28,7 @@ import { quoteValue } from './values/wording.ts';
 export const programsProtocol = 'programs';
 
 const maxCopies = 100;
+const maxCpus = 64;
 
 const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
 const userPattern = /^(\d{1,9}|[A-Za-z_][\w.-]*)(:(\d{1,9}|[A-Za-z_][\w.-]*))?$/;
@@ -53,6 +54,7 @@ const programSchema = mapping({
   user: account
     .optional()
     .describe('With exec: the user of exec and setup, as USER or USER:GROUP, by name or number. Default: app, 1000.'),
+  cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
   count: count(1, maxCopies).prefault(1).describe('Number of copies, each on a node of its own.'),
   balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')

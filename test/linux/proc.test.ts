@@ -5,11 +5,22 @@ import { describeLinux, expectSameOutput } from './compare.ts';
 
 function outputOf(script: string, options: LoneOptions = {}): readonly string[] {
   const folder = temporaryFolder({ 'package.json': '{}' });
-  return runAlone(folder, '', { ...options, key: 'exec', program: { exec: ['sh', '-c', script] } }).lines;
+  return runAlone(folder, '', { ...options, key: 'exec', program: { ...options.program, exec: ['sh', '-c', script] } })
+    .lines;
 }
 
 describeLinux('/proc', ['gcc'], () => {
   it('agrees with the system calls, as on Linux', () => void expectSameOutput('proc.c'));
+
+  it.each([
+    [undefined, 2, '0-1'],
+    [5, 5, '0-4'],
+  ])('agrees with the system calls on the processors, with cpus: %s', (cpus, count, list) => {
+    const script = `nproc; getconf _NPROCESSORS_CONF; grep -c ^processor /proc/cpuinfo; grep -c '^cpu[0-9]' /proc/stat
+      ls -d /sys/devices/system/cpu/cpu? | wc -l; cat /sys/devices/system/cpu/online
+      taskset -c 1,7 sh -c 'nproc; grep Cpus_allowed_list /proc/self/status | cut -f2'; taskset -c 7 true 2>&- || echo no`;
+    expect(outputOf(script, { program: { cpus } })).toEqual([...Array(5).fill(`${count}`), list, '1', '1', 'no']);
+  });
 
   it('shows the address of eth0', () => {
     expect(outputOf('cat /sys/class/net/eth0/address')).toEqual([expect.stringMatching(/^02:42:0a(:\w\w){3}$/)]);

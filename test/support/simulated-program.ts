@@ -31,6 +31,7 @@ export function simulatedProgram(
     env: {},
     files: [],
     addons: [],
+    cpus: 2,
     isReliable: false,
     finalReader: undefined,
   };

@@ -96,6 +96,8 @@ export const registers = {
   callNumber: 120,
   instruction: 128,
   stack: 152,
+  /** r11, into which `syscall` copies the flags. */
+  savedFlags: 48,
   /** fs_base */
   threadPointer: 168,
   /** eax, edx and ecx, as `rdtscp` writes them. */
@@ -126,6 +128,44 @@ export const tscReads = [
   { bytes: code('0f31'), readsCpuNumber: false }, // rdtsc
   { bytes: code('0f01f9'), readsCpuNumber: true }, // rdtscp
 ] as const;
+
+export const maxInstructionBytes = 15;
+
+/** The bit of the flags with which the kernel single-steps. */
+export const trapFlag = 0x100;
+
+/**
+ * `atomic`: a read-modify-write with a `lock` prefix, or an `xchg` with memory. `breakpoint`: it raises SIGTRAP.
+ * `pushFlags` and `systemCall` copy the flags to where the program can read them.
+ */
+export type InstructionKind = 'atomic' | 'breakpoint' | 'pushFlags' | 'systemCall' | 'other';
+
+const lockPrefix = 0xf0;
+const legacyPrefixes = new Set([lockPrefix, 0xf2, 0xf3, 0x26, 0x2e, 0x36, 0x3e, 0x64, 0x65, 0x66, 0x67]);
+const isPrefix = (byte: number) => legacyPrefixes.has(byte) || (byte & 0xf0) === 0x40;
+
+/** The kind of the instruction with which `bytes` start. */
+export function instructionKind(bytes: Uint8Array): InstructionKind {
+  let index = 0;
+  for (; index < bytes.length && isPrefix(bytes[index]!); index++) if (bytes[index] === lockPrefix) return 'atomic';
+  const next = bytes[index + 1] ?? 0;
+  switch (bytes[index]) {
+    case 0x86: // xchg
+    case 0x87:
+      return next < 0xc0 ? 'atomic' : 'other';
+    case 0xcc: // int3
+    case 0xf1: // int1
+      return 'breakpoint';
+    case 0xcd: // int
+      return next === 3 ? 'breakpoint' : 'other';
+    case 0x9c:
+      return 'pushFlags';
+    case 0x0f:
+      return next === 0x05 ? 'systemCall' : 'other';
+    default:
+      return 'other';
+  }
+}
 
 /** Every process maps `sharedCode` here. The next page holds the monotonic time and the wall clock's offset. */
 export const sharedAddress = 0x7000_0000;

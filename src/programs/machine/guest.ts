@@ -108,6 +108,8 @@ export interface ProcessSpec {
   /** The user that a Linux guest starts as. */
   readonly account: Account;
   readonly hostName: string;
+  /** The number of the machine's processors. */
+  readonly cpus: number;
   /** The machine's IP address. */
   readonly address: string;
   /** The directory of the user's project on the host, which the guest sees at `mountPoint`. It is never written. */

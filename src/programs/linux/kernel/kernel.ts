@@ -4,6 +4,7 @@
  */
 
 import type { MachineCalls, MachineEvent, ProcessSpec } from '../../machine/guest.ts';
+import { allCpus } from '../system/hardware.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import type { Clock } from './clock.ts';
 import { type Credentials, firstCredentials } from './credentials.ts';
@@ -106,13 +107,21 @@ export class Thread {
   clearTidAddress = 0;
   /** Interrupts the thread's wait. Set only during an interruptible wait. */
   interrupt: (() => void) | undefined;
+  /** The processors that the thread may run on, in ascending order. Never empty. */
+  affinity: readonly number[];
   #credentials: Credentials;
 
   constructor(process: Process, tid: number, tracee: Tracee, creator: Thread | undefined) {
     this.process = process;
     this.tid = tid;
     this.tracee = tracee;
+    this.affinity = creator?.affinity ?? allCpus(process.kernel.processSpec.cpus);
     this.#credentials = (creator ?? process).credentials;
+  }
+
+  /** The processor that the thread runs on. */
+  get cpu(): number {
+    return this.affinity[this.tid % this.affinity.length]!;
   }
 
   /** Each thread has its own. For setuid(2), the C library repeats the call in all threads. */

@@ -1,7 +1,10 @@
-/** sched(7) on one processor. Requests for priorities succeed without effect, except those for real time. */
+/** sched(7). Requests for priorities succeed without effect, except those for real time. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { errno } from '../kernel/errno.ts';
-import { i32, timespec, u8, u64 } from '../kernel/struct.ts';
+import { errno, fail } from '../kernel/errno.ts';
+import type { Thread } from '../kernel/kernel.ts';
+import { i32, timespec, u64 } from '../kernel/struct.ts';
+import { allCpus, cpuMask } from '../system/hardware.ts';
+import { ProcessTree } from './process-tree.ts';
 
 const SCHED_OTHER = 0;
 const SCHED_FIFO = 1;
@@ -12,7 +15,7 @@ const timeSliceNs = 4e6;
 
 export const schedulingCalls: CallTable = {
   sched_getaffinity: getAffinity,
-  sched_setaffinity: (call) => (call.memory.get(call.pointer(2), u8) & 1 ? 0 : -errno.EINVAL),
+  sched_setaffinity: setAffinity,
   getcpu,
   /** sched_yield(2) */
   *sched_yield({ kernel }) {
@@ -41,15 +44,30 @@ export const schedulingCalls: CallTable = {
   ioprio_set: () => 0,
 };
 
+function threadOf(call: Call): Thread {
+  return call.int(0) === 0 ? call.thread : (call.kernel.get(ProcessTree).thread(call.int(0)) ?? fail('ESRCH'));
+}
+
 /** sched_getaffinity(2) */
 function getAffinity(call: Call): Result {
   if (call.uint(1) === 0 || call.uint(1) % u64.size !== 0) return -errno.EINVAL;
-  call.memory.set(call.pointer(2), u64, 1n);
+  call.memory.set(call.pointer(2), u64, cpuMask(threadOf(call).affinity));
   return u64.size;
 }
 
-/** getcpu(2) */
+/** sched_setaffinity(2) */
+function setAffinity(call: Call): Result {
+  const mask = call.memory.read(call.pointer(2), Math.min(call.uint(1), u64.size));
+  const thread = threadOf(call);
+  const cpus = allCpus(call.kernel.processSpec.cpus).filter((cpu) => (mask[cpu >> 3] ?? 0) & (1 << (cpu & 7)));
+  if (cpus.length === 0) return -errno.EINVAL;
+  thread.affinity = cpus;
+  return 0;
+}
+
+/** getcpu(2). There is one NUMA node. */
 function getcpu(call: Call): Result {
-  for (const address of [call.pointer(0), call.pointer(1)]) if (address !== 0) call.memory.set(address, i32, 0);
+  if (call.pointer(0) !== 0) call.memory.set(call.pointer(0), i32, call.thread.cpu);
+  if (call.pointer(1) !== 0) call.memory.set(call.pointer(1), i32, 0);
   return 0;
 }

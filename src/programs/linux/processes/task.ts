@@ -163,7 +163,7 @@ export class Task {
     clock.spend(tscReadNs);
     tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);
     tracee.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
-    if (read.readsCpuNumber) tracee.set(registers.counter.cpuNumber, 0);
+    if (read.readsCpuNumber) tracee.set(registers.counter.cpuNumber, this.thread.cpu);
     tracee.set(registers.instruction, address + read.bytes.length);
     return true;
   }

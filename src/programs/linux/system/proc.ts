@@ -10,7 +10,16 @@ import { limitsTable } from '../processes/limits.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
 import { secondNs, tickNs, toTimespec } from '../time/time-values.ts';
 import { pageBytes } from '../x86-64.ts';
-import { freeMemoryBytes, kernelRelease, kernelVersion, residentBytes, totalMemoryBytes } from './hardware.ts';
+import {
+  allCpus,
+  cpuList,
+  cpuMask,
+  freeMemoryBytes,
+  kernelRelease,
+  kernelVersion,
+  residentBytes,
+  totalMemoryBytes,
+} from './hardware.ts';
 import { memoryMap } from './memory-map.ts';
 import { networkFiles } from './network-files.ts';
 
@@ -28,7 +37,7 @@ const uuidBytes = 15;
 const machineFiles: Files = {
   '/proc': ({ kernel }) => [...namesIn(machineFiles, '/proc'), ...[initPid, ...kernel.processes.keys()].map(String)],
   '/proc/self': ({ pid }) => ({ target: `${pid}` }),
-  '/proc/cpuinfo': 'processor\t: 0\nmodel name\t: tutti\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\ncpu cores\t: 1\n\n',
+  '/proc/cpuinfo': ({ kernel }) => cpuInfo(kernel.processSpec.cpus),
   '/proc/loadavg': '0.00 0.00 0.00 1/1 1\n',
   '/proc/meminfo': fields({
     MemTotal: kB(totalMemoryBytes),
@@ -54,14 +63,36 @@ const machineFiles: Files = {
   '/proc/sys/net/core/somaxconn': '4096\n',
   '/proc/sys/vm/max_map_count': '262144\n',
   '/proc/sys/vm/overcommit_memory': '1\n',
-  '/sys/devices/system/cpu/cpu0/online': '1\n',
-  '/sys/devices/system/cpu/online': '0\n',
-  '/sys/devices/system/cpu/possible': '0\n',
-  '/sys/devices/system/cpu/present': '0\n',
   '/sys/fs/cgroup/memory.max': 'max\n',
   '/sys/kernel/mm/transparent_hugepage/enabled': 'always madvise [never]\n',
   ...networkFiles,
 };
+
+const cpuDirectory = '/sys/devices/system/cpu';
+const filesByCpuCount: Files[] = [];
+
+/** One socket, and one hardware thread for each core. */
+function cpuFiles(count: number): Files {
+  const cpus = allCpus(count);
+  const files: Record<string, string> = {};
+  for (const name of ['online', 'possible', 'present']) files[`${cpuDirectory}/${name}`] = `${cpuList(cpus)}\n`;
+  for (const cpu of cpus) {
+    const values = {
+      online: 1,
+      'topology/core_id': cpu,
+      'topology/core_siblings_list': cpuList(cpus),
+      'topology/physical_package_id': 0,
+      'topology/thread_siblings_list': cpu,
+    };
+    for (const [name, value] of Object.entries(values)) files[`${cpuDirectory}/cpu${cpu}/${name}`] = `${value}\n`;
+  }
+  return files;
+}
+
+function filesOf({ processSpec: { cpus } }: Kernel): Files {
+  filesByCpuCount[cpus] ??= { ...machineFiles, ...cpuFiles(cpus) };
+  return filesByCpuCount[cpus];
+}
 
 const processFiles: Files = {
   '/cgroup': '0::/\n',
@@ -84,7 +115,7 @@ const processFiles: Files = {
 /** `path` is absolute and normalized. The directory of a thread shows its process. */
 export function procContent(reader: Process, path: string): Content | undefined {
   const [, pid, tid, rest = ''] = /^\/proc\/(self(?=\/)|\d+)(?:\/task\/(\d+))?(\/.*)?$/.exec(path) ?? [];
-  if (pid === undefined) return find(machineFiles, reader, path);
+  if (pid === undefined) return find(filesOf(reader.kernel), reader, path);
   const process = processAt(reader, path);
   if (process === undefined) return undefined;
   if (tid !== undefined && reader.kernel.get(ProcessTree).thread(Number(tid))?.process !== process) return undefined;
@@ -145,10 +176,19 @@ function nameOf(process: Process): string {
   return posix.basename(process.executable).slice(0, maxNameLength);
 }
 
-/** proc_stat(5). The processor is always idle. */
-function machineStat({ clock }: Kernel): string {
-  const ticks = `0 0 0 ${Math.floor(clock.nowNs / tickNs)} 0 0 0 0 0 0`;
-  return `cpu  ${ticks}\ncpu0 ${ticks}\nctxt 0\nbtime ${toTimespec(clock.wallOffsetNs).seconds}\n`;
+/** proc_cpuinfo(5) */
+function cpuInfo(count: number): string {
+  const entryOf = (cpu: number) =>
+    `processor\t: ${cpu}\nmodel name\t: tutti\ncpu MHz\t\t: 1000.000\nphysical id\t: 0\n` +
+    `siblings\t: ${count}\ncore id\t\t: ${cpu}\ncpu cores\t: ${count}\n\n`;
+  return allCpus(count).map(entryOf).join('');
+}
+
+/** proc_stat(5). The processors are always idle. */
+function machineStat({ clock, processSpec: { cpus } }: Kernel): string {
+  const ticks = (count: number) => `0 0 0 ${count * Math.floor(clock.nowNs / tickNs)} 0 0 0 0 0 0\n`;
+  const lines = allCpus(cpus).map((cpu) => `cpu${cpu} ${ticks(1)}`);
+  return `cpu  ${ticks(cpus)}${lines.join('')}ctxt 0\nbtime ${toTimespec(clock.wallOffsetNs).seconds}\n`;
 }
 
 /** proc_pid_stat(5), with 52 fields, indexed by field number. */
@@ -170,7 +210,12 @@ function processStat(process: Process): string {
 
 /** proc_pid_status(5) */
 function processStatus(process: Process): string {
-  const { credentials } = process;
+  const {
+    credentials,
+    kernel,
+    threads: [thread],
+  } = process;
+  const affinity = thread?.affinity ?? allCpus(kernel.processSpec.cpus);
   const idsOf = ({ real, effective, saved, fileSystem }: Ids) => [real, effective, saved, fileSystem].join('\t');
   const hex = (set: bigint) => set.toString(16).padStart(16, '0');
   return fields({
@@ -192,7 +237,8 @@ function processStatus(process: Process): string {
     CapEff: hex(credentials.effective),
     CapBnd: hex(credentials.bounding),
     CapAmb: hex(credentials.ambient),
-    Cpus_allowed_list: 0,
+    Cpus_allowed: cpuMask(affinity).toString(16),
+    Cpus_allowed_list: cpuList(affinity),
   });
 }
 

@@ -27,10 +27,18 @@ export const SIGCHLD = 17;
 export const SIGSTOP = 19;
 
 /**
- * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. Any other reason is the number of
- * a signal.
+ * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. `step`: one instruction has run.
+ * Any other reason is the number of a signal.
  */
-export const stops = { gone: 0, callExit: 0x85, fork: 0x105, clone: 0x305, exec: 0x405, seccomp: 0x705 } as const;
+export const stops = {
+  step: -1,
+  gone: 0,
+  callExit: 0x85,
+  fork: 0x105,
+  clone: 0x305,
+  exec: 0x405,
+  seccomp: 0x705,
+} as const;
 
 /** `__WALL` and `__WNOTHREAD` */
 const waitOptions = 0x4000_0000 | 0x2000_0000;

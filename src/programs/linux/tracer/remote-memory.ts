@@ -11,6 +11,8 @@ const layout = { local: 0, remote: 16, data: 32 } as const;
 const transfer = Buffer.allocUnsafeSlow(layout.data + chunkBytes);
 let transferAddress: number | undefined;
 
+type Copy = (...parameters: number[]) => number;
+
 export class RemoteMemory extends Memory {
   /** 0 once the thread is gone. */
   realTid: number;
@@ -47,12 +49,21 @@ export class RemoteMemory extends Memory {
     );
   }
 
-  #copy(copy: (...parameters: number[]) => number, address: number, length: number): boolean {
+  /** Up to `length` bytes, until the first bad address. The result is valid until the next access to any memory. */
+  peek(address: number, length: number): Buffer {
+    const count = this.#copyPart(libc().process_vm_readv, address, length);
+    return transfer.subarray(layout.data, layout.data + Math.max(0, count));
+  }
+
+  #copy(copy: Copy, address: number, length: number): boolean {
+    return this.#copyPart(copy, address, length) === length;
+  }
+
+  #copyPart(copy: Copy, address: number, length: number): number {
     transferAddress ??= Number(libc().koffi.address(transfer));
     setVector(layout.local, transferAddress + layout.data, length);
     setVector(layout.remote, address, length);
-    const copied = copy(this.realTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);
-    return copied === length;
+    return copy(this.realTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);
   }
 }
 

@@ -2,8 +2,18 @@
 
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
-import { encode, i64, u64 } from '../kernel/struct.ts';
-import { callInstructionBytes, callNumbers, injection, registers, savedMaskOffset } from '../x86-64.ts';
+import { encode, i64, u16, u64 } from '../kernel/struct.ts';
+import {
+  callInstructionBytes,
+  callNumbers,
+  type InstructionKind,
+  injection,
+  instructionKind,
+  maxInstructionBytes,
+  registers,
+  savedMaskOffset,
+  trapFlag,
+} from '../x86-64.ts';
 import { pinToTracerCpu } from './affinity.ts';
 import { libc } from './libc.ts';
 import { killedFromOutside, PTRACE, request, SIGKILL, SIGSTOP, SIGTRAP, stops, type TracedGroup } from './ptrace.ts';
@@ -39,9 +49,13 @@ export class Tracee {
   readonly registers = Buffer.alloc(registers.size);
   /** The number of the program's last system call. */
   callNumber = noCall;
+  /** The instruction that the last `step` began with. */
+  steppedInstruction: InstructionKind = 'other';
   readonly #context: TraceContext;
   /** Whether the real thread is still stopped at the entry of that call. */
   #isAtCall = false;
+  /** Whether the real thread is stopped within any system call, also an injected one. */
+  #isInCall = false;
   #childId = 0;
   #pinnedCpu: number | undefined;
 
@@ -82,11 +96,29 @@ export class Tracee {
 
   /** Runs the program's code. Returns `stops.seccomp` at a system call, or the signal of a fault. */
   run(): number {
-    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
-    const stop = this.#resume(PTRACE.CONT);
-    this.callNumber = this.#loadRegisters();
-    this.#isAtCall = stop === stops.seccomp;
-    return stop;
+    return this.#runProgram(PTRACE.CONT);
+  }
+
+  /**
+   * Like `run`, but returns `stops.step` after one instruction. The program cannot notice: the kernel would reset a
+   * blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
+   */
+  step(): number {
+    const address = this.get(registers.instruction);
+    const kind = instructionKind(this.memory.peek(address, maxInstructionBytes));
+    const wasInCall = this.#isInCall;
+    let stop = this.#runProgram(PTRACE.SINGLESTEP);
+    // The kernel reports the return from a call as a step of its own.
+    if (wasInCall && stop === SIGTRAP && this.get(registers.instruction) === address)
+      stop = this.#runProgram(PTRACE.SINGLESTEP);
+    this.steppedInstruction = kind;
+    if (kind === 'systemCall') this.set(registers.savedFlags, this.get(registers.savedFlags) & ~trapFlag);
+    if (stop !== SIGTRAP || kind === 'breakpoint') return stop;
+    if (kind === 'pushFlags') {
+      const stack = this.get(registers.stack);
+      this.memory.set(stack, u16, this.memory.get(stack, u16) & ~trapFlag);
+    }
+    return stops.step;
   }
 
   /** Runs the program's current system call in the real kernel. */
@@ -180,6 +212,14 @@ export class Tracee {
     if (libc().kill(this.realPid, SIGKILL) === 0) this.#context.group.awaitStop(this.realPid);
   }
 
+  #runProgram(type: number): number {
+    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
+    const stop = this.#resume(type);
+    this.callNumber = this.#loadRegisters();
+    this.#isAtCall = stop === stops.seccomp;
+    return stop;
+  }
+
   #prepareCall(address: number, number: number, values: readonly (number | bigint)[]): void {
     injected.set(this.registers);
     i64.encodeInto(injected, registers.instruction, address);
@@ -220,6 +260,8 @@ export class Tracee {
     this.#isAtCall = false;
     this.#pinnedCpu = pinToTracerCpu(this.realTid, this.#pinnedCpu);
     request(type, this.realTid, 0, signal);
-    return this.#context.group.awaitStop(this.realTid);
+    const stop = this.#context.group.awaitStop(this.realTid);
+    this.#isInCall = stop === stops.seccomp || stop === stops.exec;
+    return stop;
   }
 }

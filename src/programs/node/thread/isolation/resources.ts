@@ -1,4 +1,4 @@
-/** Fixed resource statistics: one idle CPU, constant memory, and no observable garbage collection. */
+/** Fixed resource statistics: idle CPUs, constant memory, and no observable garbage collection. */
 import {
   beforeBuiltinLoads,
   binding,
@@ -57,6 +57,15 @@ function clearNewBuffers(): void {
 
 function replaceOs(): void {
   let priority = 0;
+  const cpuInfo = () => [
+    'simulated',
+    1_000,
+    Math.floor(processorUs() / 1_000),
+    0,
+    0,
+    Math.floor(monotonicUs() / 1_000),
+    0,
+  ];
   replace(binding('os'), {
     getHostname: () => processSpec.hostName,
     getOSInformation: () => ['Linux', '#1 SMP', '6.1.0', 'x86_64'],
@@ -64,8 +73,8 @@ function replaceOs(): void {
     getLoadAvg: ignore,
     getTotalMem: () => totalBytes,
     getFreeMem: () => freeBytes,
-    getAvailableParallelism: () => 1,
-    getCPUs: () => ['simulated', 1_000, Math.floor(processorUs() / 1_000), 0, 0, Math.floor(monotonicUs() / 1_000), 0],
+    getAvailableParallelism: () => processSpec.cpus,
+    getCPUs: () => Array.from({ length: processSpec.cpus }, cpuInfo).flat(),
     getHomeDirectory: () => process.env.HOME ?? processSpec.env.HOME,
     getPriority: () => priority,
     setPriority(_pid: number, value: number) {
