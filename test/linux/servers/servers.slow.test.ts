@@ -1,0 +1,61 @@
+/** Common servers, started as in a real deployment. `npm run servers` runs all, and the slow tests the cheap ones. */
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { findBinary } from '../../../src/programs/binaries.ts';
+import { run } from '../../../src/run/index.ts';
+import { runOptionsOf } from '../../../src/scenario/loader/prepare.ts';
+import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { describeLinux } from '../compare.ts';
+
+interface Server {
+  /** The folder of its scenario. */
+  readonly name: string;
+  /** A command, or a path from that folder. */
+  readonly binary: string;
+  readonly install: string;
+  /** It takes a few seconds, and needs no library of this folder's package.json. */
+  readonly isCheap?: boolean;
+}
+
+const servers: readonly Server[] = [
+  { name: 'celery', binary: '.venv/bin/celery', install: 'see test/linux/servers/README.md' },
+  { name: 'haproxy', binary: 'haproxy', install: 'apt-get install haproxy' },
+  { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
+  { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
+  { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
+];
+
+/** Also counts the messages that were first delivered before the first restart, and after the last one. */
+function runScenario(folder: string) {
+  const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
+  const delivered = new Set<string>();
+  const countsAtCrashes: number[] = [];
+  const record = (entry: TraceEntry) => {
+    if (entry.what === 'crash' || entry.what === 'power-loss') countsAtCrashes.push(delivered.size);
+    if (entry.what === 'observe' && entry.name === 'delivered') delivered.add(entry.detail[2].id);
+  };
+  const result = run({ ...runOptionsOf(prepared, scheduleOfSeed(prepared.scenario.seed)), tracer: { record } });
+  return { ...result, before: countsAtCrashes[0] ?? 0, after: delivered.size - (countsAtCrashes.at(-1) ?? 0) };
+}
+
+describeLinux('servers', [], () => {
+  for (const { name, binary, install } of servers.filter(({ isCheap }) => isCheap || process.env.TUTTI_ALL_SERVERS)) {
+    it(`${name} delivers messages, survives a restart, and repeats its digest`, { timeout: 3_600_000 }, ({ skip }) => {
+      const folder = join(import.meta.dirname, name);
+      skip(findBinary(binary, folder) === undefined, `not installed: ${install}`);
+      const { verdict, reason, violations, crashes, before, after, persistence, digest } = runScenario(folder);
+      expect({ verdict, reason, violations, crashes }).toEqual({
+        verdict: 'held',
+        reason: null,
+        violations: [],
+        crashes: [],
+      });
+      expect(before, 'messages before the restart').toBeGreaterThan(0);
+      expect(after, 'messages after the restart').toBeGreaterThan(0);
+      expect(['tested', 'not-claimed']).toContain(persistence);
+      expect(runScenario(folder).digest).toBe(digest);
+    });
+  }
+});
