@@ -10,6 +10,7 @@ import { ProgramDiagnosis } from './diagnosis.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
+import { canTrapCpuid } from './linux/tracer/cpuid-traps.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
@@ -58,6 +59,10 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
     enforcesHandlerLimit: true,
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
+    explainDivergence: () =>
+      programs.some(({ exec }) => exec !== undefined) && !canTrapCpuid()
+        ? 'hardware randomness (rdrand or rdseed), because this machine cannot trap cpuid'
+        : undefined,
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout({ clients }) {

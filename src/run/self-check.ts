@@ -26,6 +26,8 @@ export interface NonDeterminism {
   readonly cause: 'shared' | 'unrepeatable';
   /** Undefined if the difference did not show again. */
   readonly firstDifference: FirstDifference | undefined;
+  /** Something real that the simulator cannot hide on this machine. */
+  readonly likelyCause?: string | undefined;
 }
 
 export interface FirstDifference {
@@ -50,19 +52,23 @@ export function checkDeterminism(
     divergence: {
       cause: isShared ? 'shared' : 'unrepeatable',
       firstDifference: findFirstDifference(options, isShared),
+      likelyCause: options.system.explainDivergence?.(),
     },
   };
 }
 
-export function describeNonDeterminism(seed: string, { cause, firstDifference }: NonDeterminism): string {
+export function describeNonDeterminism(seed: string, { cause, firstDifference, likelyCause }: NonDeterminism): string {
   const what =
     cause === 'shared'
       ? `seed ${seed} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
       : `seed ${seed} gives two different runs: something depends on more than code, scenario and seed`;
-  if (firstDifference === undefined) return what;
-  const { event, first, second } = firstDifference;
+  const where = firstDifference && describeDifference(firstDifference);
+  return [what, where, likelyCause && `a likely cause is ${likelyCause}`].filter(Boolean).join('; ');
+}
+
+function describeDifference({ event, first, second }: FirstDifference): string {
   const [one, other] = [describeSide(first), describeSide(second)];
-  return `${what}; at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
+  return `at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
 }
 
 function describeSide(side: DescribedEvent | null): string {

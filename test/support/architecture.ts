@@ -102,6 +102,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['prom-client', ['server/monitor.ts']],
   ['jiti', ['scenario/loader']],
   ['@swc', ['programs']],
+  ['iced-x86', ['programs']],
   ['get-tsconfig', ['programs']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],

@@ -100,8 +100,8 @@ export const registers = {
   savedFlags: 48,
   /** fs_base */
   threadPointer: 168,
-  /** eax, edx and ecx, as `rdtscp` writes them. */
-  counter: { low: 80, high: 96, cpuNumber: 88 },
+  /** The registers that `cpuid` and `rdtsc` write. */
+  outputs: { eax: 80, ebx: 40, ecx: 88, edx: 96 },
 } as const;
 
 export const callInstructionBytes = 2;
@@ -112,22 +112,13 @@ export const cloneArguments = { flags: 0, stack: 1, parentTid: 2, childTid: 3, t
 /** The offset of `uc_sigmask` in `ucontext_t`. */
 export const savedMaskOffset = 296;
 
-/** OpenSSL must not use `rdrand` and `rdseed`, which cannot be trapped. */
-export const noHardwareRandomEnv = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
-
-function code(...instructions: readonly string[]): Buffer {
+export function code(...instructions: readonly string[]): Buffer {
   return Buffer.from(instructions.join('').replaceAll(' ', ''), 'hex');
 }
 
 function immediate(value: number): string {
   return encode(i32, value).toString('hex');
 }
-
-/** The instructions that read the time stamp counter. */
-export const tscReads = [
-  { bytes: code('0f31'), readsCpuNumber: false }, // rdtsc
-  { bytes: code('0f01f9'), readsCpuNumber: true }, // rdtscp
-] as const;
 
 export const maxInstructionBytes = 15;
 

@@ -13,11 +13,13 @@ import { fail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { memoryMap } from '../system/memory-map.ts';
+import { trapCpuidInMapping } from '../tracer/cpuid-traps.ts';
 import { InodeDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { regionBytes, regionOf } from './region.ts';
 
 const PROT_WRITE = 0x2;
+const PROT_EXEC = 0x4;
 const MAP_SHARED = 0x1;
 const MAP_ANONYMOUS = 0x20;
 /** `MAP_LOCKED` and `MAP_POPULATE` would fill the page cache beyond the end of the file. etcd maps 10 GB this way. */
@@ -94,7 +96,7 @@ export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inod
 
 /** mmap(2) */
 function mmap(call: Call): Result {
-  const { kernel } = call;
+  const { kernel, thread } = call;
   const [protection, flags, offset] = [call.int(2), call.int(3), call.long(5)];
   const map = (descriptor: number, from: number, moreFlags = 0) =>
     call.injectSyscall(
@@ -115,9 +117,17 @@ function mmap(call: Call): Result {
   // mprotect(2) may allow stores later.
   const allowsStores = flags & MAP_SHARED && access === O_RDWR;
   const path = allowsStores ? undefined : sandboxPathOf(kernel, file);
-  if (path !== undefined) return withRealFile(call, path, (descriptor) => map(descriptor, offset));
+  const mapFile = (descriptor: number, start: number) => {
+    const address = map(descriptor, start + offset);
+    if (address >= 0 && protection & PROT_EXEC && !(flags & MAP_SHARED)) {
+      const binary = { path: `/proc/${thread.tracee.realTid}/fd/${descriptor}`, start, size: file.status.size };
+      trapCpuidInMapping(thread, { start: address, end: address + call.long(1), offset }, binary);
+    }
+    return address;
+  };
+  if (path !== undefined) return withRealFile(call, path, (descriptor) => mapFile(descriptor, 0));
   const cache = kernel.get(PageCache);
-  const address = cache.map(file, (start) => map(cache.programDescriptor, start + offset));
+  const address = cache.map(file, (start) => mapFile(cache.programDescriptor, start));
   // From now on, each sync compares the whole file with its region.
   if (address >= 0 && allowsStores) kernel.machine.inodes.allowMappedWrites(file);
   return address;

@@ -8,8 +8,8 @@ import { afterExec } from '../kernel/credentials.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
+import { trapCpuidInProgram } from '../tracer/cpuid-traps.ts';
 import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
-import { noHardwareRandomEnv } from '../x86-64.ts';
 import { ProcessTable } from './process-table.ts';
 
 const AT_EMPTY_PATH = 0x1000;
@@ -30,7 +30,7 @@ export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.processSpec;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
   // Python writes bytecode without a sync, and cannot start again if a power loss tears the file.
-  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...noHardwareRandomEnv, ...env }).map(
+  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...env }).map(
     ([name, value]) => `${name}=${value}`,
   );
   const failure = (cause: string | undefined) =>
@@ -59,6 +59,7 @@ function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStri
   if (result < 0) return result;
   thread.credentials = afterExec(thread.credentials);
   prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes), thread.credentials);
+  trapCpuidInProgram(thread);
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

@@ -7,7 +7,8 @@ import { unsupportedCall } from '../kernel/unsupported.ts';
 import type { Blocking, Wait, Wakeup } from '../kernel/wait.ts';
 import { SIGSEGV, stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
-import { registers, tscReads } from '../x86-64.ts';
+import { registers } from '../x86-64.ts';
+import { emulateInstruction } from '../x86-64-traps.ts';
 import type { Hooks } from './hooks.ts';
 
 /** All tasks of a machine share these. */
@@ -20,8 +21,6 @@ export interface TaskContext {
   /** In the order in which the tasks became runnable. */
   readonly runnable: Set<Task>;
 }
-
-const tscReadNs = 100;
 
 export class Task {
   readonly thread: Thread;
@@ -87,7 +86,7 @@ export class Task {
     if (thread.process.isStopped || thread.process.isDying) return;
     const stop = thread.tracee.run();
     if (stop === stops.seccomp) this.handle();
-    else if (stop !== SIGSEGV || !this.#emulateTscRead())
+    else if (stop !== SIGSEGV || !emulateInstruction(thread))
       hooks.each((hook) => hook.onCpuFault?.(thread, stop, thread.tracee.siginfo));
   }
 
@@ -148,24 +147,6 @@ export class Task {
     this.#wait = undefined;
     this.#timer = undefined;
     this.thread.interrupt = undefined;
-  }
-
-  /**
-   * Emulates `rdtsc` and `rdtscp`, which trap. The time stamp counter (TSC) counts nanoseconds. Returns false if the
-   * fault has another cause.
-   */
-  #emulateTscRead(): boolean {
-    const { tracee } = this.thread;
-    const { clock } = this.#context;
-    const address = tracee.get(registers.instruction);
-    const read = tscReads.find(({ bytes }) => tracee.memory.hasBytesAt(address, bytes));
-    if (read === undefined) return false;
-    clock.spend(tscReadNs);
-    tracee.set(registers.counter.low, clock.nowNs % 2 ** 32);
-    tracee.set(registers.counter.high, Math.floor(clock.nowNs / 2 ** 32));
-    if (read.readsCpuNumber) tracee.set(registers.counter.cpuNumber, this.thread.cpu);
-    tracee.set(registers.instruction, address + read.bytes.length);
-    return true;
   }
 }
 

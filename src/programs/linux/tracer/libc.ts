@@ -13,6 +13,8 @@ interface Koffi {
   view(pointer: unknown, length: number): ArrayBuffer;
   address(pointer: unknown): bigint;
   errno(): number;
+  proto(result: string, parameters: readonly string[]): unknown;
+  decode(pointer: unknown, prototype: unknown): (...parameters: Parameter[]) => number;
 }
 
 function load() {
@@ -22,6 +24,7 @@ function load() {
     koffi,
     ptrace: library.func('long ptrace(int, int, long, long)'),
     ptraceBytes: library.func('long ptrace(int, int, long, void *)'),
+    syscall: library.func('long syscall(long, long, long)'),
     waitpid: library.func('int waitpid(int, void *, int)'),
     kill: library.func('int kill(int, int)'),
     tgkill: library.func('int tgkill(int, int, int)'),

@@ -3,8 +3,9 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Credentials } from '../kernel/credentials.ts';
 import type { Memory } from '../kernel/memory.ts';
-import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
+import { array, i64, struct, u32 } from '../kernel/struct.ts';
 import { callNumbers, jumpTo, mmapStub, registers, sharedAddress, sharedCode } from '../x86-64.ts';
+import { sectionsOf } from './elf.ts';
 import { sharedMapping } from './shared-pages.ts';
 import type { Tracee } from './tracee.ts';
 
@@ -18,17 +19,6 @@ const AT_SYSINFO_EHDR = 33;
 export const auxvRandomBytes = 16;
 
 /** elf(5) */
-const elfHeader = struct({ start: chars(40), sectionsOffset: i64, sizes: chars(12), sectionCount: u16 });
-const elfSection = struct({
-  name: u32,
-  type: u32,
-  flags: i64,
-  address: i64,
-  offset: i64,
-  size: i64,
-  link: u32,
-  rest: chars(20),
-});
 const elfSymbol = struct({ name: u32, attributes: u32, value: i64, size: i64 });
 const SHT_DYNSYM = 11;
 
@@ -91,8 +81,7 @@ function* auxiliaryVector(memory: Memory, stack: number) {
 }
 
 function findPatches(memory: Memory, vdso: number): readonly Patch[] {
-  const { sectionsOffset, sectionCount } = memory.get(vdso, elfHeader);
-  const sections = memory.get(vdso + sectionsOffset, array(elfSection, sectionCount));
+  const sections = sectionsOf((offset, length) => memory.read(vdso + offset, length));
   const table = sections.find(({ type }) => type === SHT_DYNSYM)!;
   const names = vdso + sections[table.link]!.offset;
   const replacements = new Map(Object.entries(sharedCode));
