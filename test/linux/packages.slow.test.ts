@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, utimesSync, writeF
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runAlone } from '../support/single-program.ts';
+import { linesOf, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
@@ -66,12 +66,13 @@ describeLinux('an installed package', ['nginx', 'mosquitto', 'redis-server'], ()
   });
 
   it('has its user and empty directories', () => {
-    const script = 'mosquitto -h >/dev/null || id -gn mosquitto; find /run/mosquitto /var/l*/mosquitto';
+    const script =
+      'mosquitto -h >/dev/null || id -gn mosquitto; find /run/mosquitto /var/l*/mosquitto -printf "%p %u\\n"';
     expect(execute(project(), script).lines).toEqual([
       'mosquitto',
-      '/run/mosquitto',
-      '/var/lib/mosquitto',
-      '/var/log/mosquitto',
+      '/run/mosquitto mosquitto',
+      '/var/lib/mosquitto mosquitto',
+      '/var/log/mosquitto mosquitto',
     ]);
   });
 
@@ -81,5 +82,13 @@ describeLinux('an installed package', ['nginx', 'mosquitto', 'redis-server'], ()
     const output = execute(project(), script).lines.join('\n');
     expect(output).toContain('www-data');
     expect(output).not.toMatch(/mosquitto|redis|shadow$/m);
+  });
+});
+
+describeLinux('a package that generates its configuration', ['pg_conftool'], () => {
+  it('sees that configuration, but not the clusters of the host', () => {
+    const file = '/etc/postgresql-common/createcluster.conf';
+    const { lines } = execute(project(), `pg_conftool >/dev/null 2>&1 || find /etc/postgresql; cat ${file}`);
+    expect(lines).toEqual(['/etc/postgresql', ...linesOf(readFileSync(file, 'utf8'))]);
   });
 });

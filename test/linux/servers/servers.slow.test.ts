@@ -7,6 +7,8 @@ import { run } from '../../../src/run/index.ts';
 import { runOptionsOf } from '../../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from '../compare.ts';
 
 interface Server {
@@ -58,4 +60,12 @@ describeLinux('servers', [], () => {
       expect(runScenario(folder).digest).toBe(digest);
     });
   }
+});
+
+describeLinux('ejabberd', [], () => {
+  it.runIf(process.env.TUTTI_ALL_SERVERS && findBinary('ejabberdctl', '.'))('gets no private file of the host', () => {
+    const exec = 'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
+    const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
+    expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
+  });
 });

@@ -4,13 +4,14 @@
  * have no effect. Without dpkg the result is empty.
  */
 import { createHash } from 'node:crypto';
-import { lstatSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, parse } from 'node:path';
 import { getOrCreate } from '../../../contract/maps.ts';
+import type { Owner } from '../../machine/files/calls.ts';
 import { orUndefined } from '../../machine/files/source-tree.ts';
 
 export interface PackageFiles {
-  /** Paths with their text. A path that ends with a slash is a directory. */
+  readonly directories: readonly (readonly [path: string, owner: Owner])[];
   readonly files: readonly (readonly [path: string, text: string])[];
   readonly links: readonly (readonly [path: string, target: string])[];
   /** Lines of passwd(5) and group(5), without root. */
@@ -28,7 +29,12 @@ interface Package {
   readonly info: string;
 }
 
+/** A directory, with the names of its user and group. */
+type Directory = readonly [path: string, user?: string | undefined, group?: string | undefined];
+
 const database = '/var/lib/dpkg';
+/** ucf(1) records the configuration files that installation scripts generate. */
+const ucfRegistry = '/var/lib/ucf/registry';
 /** Debian Policy, 9.2.2: the ids that packages get in the order of their installation. */
 const dynamicIds = { first: 100, last: 999 };
 const serviceDefinition = /\/(systemd\/system|tmpfiles\.d|sysusers\.d)\/[^/]+\.(service|conf)$/;
@@ -45,17 +51,22 @@ export function packageFilesOf(binaries: readonly string[]): PackageFiles {
 function findPackageFiles(binaries: readonly string[]): PackageFiles {
   const packages = packagesOf(binaries);
   const paths = [...new Set(packages.flatMap(({ info }) => linesOf(`${info}.list`)))].sort();
-  const scripts = [
-    ...packages.map(({ info }) => `${info}.postinst`),
-    ...paths.filter((p) => serviceDefinition.test(p)),
-  ];
+  const services = paths.filter((path) => serviceDefinition.test(path));
+  const scripts = [...packages.map(({ info }) => `${info}.postinst`), ...services];
   const scriptLines = scripts.flatMap(linesOf).filter((line) => !line.trimStart().startsWith('#'));
   const { users, groups, serviceDirectories } = accountsOf(new Set(scriptLines.join(' ').split(/[^\w-]+/)));
   const listed = paths.filter((path) => /^\/(etc|var|run)\//.test(path) && isDirectory(path));
-  const directories = [...listed, ...scriptLines.flatMap(declaredDirectories), ...serviceDirectories];
-  const settings = new Map(packages.flatMap(settingsOf));
+  // Of several entries for one path, the last counts.
+  const directories = [...serviceDirectories, ...listed.map(withRealOwner), ...services.flatMap(declaredDirectories)];
+  const idIn = (lines: readonly string[], name = 'root') =>
+    Number(lines.find((line) => line.startsWith(`${name}:`))?.split(':')[2] ?? 0);
+  const settings = new Map([...packages.flatMap(settingsOf), ...generatedSettings(packages, paths)]);
   return {
-    files: [...directories.map((path) => [join(path.replace(/^\/var\/run\b/, '/run'), '/'), ''] as const), ...settings],
+    directories: directories.map(([path, user, group]) => [
+      path.replace(/^\/var\/run\b/, '/run'),
+      { uid: idIn(users, user), gid: idIn(groups, group) },
+    ]),
+    files: [...settings],
     links: listed.filter((path) => path.startsWith('/etc/')).flatMap((path) => linksTo(settings, path)),
     users,
     groups,
@@ -102,14 +113,33 @@ function settingsOf({ hashes }: Package): (readonly [path: string, text: string]
     const bytes = orUndefined(() => readFileSync(path));
     if (bytes === undefined) return [];
     const isShipped = createHash('md5').update(bytes).digest('hex') === hash;
-    // A link could lead into a home folder.
-    return isShipped || (realpathSync(path) === path && isPublic(path)) ? [[path, bytes.toString()] as const] : [];
+    return isShipped || isPublic(path) ? [[path, bytes.toString()] as const] : [];
   });
 }
 
+/**
+ * Even an unchanged generated file may hold a password. So a private one is replaced by the template among the
+ * packages' `paths`, for example /usr/share/ejabberd/ejabberd.yml.example.
+ */
+function generatedSettings(packages: readonly Package[], paths: readonly string[]): (readonly [string, string])[] {
+  const shared = paths.filter((path) => path.startsWith('/usr/share/') && !/^\/usr\/share\/(doc|man)\//.test(path));
+  return linesOf(ucfRegistry).flatMap((line) => {
+    const [owner, path = ''] = line.split(/\s+/);
+    if (!packages.some(({ name }) => name === owner)) return [];
+    const isTemplate = (each: string) => [basename(each), parse(each).name].includes(basename(path));
+    const source = isPublic(path)
+      ? path
+      : shared.find((each) => isTemplate(each) && isPublic(each) && !isDirectory(each));
+    return source === undefined ? [] : [[path, textOf(source)] as const];
+  });
+}
+
+/** A link is never public, because it could lead into a home folder. */
 function isPublic(path: string): boolean {
   const othersMayRead = 0o004;
-  return path === '/' || ((statSync(path).mode & othersMayRead) !== 0 && isPublic(dirname(path)));
+  const status = orUndefined(() => lstatSync(path));
+  if (status === undefined || status.isSymbolicLink() || (status.mode & othersMayRead) === 0) return false;
+  return path === '/' || isPublic(dirname(path));
 }
 
 /** Installation scripts make such links, for example /etc/mysql/my.cnf and nginx's sites-enabled/default. */
@@ -121,14 +151,27 @@ function linksTo(settings: ReadonlyMap<string, string>, directory: string): (rea
   });
 }
 
-/** The directories that a line of tmpfiles.d(5) or of a systemd unit creates. */
-function declaredDirectories(line: string): readonly string[] {
-  const temporary = /^[dD]\s+(\/(?:run|var)\/[\w./-]+)(?:\s|$)/.exec(line)?.[1];
-  if (temporary !== undefined) return [temporary];
-  return Object.entries(unitDirectories).flatMap(([kind, parent]) => {
-    const names = new RegExp(`^${kind}Directory=([\\w ./-]+)$`).exec(line)?.[1];
-    return names?.split(' ').map((name) => join(parent, name)) ?? [];
-  });
+function withRealOwner(path: string): Directory {
+  const { uid, gid } = lstatSync(path);
+  const nameIn = (table: string, id: number) => recordsOf(table).find((record) => Number(record[2]) === id)?.[0];
+  return [path, nameIn('/etc/passwd', uid), nameIn('/etc/group', gid)];
+}
+
+/** The directories that a file of tmpfiles.d(5) or a systemd unit creates. */
+function declaredDirectories(file: string): readonly Directory[] {
+  const text = textOf(file);
+  const setting = (key: string) => new RegExp(`^${key}=([\\w ./-]+)$`, 'm').exec(text)?.[1];
+  const temporary = text.matchAll(/^[dD][ \t]+(\/(?:run|var)\/[\w./-]+)(?:[ \t]+(.*))?$/gm);
+  return [
+    ...Array.from(temporary, ([, path, fields = '']): Directory => {
+      const [, user, group] = fields.split(/\s+/);
+      return [path!, user, group];
+    }),
+    ...Object.entries(unitDirectories).flatMap(([kind, parent]) => {
+      const names = setting(`${kind}Directory`)?.split(' ') ?? [];
+      return names.map((name): Directory => [join(parent, name), setting('User'), setting('Group') ?? setting('User')]);
+    }),
+  ];
 }
 
 /**
@@ -136,7 +179,6 @@ function declaredDirectories(line: string): readonly string[] {
  * scripts. The latter get new ids, because their real ids depend on other packages.
  */
 function accountsOf(words: ReadonlySet<string>) {
-  const recordsOf = (path: string) => linesOf(path).map((line) => line.split(':'));
   const standard = (name: string) =>
     linesOf(`/usr/share/base-passwd/${name}.master`).filter((line) => !line.startsWith('root:'));
   const isDynamic = ([, , id]: readonly string[]) => Number(id) >= dynamicIds.first && Number(id) <= dynamicIds.last;
@@ -156,12 +198,18 @@ function accountsOf(words: ReadonlySet<string>) {
     users: [...standard('passwd'), ...userLines],
     groups: [...standard('group'), ...names.map((name) => `${name}:x:${idOf(name)}:`)],
     // Shell scripts create these, so no list has them.
-    serviceDirectories: users!.flatMap(([name]) => ['/run', '/var/lib', '/var/log'].map((at) => `${at}/${name}`)),
+    serviceDirectories: users!.flatMap(([name]) =>
+      ['/run', '/var/lib', '/var/log'].map((at): Directory => [`${at}/${name}`, name, name]),
+    ),
   };
 }
 
 function isDirectory(path: string): boolean {
   return orUndefined(() => lstatSync(path).isDirectory()) === true;
+}
+
+function recordsOf(path: string): readonly string[][] {
+  return linesOf(path).map((line) => line.split(':'));
 }
 
 function linesOf(path: string): readonly string[] {

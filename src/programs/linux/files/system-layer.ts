@@ -57,11 +57,12 @@ function contains(folder: string, path: string): boolean {
 export function systemLayer(processSpec: Omit<ProcessSpec, 'seed'>, packages: PackageFiles): SystemLayer {
   const { binaries, hostName, address, sourceRoot, mountPoint, needsRealPath } = processSpec;
   const mounts = systemMounts(binaries);
-  const isUnmounted = ([path]: readonly [string, string]) => !mounts.some((mount) => isWithin(path, mount));
+  const isUnmounted = ([path]: readonly [string, unknown]) => !mounts.some((mount) => isWithin(path, mount));
   const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);
   const lines = (records: readonly string[]) => records.map((record) => `${record}\n`).join('');
   return {
     mounts,
+    directories: packages.directories.filter(isUnmounted),
     links: [
       ['/var/run', '/run'],
       ...packages.links.filter(isUnmounted),

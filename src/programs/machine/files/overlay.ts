@@ -95,7 +95,7 @@ export class Overlay implements Volume {
     if (directory.entries.has(name)) return directory.entries.get(name);
     const source = directory.source && this.#source.child(directory.source, name);
     if (source === undefined) return undefined;
-    const node = new Inode({ ...source.status, ...(!source.isSystem && this.#owner), nlink: 0 }, source);
+    const node = new Inode({ ...source.status, ...(source.owner ?? this.#owner), nlink: 0 }, source);
     node.addLink(directory, name);
     directory.entries.set(name, node);
     directory.durableEntries.set(name, node);

@@ -8,7 +8,7 @@
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { markerName, tempName, wholeFolder } from '../../../scenario/files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
-import type { FileKind, FileStatus } from './calls.ts';
+import type { FileKind, FileStatus, Owner } from './calls.ts';
 
 /** Access to the real disk. The methods may throw. */
 export interface RealFiles {
@@ -24,6 +24,7 @@ export interface RealFiles {
 export interface SystemLayer {
   /** Real files, directories and symbolic links that appear unchanged at their own paths. */
   readonly mounts: readonly string[];
+  readonly directories: readonly (readonly [path: string, owner: Owner])[];
   /** Paths with their text. A path that ends with a slash is a directory. */
   readonly files: readonly (readonly [path: string, text: string])[];
   readonly links: readonly (readonly [path: string, target: string])[];
@@ -40,6 +41,8 @@ export const kindBits = {
 } as const;
 export const kindMask = 0o170000;
 const defaultModes = { file: 0o644, directory: 0o755, symlink: 0o777, device: 0o666, socket: 0o755, fifo: 0o644 };
+
+const rootOwner: Owner = { uid: 0, gid: 0 };
 
 export const blockBytes = 4_096;
 
@@ -73,6 +76,8 @@ export class SourceNode {
   isExecutable = false;
   /** Whether it lies in one of the `mounts` of the `SystemLayer`. */
   isSystem = false;
+  /** If undefined, the owner of the disk image. */
+  owner: Owner | undefined;
   mtimeUs = sourceTimeUs;
   /** The content of a generated file, which has no real path. */
   bytes: Uint8Array | undefined;
@@ -121,6 +126,7 @@ export class SourceTree {
     for (const path of standardDirectories) this.#add(path, 'directory');
     for (const name of devices) this.#add(`/dev/${name}`, 'device');
     for (const path of this.#mounts) this.#mount(path);
+    for (const [path, owner] of system?.directories ?? []) this.#add(path, 'directory').owner = owner;
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
     for (const [path, target] of system?.links ?? []) this.#addLink(path, target);
     const realRoot = real.realpath(sourceRoot);
@@ -225,6 +231,7 @@ export class SourceTree {
     node.size = size;
     node.isExecutable = (mode & 0o100) !== 0;
     node.isSystem = isSystem;
+    if (isSystem) node.owner = rootOwner;
     // Python and Java compare these times with those in their compiled files. OS packages have equal times everywhere.
     if (isSystem && node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
     return node;
