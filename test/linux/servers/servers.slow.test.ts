@@ -27,6 +27,7 @@ const servers: readonly Server[] = [
   { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
   { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
   { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
+  { name: 'zookeeper', binary: '/usr/share/zookeeper/bin/zkServer.sh', install: 'apt-get install zookeeper' },
 ];
 
 /** Also counts the messages that were first delivered before the first restart, and after the last one. */

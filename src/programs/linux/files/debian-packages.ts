@@ -55,19 +55,21 @@ function findPackageFiles(binaries: readonly string[]): PackageFiles {
   const scripts = [...packages.map(({ info }) => `${info}.postinst`), ...services];
   const scriptLines = scripts.flatMap(linesOf).filter((line) => !line.trimStart().startsWith('#'));
   const { users, groups, serviceDirectories } = accountsOf(new Set(scriptLines.join(' ').split(/[^\w-]+/)));
-  const listed = paths.filter((path) => /^\/(etc|var|run)\//.test(path) && isDirectory(path));
+  const outsideUsr = paths.filter((path) => /^\/(etc|var|run)\//.test(path));
+  const listed = outsideUsr.filter(isDirectory);
   // Of several entries for one path, the last counts.
   const directories = [...serviceDirectories, ...listed.map(withRealOwner), ...services.flatMap(declaredDirectories)];
   const idIn = (lines: readonly string[], name = 'root') =>
     Number(lines.find((line) => line.startsWith(`${name}:`))?.split(':')[2] ?? 0);
   const settings = new Map([...packages.flatMap(settingsOf), ...generatedSettings(packages, paths)]);
+  const visible = new Set([...settings.keys(), ...listed, ...paths.filter((path) => path.startsWith('/usr/'))]);
   return {
     directories: directories.map(([path, user, group]) => [
       path.replace(/^\/var\/run\b/, '/run'),
       { uid: idIn(users, user), gid: idIn(groups, group) },
     ]),
     files: [...settings],
-    links: listed.filter((path) => path.startsWith('/etc/')).flatMap((path) => linksTo(settings, path)),
+    links: linksTo(visible, [...outsideUsr, ...listed.filter((path) => path.startsWith('/etc/')).flatMap(childrenOf)]),
     users,
     groups,
   };
@@ -142,13 +144,19 @@ function isPublic(path: string): boolean {
   return path === '/' || isPublic(dirname(path));
 }
 
-/** Installation scripts make such links, for example /etc/mysql/my.cnf and nginx's sites-enabled/default. */
-function linksTo(settings: ReadonlyMap<string, string>, directory: string): (readonly [string, string])[] {
-  return (orUndefined(() => readdirSync(directory)) ?? []).flatMap((name) => {
-    const path = join(directory, name);
+/**
+ * The real links that lead to one of the `targets`. Packages ship some, and their scripts make others, for example
+ * /etc/mysql/my.cnf and /etc/zookeeper/conf.
+ */
+function linksTo(targets: ReadonlySet<string>, paths: readonly string[]): (readonly [string, string])[] {
+  return [...new Set(paths)].flatMap((path) => {
     const target = orUndefined(() => realpathSync(path)) ?? path;
-    return !settings.has(path) && settings.has(target) ? [[path, target] as const] : [];
+    return target !== path && !targets.has(path) && targets.has(target) ? [[path, target] as const] : [];
   });
+}
+
+function childrenOf(directory: string): readonly string[] {
+  return (orUndefined(() => readdirSync(directory)) ?? []).map((name) => join(directory, name));
 }
 
 function withRealOwner(path: string): Directory {
