@@ -15,6 +15,7 @@ import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
+import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
 import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
@@ -75,9 +76,10 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
         return { id, name, isClient: program.role === 'client', status };
       });
       const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
+      const preemptionBudget = new PreemptionBudget(finalReaders.length > 0);
       return {
         nodes: copies.map((copy, index) =>
-          nodeOf({ ...copy, saved: saved.get(copy.name) }, nodes[index]!.status, copies, hosts),
+          nodeOf({ ...copy, saved: saved.get(copy.name) }, nodes[index]!.status, copies, { hosts, preemptionBudget }),
         ),
         finalReaders,
         readBack: programReadBack(nodes, finalReaders),
@@ -180,14 +182,14 @@ function nodeOf(
   { id, name, program, isFinalReader, saved }: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
-  hosts: Hosts,
+  shared: Pick<MachineOptions, 'hosts' | 'preemptionBudget'>,
 ): ProgramNodeSpec<Packet> {
   const { role, restartUs, after } = program;
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   const options: MachineOptions = {
     processSpec,
     diskImage: { ...diskImage, saved },
-    hosts,
+    ...shared,
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader),
     restartUs,

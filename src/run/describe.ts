@@ -49,6 +49,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
     case 'exit-reason':
       return `${node} ${firstLine(`ends with ${entry.detail}`)}`;
+    case 'preemption':
+      return `${node}: ${printable(entry.detail)}`;
     case 'signal':
       return `${node} gets ${entry.name}`;
     case 'power-loss':

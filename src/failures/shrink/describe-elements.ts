@@ -28,7 +28,10 @@ export function describeElements({
   for (const { fault, atUs, after, until } of execution.nemesis.injectedFaults) {
     const faultEntries = entries.filter(
       ({ event, what, other }) =>
-        event > after && event <= until && !['observe', 'exit-reason', 'data-loss'].includes(what) && other === 0,
+        event > after &&
+        event <= until &&
+        !['observe', 'exit-reason', 'data-loss', 'preemption'].includes(what) &&
+        other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
     // A burst has no event of its own.
@@ -84,6 +87,8 @@ function describeDecision(decision: Decision, value: number | string, segments: 
     case 'kernel':
     case 'random':
       return describeDraw(decision, value);
+    case 'preemption':
+      return `thread ${decision.name} of ${decision.node} is preempted between two system calls`;
     case 'timer':
       return `the timer ${decision.name} of ${decision.node} fires after other events of its microsecond`;
     case 'clock':

@@ -52,6 +52,8 @@ function mergedDecisions({ schedule: { overrides } }: FailingRun): readonly Edit
   const patternIdOf = ({ decision }: Override) => idOf(patternOf(decision));
   const similar = new Map<string, Override[]>();
   for (const override of overrides) {
+    // To preempt a thread after each of its calls would take too many single steps.
+    if (override.decision.about === 'preemption') continue;
     if (!isOfFault(override.decision) && isPattern(patternOf(override.decision)))
       getOrCreate(similar, patternIdOf(override), () => []).push(override);
   }

@@ -10,6 +10,7 @@ import type { ExitStatus, Process } from './kernel/kernel.ts';
 import { alignUp } from './kernel/struct.ts';
 import { startProgram } from './processes/exec.ts';
 import { MachineKernel } from './processes/machine-kernel.ts';
+import { Preemptions } from './processes/preemptions.ts';
 import { ProcessTable } from './processes/process-table.ts';
 import { Scheduler } from './processes/scheduler.ts';
 import { callTables, subsystems } from './subsystems.ts';
@@ -56,6 +57,7 @@ export class LinuxGuest implements Guest {
     const context = {
       table: callTable,
       clock,
+      preemptions: this.#kernel.get(Preemptions),
       hooks: this.#processes.hooks,
       recordTimeoutDuration: calls.process.recordTimeoutDuration,
     };

@@ -95,6 +95,7 @@ export const registers = {
   /** orig_rax. With -1 the kernel skips the call. */
   callNumber: 120,
   instruction: 128,
+  flags: 144,
   stack: 152,
   /** r11, into which `syscall` copies the flags. */
   savedFlags: 48,

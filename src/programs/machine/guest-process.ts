@@ -23,6 +23,10 @@ export class GuestProcess {
     this.#onExit = onExit;
   }
 
+  get isBooting(): boolean {
+    return this.#isBooting;
+  }
+
   notify(event: MachineEvent): void {
     const readsNetwork = event.type === 'socket' && event.readiness === 'readable';
     this.#host.schedule({ readsNetwork, run: () => this.#step(event) });

@@ -7,6 +7,7 @@ import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
 import type { SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
 import type { InterfaceCounters } from './network/interface-counters.ts';
+import type { PreemptionBudget } from './preemption-budget.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
 
 /** The system calls of one process. None blocks. Arguments and results are plain data, so they can cross threads. */
@@ -21,8 +22,19 @@ export interface SystemCalls {
 export interface MachineCalls extends SystemCalls {
   readonly inodes: InodeCalls;
   readonly counters: InterfaceCounters;
+  readonly preemption: PreemptionCalls;
   /** The simulated time at which the machine was powered on. */
   readonly bootUs: number;
+}
+
+export interface PreemptionCalls {
+  readonly budget: PreemptionBudget;
+  /** Whether the program has booted and messages flow. */
+  isUnderLoad(): boolean;
+  /** The thread's next decision. `draw` turns a random 32-bit word into the value. Default: 0, no preemption. */
+  decide(tid: number, draw: (word: number) => number): number;
+  /** Undefined unless the run is traced. */
+  readonly trace: ((description: string) => void) | undefined;
 }
 
 export interface ThrownError {

@@ -10,9 +10,19 @@ import type { Diagnostics } from './diagnostics.ts';
 import { isFailure } from './failure.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
-import type { Exit, Guest, MachineCalls, MachineEvent, ProcessCalls, ProcessSpec, ThrownError } from './guest.ts';
+import type {
+  Exit,
+  Guest,
+  MachineCalls,
+  MachineEvent,
+  PreemptionCalls,
+  ProcessCalls,
+  ProcessSpec,
+  ThrownError,
+} from './guest.ts';
 import { GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
+import type { PreemptionBudget } from './preemption-budget.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
@@ -22,6 +32,7 @@ export interface MachineOptions {
   readonly diskImage: DiskImage;
   readonly hosts: Hosts;
   readonly user: UserAdapter;
+  readonly preemptionBudget: PreemptionBudget;
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
@@ -92,6 +103,7 @@ export class ProgramMachine implements Machine<Packet> {
       files: this.#files.calls,
       inodes: this.#files.inodes,
       counters: this.#network.counters,
+      preemption: this.#preemptionCalls(),
       bootUs: this.#bootUs,
       process: this.#processCalls(),
     };
@@ -138,6 +150,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   perform(operation: Operation): void {
+    this.#options.preemptionBudget.onOperation(this.#host.nowUs());
     if (operation.kind === 'disconnect') this.#disconnect(operation.isSilent === true);
     else if (operation.kind === 'connect') this.#connect();
     else this.#request(operation);
@@ -165,6 +178,13 @@ export class ProgramMachine implements Machine<Packet> {
   #request(operation: Operation): void {
     const request = this.#options.user.request(operation, this.#host.observe);
     if (request !== undefined) this.#requests.add(request);
+  }
+
+  #preemptionCalls(): PreemptionCalls {
+    const { nowUs, decidePreemption, tracePreemption } = this.#host;
+    const budget = this.#options.preemptionBudget;
+    const isUnderLoad = () => budget.isOpen(nowUs(), this.#process?.isBooting ?? true);
+    return { budget, isUnderLoad, decide: decidePreemption, trace: tracePreemption };
   }
 
   #processCalls(): ProcessCalls {

@@ -11,6 +11,7 @@ import { blockBytes } from '../machine/files/source-tree.ts';
 import type { MachineCalls } from '../machine/guest.ts';
 import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
+import { PreemptionBudget } from '../machine/preemption-budget.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 
 export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & { readonly program: string };
@@ -50,6 +51,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
     hosts: new Hosts([processSpec.hostName], []),
     // Every machine needs one.
     user: new UserAdapter(diagnostics, true),
+    preemptionBudget: new PreemptionBudget(false),
     restartUs: undefined,
     // The exit code is checked below.
     mayExit: true,

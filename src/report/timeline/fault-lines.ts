@@ -12,7 +12,7 @@ import {
   sidesOf,
   type TraceEntry,
 } from '../../simulator/index.ts';
-import { formatTime, groupBy, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
+import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {
@@ -63,6 +63,13 @@ export function faultLines(story: Story, moments: readonly number[], nodes: Read
   );
   const worst = faults.length <= fewFaults ? Rank.useful : unranked;
   return [...exits, ...faults.map((fault) => ({ ...fault, rank: Math.min(worst, ranks.get(fault) ?? unranked) }))];
+}
+
+/** A run with many preemptions does not show which of them matter. Shrinking does. */
+export function preemptionLines(story: Story): readonly Line[] {
+  const all = indicesOf(story, ({ what }) => what === 'preemption');
+  if (all.length > fewFaults) return [];
+  return all.map((at) => ({ at, rank: Rank.important, text: describeEvent(story.entries[at]!, story.nameOf) }));
 }
 
 /** A program that exits again and again with the same error has one line. */

@@ -3,7 +3,7 @@
  * shown in the order of the trace.
  *
  * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`.
- * 2. The faults: `fault-lines.ts`.
+ * 2. The faults and preemptions: `fault-lines.ts`.
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
  */
 import type { MessageId, NodeId } from '../../contract/index.ts';
@@ -12,7 +12,7 @@ import type { TimelineStep } from '../../run/result.ts';
 import { isObservation, type TraceEntry } from '../../simulator/index.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
-import { type FaultLine, faultLines } from './fault-lines.ts';
+import { type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { broadcastOf, pathLines, pathOf } from './path-lines.ts';
 import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
@@ -50,6 +50,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
     ...ofStall,
     ...ofFinding,
     ...faults,
+    ...preemptionLines(story),
     ...inputsBeforeExits(story, faults),
     ...pendingRequests(story, faults),
     ...conversations.flatMap((each, nth) =>

@@ -89,12 +89,16 @@ export class NodeControl {
       device: node.disk,
       decide: (name: string, connection: string, draw: (word: number) => number) =>
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'kernel', name, connection), 0, draw),
+      decidePreemption: (tid: number, draw: (word: number) => number) =>
+        this.#services.decisions.decide(ProcessHost.nextDraw(base, 'preemption', `${tid}`), 0, draw),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
+      tracePreemption:
+        this.#log.tracer && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
       exit: (restartUs: number, hasFailed: boolean) =>
         this.#stopAfter(
           node,

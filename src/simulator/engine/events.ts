@@ -72,6 +72,8 @@ export const eventKinds = byName({
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
   socket: duringEvent('socket'),
+  /** No fault: a healthy machine preempts threads too. */
+  preemption: duringEvent('preemption'),
   /** Follows a power loss, once for each damaged file. */
   'data-loss': duringEvent('data-loss'),
   /** A fault that returns no error. The completion of its disk operation follows. */

@@ -36,7 +36,7 @@ export type Happening =
   | Named<'timer' | 'signal', string>
   | Unnamed<'boot' | 'power-loss' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
   | Named<'crash', ProgramEnding | undefined>
-  | Unnamed<'exit-reason', string>
+  | Unnamed<'exit-reason' | 'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
   | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>

@@ -26,6 +26,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
    * `draw` turns a random 32-bit word into the value. Default: 0.
    */
   decide(name: string, connection: string, draw: (word: number) => number): number;
+  /** Like `decide`, for whether a thread is preempted before its next system call. */
+  decidePreemption(tid: number, draw: (word: number) => number): number;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the digest ignores it. */
@@ -38,6 +40,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   reportExitReason(reason: string): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */
   readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
+  readonly tracePreemption?: ((description: string) => void) | undefined;
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.
    */

@@ -102,7 +102,12 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
   };
 
   /** Static, to hide it from protocols. */
-  static nextDraw(host: ProcessHost, about: 'random' | 'kernel', name: string, connection?: string): Decision {
+  static nextDraw(
+    host: ProcessHost,
+    about: 'random' | 'kernel' | 'preemption',
+    name: string,
+    connection?: string,
+  ): Decision {
     const node = host.#node;
     if (host.#drawIncarnation !== node.incarnation) host.#drawCounts.clear();
     host.#drawIncarnation = node.incarnation;

@@ -79,11 +79,15 @@ export interface DiskDecision extends OperationId {
   readonly what: (typeof diskDecisionKinds)[number];
 }
 
-/** A random number of a process, a choice of its kernel, or the order of a timer within its microsecond. */
+/**
+ * A random number of a process, a choice of its kernel, the preemption of a thread, or the order of a timer within its
+ * microsecond.
+ */
 export interface ProcessDecision {
-  readonly about: 'random' | 'kernel' | 'timer';
+  readonly about: 'random' | 'kernel' | 'preemption' | 'timer';
   readonly node: string;
   readonly incarnation: number;
+  /** For a preemption, the id of the thread. */
   readonly name: string;
   /** The TCP connection that the kernel decides about. */
   readonly connection?: string | undefined;
@@ -148,6 +152,7 @@ export function idOf(decision: Decision): string {
     }
     case 'random':
     case 'kernel':
+    case 'preemption':
     case 'timer': {
       const { about, node, incarnation, name, connection, nth } = decision;
       const id = `${about} ${node}/${incarnation} ${withOptional(name, connection)} #${nth}`;
@@ -207,6 +212,7 @@ export function patternOf(decision: Decision): Decision {
       return { ...decision, nth: '*', sector: decision.sector === undefined ? undefined : '*' };
     case 'random':
     case 'kernel':
+    case 'preemption':
     case 'timer':
     case 'workload':
       return { ...decision, nth: '*' };
@@ -220,6 +226,6 @@ export function patternOf(decision: Decision): Decision {
 /** Equal for decisions that differ only in their counts: of packets and calls, of restarts, and of connections. */
 export function seriesOf(decision: Decision): string {
   const pattern = patternOf(decision);
-  const isDraw = pattern.about === 'random' || pattern.about === 'kernel';
+  const isDraw = pattern.about === 'random' || pattern.about === 'kernel' || pattern.about === 'preemption';
   return idOf(isDraw ? { ...pattern, incarnation: 0, connection: undefined } : pattern);
 }

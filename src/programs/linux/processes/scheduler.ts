@@ -1,6 +1,6 @@
 /**
- * Chooses the thread that runs next. Threads switch only at ptrace stops. One random number seeds all thread switches
- * of a program, so the shrinker has one random choice to simplify, not one per switch. If that number is 0, threads run
+ * Chooses the thread that runs next. One random number seeds all thread switches at system calls, so the shrinker
+ * has one random choice to simplify for each program, not one per switch. If that number is 0, threads run
  * in wakeup order with the longest time slice.
  */
 import { mix32 } from '../../../simulator/random/hash.ts';

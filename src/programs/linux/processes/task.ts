@@ -10,12 +10,14 @@ import { TracedCall } from '../tracer/traced-call.ts';
 import { registers } from '../x86-64.ts';
 import { emulateInstruction } from '../x86-64-traps.ts';
 import type { Hooks } from './hooks.ts';
+import type { Preemptions } from './preemptions.ts';
 
 /** All tasks of a machine share these. */
 export interface TaskContext {
   readonly table: CallTable;
   readonly hooks: Hooks;
   readonly clock: Clock;
+  readonly preemptions: Preemptions;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   recordTimeoutDuration(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
@@ -31,6 +33,7 @@ export class Task {
   #timer: Timer | undefined;
   #wakeup: Wakeup = 'woken';
   #isRestartable = false;
+  #runsSinceWait = 0;
   /** Whether the process was stopped during the current call. The stop may come between two waits of the call. */
   #wasStopped = false;
   readonly #onWake = () => this.#wake('woken');
@@ -80,12 +83,13 @@ export class Task {
 
   #runToStop(): void {
     const { thread } = this;
-    const { hooks } = this.#context;
+    const { hooks, preemptions, runnable } = this.#context;
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
-    const stop = thread.tracee.run();
-    if (stop === stops.seccomp) this.handle();
+    const stop = preemptions.attempt(thread, ++this.#runsSinceWait, runnable.size > 1) ?? thread.tracee.run();
+    if (typeof stop !== 'number') this.#startWaiting(stop);
+    else if (stop === stops.seccomp) this.handle();
     else if (stop !== SIGSEGV || !emulateInstruction(thread))
       hooks.each((hook) => hook.onCpuFault?.(thread, stop, thread.tracee.siginfo));
   }
@@ -108,6 +112,10 @@ export class Task {
       this.#finishCall(call, next.value);
     } else {
       call.log();
+      const { deadlineNs } = next.value;
+      const { clock, recordTimeoutDuration } = this.#context;
+      if (deadlineNs !== undefined) recordTimeoutDuration((deadlineNs - clock.nowNs) / 1_000);
+      this.#runsSinceWait = 0;
       this.#startWaiting(next.value);
     }
   }
@@ -120,14 +128,11 @@ export class Task {
   }
 
   #startWaiting(wait: Wait): void {
-    const { clock, hooks, runnable, recordTimeoutDuration } = this.#context;
+    const { clock, hooks, runnable } = this.#context;
     runnable.delete(this);
     this.#wait = wait;
     for (const queue of wait.queues) queue.add(this.#onWake);
-    if (wait.deadlineNs !== undefined) {
-      this.#timer = clock.at(wait.deadlineNs, this.#onTimeout);
-      recordTimeoutDuration((wait.deadlineNs - clock.nowNs) / 1_000);
-    }
+    if (wait.deadlineNs !== undefined) this.#timer = clock.at(wait.deadlineNs, this.#onTimeout);
     if (wait.interruption === 'none') return;
     this.thread.interrupt = this.#onSignal;
     if (this.#wasStopped && wait.isInterruptedByStop) this.#wake('stop');

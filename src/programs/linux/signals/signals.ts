@@ -1,4 +1,4 @@
-/** Connects the signals of each process to the scheduler. A handler starts only at a system call or a CPU fault. */
+/** Connects the signals of each process to the scheduler. A handler starts only when its thread is stopped. */
 import { constants } from 'node:os';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';

@@ -56,6 +56,8 @@ export class Tracee {
   #isAtCall = false;
   /** Whether the real thread is stopped within any system call, also an injected one. */
   #isInCall = false;
+  /** Whether the program's code last ran in single steps. */
+  #isStepping = false;
   #childId = 0;
   #pinnedCpu: number | undefined;
 
@@ -94,6 +96,10 @@ export class Tracee {
     return this.#query(PTRACE.GETSIGINFO, siginfoBytes);
   }
 
+  get nextInstruction(): InstructionKind {
+    return instructionKind(this.memory.peek(this.get(registers.instruction), maxInstructionBytes));
+  }
+
   /** Runs the program's code. Returns `stops.seccomp` at a system call, or the signal of a fault. */
   run(): number {
     return this.#runProgram(PTRACE.CONT);
@@ -105,7 +111,7 @@ export class Tracee {
    */
   step(): number {
     const address = this.get(registers.instruction);
-    const kind = instructionKind(this.memory.peek(address, maxInstructionBytes));
+    const kind = this.nextInstruction;
     const wasInCall = this.#isInCall;
     let stop = this.#runProgram(PTRACE.SINGLESTEP);
     // The kernel reports the return from a call as a step of its own.
@@ -213,6 +219,7 @@ export class Tracee {
   }
 
   #runProgram(type: number): number {
+    this.#isStepping = type === PTRACE.SINGLESTEP;
     request(PTRACE.SETREGS, this.realTid, 0, this.registers);
     const stop = this.#resume(type);
     this.callNumber = this.#loadRegisters();
@@ -239,6 +246,8 @@ export class Tracee {
     request(PTRACE.GETREGS, this.realTid, 0, this.registers);
     const number = this.get(registers.callNumber);
     this.set(registers.callNumber, noCall);
+    // After a step over `popf`, the kernel takes its own trap flag for the program's, and would leave it set.
+    if (this.#isStepping) this.set(registers.flags, this.get(registers.flags) & ~trapFlag);
     return number;
   }
 

@@ -1,0 +1,104 @@
+/**
+ * Preempts threads between two system calls. The tracer single-steps a thread to its nth atomic instruction, and parks
+ * the thread just before or after that instruction, as a busy machine may. Few preemptions expose most races (PCT,
+ * Burckhardt et al., ASPLOS 2010). Each is a decision of its own, and depends on counts of instructions, not on real time.
+ */
+import { readFileSync } from 'node:fs';
+import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
+import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
+import type { Kernel, Thread } from '../kernel/kernel.ts';
+import { type Wait, WaitQueue } from '../kernel/wait.ts';
+import { describeLocation } from '../system/code-location.ts';
+import { memoryMap } from '../system/memory-map.ts';
+import { stops } from '../tracer/ptrace.ts';
+
+/** After half of these steps, the next atomic instruction is taken, so that the steps are not wasted. */
+const maxSteps = 8192;
+/** The cost of one attempt apart from its steps, counted in steps. */
+const attemptSteps = 16;
+
+/** A thread is this much less likely to be preempted if no other thread is runnable. */
+const rarityWithoutRival = 8;
+/**
+ * Each atomic instruction has two points, and one of these bounds limits their count. A handler in C has few between
+ * two calls. In a runtime such as Go's, dozens belong to the scheduler before the program's own code runs.
+ */
+const pointBounds = [8, 32, 128, 512];
+/** A preemption lasts up to 2^4 ms, a few time slices of Linux. */
+const maxDurationExponent = 4;
+/** A decision has the value `point * perPoint + durationMs`. */
+const perPoint = 100;
+
+/** Other threads may poll for a lock of a parked thread. After this many of their stops, it gets a processor again. */
+const maxStopsWhileParked = 512;
+
+export class Preemptions {
+  readonly #kernel: Kernel;
+  readonly #budget: PreemptionBudget;
+  readonly #released = new WaitQueue();
+  #stopsSinceParking = 0;
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+    this.#budget = kernel.machine.preemption.budget;
+  }
+
+  /**
+   * Returns the wait of a preempted thread, or the ptrace stop that came first. Undefined if the thread is to run on.
+   * `nthRun` counts from 1, since the thread last waited: a thread handles its input soon after it wakes up.
+   * `hasRival`: another thread is runnable.
+   */
+  attempt(thread: Thread, nthRun: number, hasRival: boolean): number | Wait | undefined {
+    const { machine, processes } = this.#kernel;
+    this.#budget.onSystemCall();
+    if (++this.#stopsSinceParking === maxStopsWhileParked) this.#released.wake();
+    const isAlone = processes.size === 1 && thread.process.threads.size === 1;
+    if (isAlone || !machine.preemption.isUnderLoad()) return undefined;
+    const rarity = hasRival ? 1 : rarityWithoutRival * nthRun;
+    const value = machine.preemption.decide(thread.tid, (word) => this.#draw(word, thread, rarity));
+    return value === 0 ? undefined : this.#stepTo(thread, Math.floor(value / perPoint), value % perPoint);
+  }
+
+  /** Only draws respect the budget, so that a failure file keeps its preemptions when the run shrinks. */
+  #draw(word: number, thread: Thread, rarity: number): number {
+    if (!this.#budget.grants(word, rarity)) return 0;
+    this.#budget.spend(attemptSteps);
+    if (!sharesMemory(thread)) return 0;
+    const below = (bound: number, nth: number) => uniformBelow(mix32(word + nth), bound);
+    const point = 1 + below(pointBounds[below(pointBounds.length, 1)]!, 2);
+    return point * perPoint + (1 << below(maxDurationExponent + 1, 3));
+  }
+
+  /** A system call or a fault before that point ends the attempt. */
+  #stepTo(thread: Thread, point: number, durationMs: number): number | Wait | undefined {
+    const { tracee } = thread;
+    for (let steps = 0, pointsLeft = point; steps < maxSteps; steps++) {
+      const isAtomic = tracee.nextInstruction === 'atomic';
+      if (isAtomic && (--pointsLeft === 0 || steps >= maxSteps / 2)) return this.#park(thread, durationMs, 'before');
+      this.#budget.spend(1);
+      const stop = tracee.step();
+      if (stop !== stops.step) return stop;
+      if (isAtomic && --pointsLeft === 0) return this.#park(thread, durationMs, 'after');
+    }
+    return undefined;
+  }
+
+  #park(thread: Thread, durationMs: number, side: 'before' | 'after'): Wait {
+    const { machine, clock } = this.#kernel;
+    machine.preemption.trace?.(
+      `${describeThread(thread)} is preempted ${side} an atomic instruction in ${describeLocation(thread)}`,
+    );
+    this.#stopsSinceParking = 0;
+    return { queues: [this.#released], deadlineNs: clock.nowNs + durationMs * 1e6, interruption: 'none' };
+  }
+}
+
+function sharesMemory(thread: Thread): boolean {
+  if (thread.process.threads.size > 1) return true;
+  // The pages that every process shares with the tracer are also executable.
+  return memoryMap(thread).some(({ permissions }) => permissions === 'rw-s');
+}
+
+function describeThread({ tid, tracee }: Thread): string {
+  return `thread ${tid} (${readFileSync(`/proc/${tracee.realTid}/comm`, 'utf8').trim()})`;
+}
