@@ -4,7 +4,7 @@ import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('the file calls', ['gcc'], () => {
-  it.each(['files', 'locks', 'mappings', 'inotify', 'direct-io'])('behave as on Linux: %s', (subject) => {
+  it.each(['files', 'locks', 'mappings', 'inotify', 'direct-io', 'terminals'])('behave as on Linux: %s', (subject) => {
     expectSameOutput(`${subject}.c`);
   });
 

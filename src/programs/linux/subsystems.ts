@@ -24,6 +24,7 @@ import { socketCalls } from './sockets/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
 import { UdpSockets } from './sockets/udp.ts';
 import { miscCalls } from './system/calls.ts';
+import { Terminals } from './terminals/terminals.ts';
 import { clockCalls } from './time/clock-calls.ts';
 import { ClockJumps } from './time/clock-jumps.ts';
 import { SignalTimers, signalTimerCalls } from './time/signal-timers.ts';
@@ -55,6 +56,7 @@ export const callTables: readonly CallTable[] = [
 /** The kernel notifies the subsystems of an event, such as the exit of a process, in this order. */
 export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   Signals,
+  Terminals,
   ProcessTree,
   Limits,
   ForkBackoff,

@@ -26,6 +26,8 @@ export type MaybeBlocking<Value> = Value | Blocking<Value>;
 export abstract class OpenDescription {
   /** The file type for stat(2). Only `file` and `directory` cannot be added to an epoll instance. */
   abstract readonly kind: 'file' | 'directory' | 'device' | 'fifo' | 'socket' | 'anonymous';
+  /** Only for a terminal. */
+  readonly path?: string;
   /** The access mode and the status flags, as `F_GETFL` returns them. */
   flags: number;
   /** Woken by `notify`, and by the last close. */
@@ -80,6 +82,11 @@ export abstract class OpenDescription {
 
   /** Requests of ioctl(2) other than those for flags and `FIONREAD`. Undefined for an unknown request. */
   ioctl?(call: Call, request: number): Result | undefined;
+
+  /** `process` opens the existing description by a path. */
+  reopen(_process: Process, _flags: number): this {
+    return this;
+  }
 
   /** `FIONREAD` */
   unreadBytes?(): number;

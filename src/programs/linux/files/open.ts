@@ -1,4 +1,4 @@
-/** The calls that open files. Those of /proc, /sys and /dev/fd are synthetic: no disk holds them. */
+/** The calls that open files. Those of /proc, /sys, /dev/fd and /dev/pts are synthetic: no disk holds them. */
 
 import { openFlags } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
@@ -8,6 +8,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { O_NOCTTY, Terminals } from '../terminals/terminals.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
 import { TuttiDeviceDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
@@ -17,7 +18,6 @@ import { asDirectory, confined, lookUp, pathArgument, pathAt, pathContextOf } fr
 import { isSynthetic } from './synthetic.ts';
 
 const { O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
-const O_NOCTTY = 0o400;
 const O_LARGEFILE = 0o100000;
 const O_TMPFILE = 0o20000000;
 export const MFD_CLOEXEC = 1;
@@ -57,6 +57,9 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
 
 function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
   if (device.name === 'tutti') return new TuttiDeviceDescription(call.kernel, statusFlags(flags));
+  const terminals = call.kernel.get(Terminals);
+  if (device.name === 'ptmx') return terminals.create(call.kernel, statusFlags(flags));
+  if (device.name === 'tty') return terminals.of(call.process)?.slave.reopen(call.process, flags) ?? fail('ENXIO');
   const stream = standardStreams.indexOf(device.name);
   return stream < 0
     ? new InodeDescription(call.kernel, device, statusFlags(flags))
@@ -70,7 +73,7 @@ function openDevice(call: Call, device: Inode, flags: number): OpenDescription {
 function openExisting({ kernel, process }: Call, path: string, flags: number): OpenDescription {
   const target = lookUp(process, path, !(flags & O_NOFOLLOW));
   if (flags & O_DIRECTORY) asDirectory(target);
-  if (target instanceof OpenDescription) return target;
+  if (target instanceof OpenDescription) return target.reopen(process, flags);
   if (target instanceof Inode)
     return new InodeDescription(kernel, target, flags & O_PATH ? O_PATH : statusFlags(flags));
   return flags & O_ACCMODE ? fail('EACCES') : new SyntheticDescription(target, statusFlags(flags));

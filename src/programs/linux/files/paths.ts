@@ -9,6 +9,7 @@ import type { Call } from '../kernel/call.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import type { Process, Subsystem } from '../kernel/kernel.ts';
 import { processAt } from '../system/proc.ts';
+import { Terminals } from '../terminals/terminals.ts';
 import { AnonymousInodes } from './anonymous-inodes.ts';
 import { PathDescription } from './descriptions.ts';
 import { findSynthetic, isSynthetic, SyntheticNode } from './synthetic.ts';
@@ -105,7 +106,11 @@ export function lookUp(process: Process, path: string, follows = true): Resolved
     return orFail(process.kernel.machine.inodes.find(confined(process, path, follows || path.endsWith('/')), follows));
   const normal = posix.resolve(path).replace(/^\/dev\/fd\b/, '/proc/self/fd');
   if (!isSynthetic(normal)) return lookUp(process, normal, follows);
-  const found = findMagicLink(process, normal, follows) ?? findSynthetic(process, normal) ?? fail('ENOENT');
+  const found =
+    findMagicLink(process, normal, follows) ??
+    process.kernel.get(Terminals).slaveAt(normal) ??
+    findSynthetic(process, normal) ??
+    fail('ENOENT');
   if (!(follows && found instanceof SyntheticNode && found.kind === 'symlink')) return found;
   return lookUp(process, posix.resolve(posix.dirname(normal), found.target));
 }
@@ -120,6 +125,7 @@ function findMagicLink(caller: Process, path: string, follows: boolean): Resolve
   if (rest !== undefined) return lookUp(caller, asDirectory(target).path + rest, follows);
   if (follows) return target;
   const inodes = caller.kernel.get(AnonymousInodes);
-  const name = target instanceof OpenDescription ? `${target.kind}:[${inodes.numberOf(target)}]` : target.path;
+  const name =
+    target instanceof OpenDescription ? (target.path ?? `${target.kind}:[${inodes.numberOf(target)}]`) : target.path;
   return new SyntheticNode(caller, path, { target: name });
 }

@@ -60,7 +60,7 @@ export function emptyStatus(kind: FileKind, ino: number, mode: number): FileStat
 }
 
 export function isSynthetic(path: string): boolean {
-  return /^\/+(proc|sys|dev\/fd)(\/|$)/.test(path);
+  return /^\/+(proc|sys|dev\/fd|dev\/pts)(\/|$)/.test(path);
 }
 
 /** `path` is absolute and normalized. */

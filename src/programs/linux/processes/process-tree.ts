@@ -1,4 +1,4 @@
-/** Parents, zombies, process groups and sessions. There is no controlling terminal. See credentials(7). */
+/** Parents, zombies, process groups and sessions. See credentials(7). */
 import { ProgramViolation } from '../kernel/errno.ts';
 import { initPid, type Process, type Subsystem, type Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';

@@ -2,17 +2,20 @@
 import type { Process } from '../kernel/kernel.ts';
 import { chars, encode, i32, struct, u32, u64 } from '../kernel/struct.ts';
 
+export const SIGHUP = 1;
+export const SIGINT = 2;
+export const SIGQUIT = 3;
 export const SIGKILL = 9;
 export const SIGPIPE = 13;
 export const SIGALRM = 14;
 export const SIGCHLD = 17;
 export const SIGCONT = 18;
 const SIGSTOP = 19;
-const SIGTSTP = 20;
+export const SIGTSTP = 20;
 const SIGTTIN = 21;
 const SIGTTOU = 22;
 const SIGURG = 23;
-const SIGWINCH = 28;
+export const SIGWINCH = 28;
 export const SIGRTMIN = 32;
 const SIGRTMAX = 64;
 

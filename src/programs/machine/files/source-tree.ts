@@ -124,7 +124,7 @@ export class SourceTree {
     this.#mounts = system?.mounts ?? [];
     this.#isLinux = system !== undefined;
     for (const path of standardDirectories) this.#add(path, 'directory');
-    for (const name of devices) this.#add(`/dev/${name}`, 'device');
+    for (const name of this.#isLinux ? [...devices, 'ptmx', 'tty'] : devices) this.#add(`/dev/${name}`, 'device');
     for (const path of this.#mounts) this.#mount(path);
     for (const [path, owner] of system?.directories ?? []) this.#add(path, 'directory').owner = owner;
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
