@@ -115,6 +115,8 @@ static void scheduling(void) {
   CALL(sched_setparam, 0, &parameters);
   CALL(sched_setscheduler, 0, SCHED_OTHER, &parameters);
   CALL(sched_getscheduler, 0);
+  CALL(sched_getscheduler, -1);
+  CALL(sched_getparam, 0x7fffffff, &parameters);
   CALL(sched_rr_get_interval, 0, &(struct timespec){0});
   CALL(setpriority, PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0));
   const int of_process = 1;

@@ -1,4 +1,4 @@
-/** Calls that duplicate, configure and close descriptors. No descriptor is a terminal. */
+/** Calls that duplicate, configure and close descriptors. */
 
 import { openFlags } from '../../machine/files/calls.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';

@@ -1,7 +1,7 @@
 /** sched(7). Requests for priorities succeed without effect, except those for real time. */
-import type { Call, CallTable, Result } from '../kernel/call.ts';
+import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
-import type { Thread } from '../kernel/kernel.ts';
+import { initPid, type Thread } from '../kernel/kernel.ts';
 import { i32, timespec, u64 } from '../kernel/struct.ts';
 import { allCpus, cpuMask } from '../system/hardware.ts';
 import { ProcessTree } from './process-tree.ts';
@@ -23,17 +23,17 @@ export const schedulingCalls: CallTable = {
     yield { queues: [], deadlineNs: kernel.clock.nowNs, interruption: 'none' };
     return 0;
   },
-  sched_getscheduler: () => SCHED_OTHER,
-  sched_setscheduler: (call) => ([SCHED_FIFO, SCHED_RR].includes(call.int(1)) ? -errno.EPERM : 0),
-  sched_getparam(call) {
+  sched_getscheduler: forThread(() => SCHED_OTHER),
+  sched_setscheduler: forThread((call) => ([SCHED_FIFO, SCHED_RR].includes(call.int(1)) ? -errno.EPERM : 0)),
+  sched_getparam: forThread((call) => {
     call.memory.set(call.pointer(1), i32, 0);
     return 0;
-  },
-  sched_setparam: (call) => (call.memory.get(call.pointer(1), i32) === 0 ? 0 : -errno.EINVAL),
-  sched_rr_get_interval(call) {
+  }),
+  sched_setparam: forThread((call) => (call.memory.get(call.pointer(1), i32) === 0 ? 0 : -errno.EINVAL)),
+  sched_rr_get_interval: forThread((call) => {
     call.memory.set(call.pointer(1), timespec, { nanoseconds: timeSliceNs });
     return 0;
-  },
+  }),
   sched_get_priority_max: 'passed',
   sched_get_priority_min: 'passed',
   sched_getattr: 'ENOSYS',
@@ -46,6 +46,15 @@ export const schedulingCalls: CallTable = {
 
 function threadOf(call: Call): Thread {
   return call.int(0) === 0 ? call.thread : (call.kernel.get(ProcessTree).thread(call.int(0)) ?? fail('ESRCH'));
+}
+
+/** All threads have the same policy, so the thread that the call names only has to exist. */
+function forThread(handler: Handler): Handler {
+  return (call) => {
+    if (call.int(0) < 0) fail('EINVAL');
+    if (call.int(0) !== initPid) threadOf(call);
+    return handler(call);
+  };
 }
 
 /** sched_getaffinity(2) */
