@@ -55,7 +55,7 @@ expect.extend({
     }
     const verdict = verdictOf(received);
     const holds = verdict === 'held' || (verdict === 'vacuous' && allowVacuous);
-    const provesNothing = verdict === 'unknown' || (verdict === 'vacuous' && !allowVacuous);
+    const provesNothing = verdict === 'unknown' || verdict === 'cut-short' || (verdict === 'vacuous' && !allowVacuous);
     if (holds && !this.isNot)
       reportPass('verdict' in received ? [received] : received.batches.flatMap(({ runs }) => runs));
     return {
@@ -129,7 +129,7 @@ function verdictOf(received: RunOrExploration): Run['verdict'] | 'unknown' {
   if ('verdict' in received) return received.verdict;
   const { batches, runsWithoutResult, isInterrupted } = received;
   const verdicts = batches.map(({ verdict }) => verdict);
-  const failed = (['violated', 'stuck'] as const).find((verdict) => verdicts.includes(verdict));
+  const failed = (['violated', 'stuck', 'cut-short'] as const).find((verdict) => verdicts.includes(verdict));
   if (failed !== undefined) return failed;
   const isDiverged = batches.some(({ problems }) => problems.some(({ kind }) => kind === 'diverged'));
   if (isDiverged || isInterrupted || batches.length === 0 || runsWithoutResult.length > 0) return 'unknown';

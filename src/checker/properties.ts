@@ -19,7 +19,7 @@ const summaries = new Map([
 const contractChecks: Record<ContractViolation['check'], string> = {
   asserted: 'what a program asserts is true',
   threw: 'protocol code does not throw',
-  'limit-exceeded': 'code returns in time, and stays within its limits of memory, output and processes',
+  'limit-exceeded': 'protocol code returns in time',
   flood: 'packets and timers do not lead to more and more of them',
   'not-quiescent': 'while nothing is requested or broken, disks stop growing and only heartbeats are sent',
   asynchronous: 'protocol code returns no thenable and creates no promise',

@@ -115,7 +115,7 @@ export interface ContractViolation {
    * The rule that was broken.
    *
    * - `asserted`, `threw`: an assertion failed, or the code threw
-   * - `limit-exceeded`: a handler did not return in time, or a program used too much memory, output or the like
+   * - `limit-exceeded`: a handler did not return in time
    * - `flood`: packets and timers keep causing more of them
    * - `not-quiescent`: an idle system keeps writing, or sends more than heartbeats
    * - `asynchronous`: a handler created a promise

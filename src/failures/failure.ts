@@ -7,6 +7,7 @@ import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
 import {
   brokenRuleOf,
+  endsAtRealLimit,
   type FailureReport,
   kindOfFinding,
   type RunOptions,
@@ -122,8 +123,7 @@ export function failureOfRun(
   const { protocolSpecifier, mutant, fingerprint, data, folder } = prepared;
   const binaries = prepared.binaries();
   const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
-  // A handler never returned. The time limit may end it at any point, so the run has no repeatable digest.
-  const isTimeout = violation.signature === 'contract/limit-exceeded';
+  const isTimeout = endsAtRealLimit(violation.signature);
   return {
     format: failureFormat,
     toolVersion,
@@ -208,7 +208,7 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
     return {
       property: brokenRuleOf(result).property,
       signature,
-      kind: 'stuck',
+      ...(result.verdict === 'stuck' && { kind: 'stuck' }),
       description: reason ?? result.verdict,
       event: events,
       atUs: virtualUs,

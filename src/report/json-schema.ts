@@ -8,7 +8,7 @@ import { findingKinds, guaranteeValues } from '../contract/index.ts';
 
 const countSchema = z.int().nonnegative();
 const countsSchema = z.record(z.string(), countSchema);
-const verdictSchema = z.enum(['held', 'violated', 'stuck', 'vacuous']);
+const verdictSchema = z.enum(['held', 'violated', 'stuck', 'cut-short', 'vacuous']);
 const mutantSchema = z.string().nullable();
 const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
 
@@ -201,7 +201,7 @@ const runSchema = z.strictObject({
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
-  reason: z.string().nullable().describe('why the run is stuck or vacuous'),
+  reason: z.string().nullable().describe('why the run is stuck, cut short or vacuous'),
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
   violation: violationSchema.nullable().describe('the first violation'),
   otherViolations: z.array(violationSchema).describe('all other violations, in order'),

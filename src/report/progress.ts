@@ -48,7 +48,7 @@ export class ExplorationProgress {
 
   addResult({ scenario, seed, verdict, asExpected }: RunResult): void {
     this.#runs++;
-    if (!asExpected && (verdict === 'violated' || verdict === 'stuck')) this.#failedRuns++;
+    if (!asExpected && verdict !== 'held' && verdict !== 'vacuous') this.#failedRuns++;
     this.#last = `${scenario} seed ${seed}`;
   }
 

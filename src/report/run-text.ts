@@ -173,7 +173,7 @@ function markOf({ asExpected, problems }: Batch): string {
 /** One run for each kind of violation. If the batch is unexpected, only unexpected runs count. */
 function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
   const unexpected = runs.filter(({ verdict, asExpected: expected }) => {
-    return asExpected ? verdict === 'violated' || verdict === 'stuck' : verdict !== 'held' && !expected;
+    return asExpected ? verdict !== 'held' && verdict !== 'vacuous' : verdict !== 'held' && !expected;
   });
   const bySignature = new Map<string, RunResult>();
   for (const run of unexpected) {
@@ -299,6 +299,7 @@ const noColors = colorsAt(0);
 
 function runHeadline(run: RunResult, colors: Colors): string {
   const { verdict } = run;
-  const colour = verdict === 'held' ? colors.good : verdict === 'vacuous' ? colors.warn : colors.bad;
+  const colour =
+    verdict === 'held' ? colors.good : verdict === 'vacuous' || verdict === 'cut-short' ? colors.warn : colors.bad;
   return `${colour(verdict)}  ${runTitle(run, colors)}`;
 }

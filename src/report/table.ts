@@ -33,7 +33,7 @@ interface TableRow {
 interface TableCell {
   /** The number of runs, or a dot. */
   readonly text: string;
-  /** `warn`: a program crashed in runs that held. */
+  /** `warn`: a program crashed in runs that held, or a limit cut runs short. */
   readonly mark: 'good' | 'warn' | 'bad';
   /** The path of a failure file. */
   readonly file: string | undefined;
@@ -59,7 +59,9 @@ const minConvincingRuns = 20;
 export function resultTable(survival: Survival, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
   const { testCase, runs, rows } = survival;
   const found = rows.flatMap(({ findings }) => findings.map(({ kind }) => kind));
-  const columns = [...findingKinds, 'crashed'].filter((kind) => usualColumns.includes(kind) || found.includes(kind));
+  const columns = [...findingKinds, 'crashed', 'cut-short'].filter(
+    (kind) => usualColumns.includes(kind) || found.includes(kind),
+  );
   return {
     title: `What ${testCase.name} survives`,
     columns: columns.map(kindInWords),
@@ -71,7 +73,7 @@ export function resultTable(survival: Survival, out: string, unwritten: Readonly
         const finding = findings.find(({ kind }) => kind === column);
         if (finding === undefined) return { text: '·', mark: 'good', file: undefined };
         const file = finding.file === null || unwritten.has(finding.file) ? undefined : pathInFolder(out, finding.file);
-        return { text: formatCount(finding.runs), mark: hasFailed ? 'bad' : 'warn', file };
+        return { text: formatCount(finding.runs), mark: hasFailed && column !== 'cut-short' ? 'bad' : 'warn', file };
       }),
     })),
     facts: [

@@ -45,8 +45,12 @@ export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors:
 }
 
 /** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
-function stuckHeadline({ reason }: FailureReport, colors: Colors): string {
-  return `${colors.bad('✗ stuck')}  ${reason?.replace(/; |(?<=\.) (?=[A-Z])/g, '\n       ')}`;
+function stuckHeadline({ verdict, reason }: FailureReport, colors: Colors): string {
+  const isStuck = verdict === 'stuck';
+  const title = isStuck ? '✗ stuck' : '? cut short';
+  const text = isStuck ? `${reason}` : `${reason}. This is a limit of tutti, not a finding.`;
+  const lines = text.split(/; |(?<=\.) (?=[A-Z])/);
+  return `${(isStuck ? colors.bad : colors.warn)(title)}  ${lines.join(`\n${' '.repeat(title.length)}`)}`;
 }
 
 function lastOutputLines({ stuck }: FailureReport, colors: Colors): string[] {

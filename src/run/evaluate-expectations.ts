@@ -4,12 +4,12 @@
  */
 import type { Expectation, Scenario } from '../scenario/index.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expectation.ts';
-import type { RunResult, UnmetExpectation, Verdict } from './result.ts';
+import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from './result.ts';
 import { describeNonDeterminism, type SelfCheck } from './self-check.ts';
 import { describeUnmet } from './verdict.ts';
 
 /**
- * Why a batch is not as expected. `vacuous`: too little happened. `diverged`: runs are not deterministic, so they prove
+ * Why a batch is not as expected. `vacuous`: too little happened, or a limit cut the run short. `diverged`: runs are not deterministic, so they prove
  * nothing. `unfinished`: a run has no result.
  */
 export interface BatchProblem {
@@ -82,7 +82,7 @@ export function evaluateBatch(
 
 /** Whether the scenario forbids this result for every seed. */
 export function isFailure(expect: Expectation, run: RunResult): boolean {
-  return unexpectedFindings(expect, run).length > 0 || (run.verdict === 'stuck' && expect.kind === 'held');
+  return unexpectedFindings(expect, run).length > 0 || (isFailed(run.verdict) && expect.kind === 'held');
 }
 
 /** One problem for the whole batch: all diverging seeds show the same bug of the protocol. */
@@ -96,8 +96,12 @@ function divergenceProblems(selfChecks: readonly SelfCheck[]): BatchProblem[] {
 
 function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchProblem[] {
   if (run.asExpected) return [];
-  const description = `expected ${describeExpectation(scenario.expect)}, but ${describeVerdict(run, scenario.expect)}`;
-  return [{ kind: run.verdict === 'vacuous' ? 'vacuous' : 'verdict', description }];
+  const description = `expected ${describeExpectation(scenario.expect)}, but ${describeVerdict(run)}`;
+  return [{ kind: provesNothing(run) ? 'vacuous' : 'verdict', description }];
+}
+
+function provesNothing({ verdict }: RunResult): boolean {
+  return verdict === 'vacuous' || verdict === 'cut-short';
 }
 
 interface BatchFacts extends Required<Omit<BatchOptions, 'selfChecks'>> {
@@ -114,6 +118,8 @@ function batchProblems(
   if (expect.kind === 'violated') {
     if (!isPartial) problems.push(...missingViolations(expect.names, runs, { unmet, unit }));
     problems.push(...unexpectedViolations(expect, runs, unit));
+    const outOfResources = runs.filter(({ verdict, endedEarly }) => verdict === 'cut-short' && endedEarly);
+    problems.push(...outOfResources.slice(0, 1).flatMap((run) => singleRunProblems(scenario, run)));
   } else {
     problems.push(...unexpectedVerdicts(expect, runs, { unit, byFinding }));
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
@@ -139,8 +145,8 @@ function unexpectedVerdicts(
     const isExpected = run.asExpected || (run.verdict === 'vacuous' && expect.kind === 'held');
     if (isExpected) continue;
     const [violation] = run.violations;
-    const name = violation === undefined ? describeVerdict(run, expect) : `violated (${nameOfFinding(violation)})`;
-    const group = seedsByVerdict.get(name) ?? { vacuous: run.verdict === 'vacuous', seeds: [] };
+    const name = violation === undefined ? describeVerdict(run) : `violated (${nameOfFinding(violation)})`;
+    const group = seedsByVerdict.get(name) ?? { vacuous: provesNothing(run), seeds: [] };
     group.seeds.push(run.seed);
     seedsByVerdict.set(name, group);
   }
@@ -222,20 +228,18 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[]
 
 function batchVerdict(runs: readonly RunResult[], unmet: readonly string[]): Verdict {
   if (runs.length === 1) return runs[0]?.verdict ?? 'held';
-  if (runs.some(({ verdict }) => verdict === 'violated')) return 'violated';
-  if (runs.some(({ verdict }) => verdict === 'stuck')) return 'stuck';
-  return unmet.length > 0 ? 'vacuous' : 'held';
+  const failed = (['violated', 'stuck', 'cut-short'] as const).find((each) => runs.some((run) => run.verdict === each));
+  return failed ?? (unmet.length > 0 ? 'vacuous' : 'held');
 }
 
 function describeExpectation(expect: Expectation): string {
   return expect.kind === 'violated' ? `violated (${expect.names.join(', ')})` : expect.kind;
 }
 
-/** Describes an unexpected run. A run that one of the scenario's `limits` ends is unexpected even as `stuck`. */
-function describeVerdict({ verdict, violations }: RunResult, expect: Expectation): string {
+function describeVerdict({ verdict, violations }: RunResult): string {
   const names = [...new Set(violations.map(nameOfFinding))];
   if (names.length > 0) return `violated (${names.join(', ')})`;
-  return verdict === 'stuck' && expect.kind === 'stuck' ? 'cut short by a limit' : verdict;
+  return verdict === 'cut-short' ? 'cut short by a limit' : verdict;
 }
 
 /** `2 of 20 seeds (4, 9)`, `12 of 20 seeds (1, 2, 3, 4, 5, …)`. */

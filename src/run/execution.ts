@@ -220,7 +220,7 @@ function executeOnce(
   for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
-  if (end !== 'violation' && end !== 'event-timeout') finishChecks({ plan, checking, simulator, phases });
+  if (!isEarlyEnd(end)) finishChecks({ plan, checking, simulator, phases });
   if (phases.isFinished && finalReadToRepeat === undefined) {
     recordPersistence({ scenario, simulator, readBack, phases, messages: checker.history }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
@@ -229,6 +229,11 @@ function executeOnce(
   }
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   return { ...parts, end, keepGoing, system, diagnosis, scenario, operations, chaosEndUs };
+}
+
+/** Whether the run has ended in the middle of an event or at a violation, so that the final checks cannot run. */
+export function isEarlyEnd(end: EndReason): boolean {
+  return end === 'violation' || end === 'event-timeout' || end === 'resources';
 }
 
 function progressOf(simulator: Simulator, { messages }: Checker, diagnosis: Diagnosis): Progress {

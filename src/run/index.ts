@@ -17,8 +17,10 @@ export { protocolSystem } from './protocol-system.ts';
 export {
   brokenRuleOf,
   type CopiesBeforeLoss,
+  endsAtRealLimit,
   type FailureReport,
   failureReportOf,
+  isFailed,
   kindOfFinding,
   type Percentiles,
   type RunResult,

@@ -3,8 +3,13 @@ import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { NodeOutput, ProgramUsage, RootCause } from '../simulator/index.ts';
 
-/** `violated` wins over `stuck`, and `stuck` over `vacuous`. */
-export type Verdict = 'held' | 'violated' | 'stuck' | 'vacuous';
+/** If several apply, the verdict is the first of `violated`, `cut-short`, `stuck` and `vacuous`. */
+export type Verdict = 'held' | 'violated' | 'stuck' | 'cut-short' | 'vacuous';
+
+/** Whether a run with this verdict has a failure to show and to replay. */
+export function isFailed(verdict: Verdict): boolean {
+  return verdict !== 'held' && verdict !== 'vacuous';
+}
 
 /**
  * Something that the scenario requires and this seed did not show.
@@ -156,7 +161,7 @@ export interface RunResult {
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
-  /** Why the run is stuck or vacuous; null otherwise. */
+  /** Why the run is stuck, cut short or vacuous; null otherwise. */
   readonly reason: string | null;
   /** Null if the run is not stuck, or one of the scenario's `limits` ended it. */
   readonly stuck: Stuck | null;
@@ -278,16 +283,23 @@ function upperEdgeOf(bucket: number): number {
 
 /**
  * The kind of a failure, without nodes or times: the first violated property and check
- * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, or `stuck/bound` if a limit ended the run.
- * Undefined for a run that did not fail.
+ * (`persisted/accepted-lost`), the check that a stuck run leaves undecided, `cut-short/bound` at a limit of events
+ * or virtual time, or `cut-short/resources`. Undefined for a run that did not fail.
  */
-export function signatureOf(result: Pick<RunResult, 'verdict' | 'violations' | 'undecidedCheck'>): string | undefined {
-  if (result.verdict !== 'violated' && result.verdict !== 'stuck') return undefined;
+export function signatureOf(result: RunEnd & Pick<RunResult, 'verdict'>): string | undefined {
+  if (!isFailed(result.verdict)) return undefined;
   const { property, check } = brokenRuleOf(result);
   return `${property}/${check}`;
 }
 
 /** The two parts of a failed run's signature. */
-export function brokenRuleOf({ violations, undecidedCheck }: Pick<RunResult, 'violations' | 'undecidedCheck'>) {
-  return violations[0] ?? undecidedCheck ?? { property: 'stuck', check: 'bound' };
+export function brokenRuleOf({ violations, undecidedCheck, endedEarly }: RunEnd) {
+  return violations[0] ?? undecidedCheck ?? { property: 'cut-short', check: endedEarly ? 'resources' : 'bound' };
+}
+
+type RunEnd = Pick<RunResult, 'violations' | 'undecidedCheck'> & Partial<Pick<RunResult, 'endedEarly'>>;
+
+/** Whether real time or real memory may decide where a run with this signature ends. Its digest does not repeat. */
+export function endsAtRealLimit(signature: string | undefined): boolean {
+  return signature === 'contract/limit-exceeded' || signature === 'cut-short/resources';
 }

@@ -4,7 +4,7 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { clientNumber, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
+import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { notesOnUnusedSettings } from './unused-notes.ts';
@@ -69,7 +69,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     counts,
     persistence,
-    stuck: decided.verdict === 'stuck' && limit === undefined ? (phases.stuck?.details ?? null) : null,
+    stuck: decided.verdict === 'stuck' ? (phases.stuck?.details ?? null) : null,
     warnings,
     crashes,
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
@@ -92,7 +92,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     sometimes: sometimesCounts,
     unreachedCoveragePoints: (system.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
     unmet,
-    endedEarly: end === 'violation' || end === 'event-timeout',
+    endedEarly: isEarlyEnd(end),
     beyondBudget: replicas?.budget.exceededBy ?? [],
     latencyUs: quantilesOf(latenciesUs),
     reconnects: { count: reconnectTimes.count, ...quantilesOf(reconnectTimes.durationsUs) },
@@ -127,6 +127,7 @@ function quantilesOf(durations: Histogram): Percentiles {
 
 function limitReached(end: EndReason, { limits }: Scenario, simulator: Simulator): string | undefined {
   const { events, nowUs } = simulator;
+  if (end === 'resources') return simulator.exhaustedResource;
   if (end === 'event-timeout') {
     return `event ${events} took more than ${limits.handlerMs} ms of processor time (limits.handler), but no handler was running: perhaps a property or a disk reader does not return`;
   }

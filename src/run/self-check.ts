@@ -1,7 +1,7 @@
 /**
  * Checks that a run is a pure function of code, scenario and seed. The run is executed again, with a fresh instance of
  * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
- * event that differs. A run with an event handler that never returns is not checked: real time decides where it stops.
+ * event that differs. A run that exceeds a limit of real time or memory is not checked, because its end varies.
  */
 import type { Violation } from '../contract/index.ts';
 import { getOrCreate } from '../contract/maps.ts';
@@ -37,14 +37,14 @@ export interface FirstDifference {
   readonly second: DescribedEvent | null;
 }
 
-export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations'>;
+export type CheckedResult = Pick<RunResult, 'seed' | 'digest' | 'violations' | 'verdict' | 'endedEarly'>;
 
 /** Executes the run of this result again. Undefined for a run that is not repeated. */
 export function checkDeterminism(
   options: RunOptions,
-  { seed, digest, violations }: CheckedResult,
+  { seed, digest, violations, verdict, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
-  if (violations.some(exceedsLimit)) return undefined;
+  if (violations.some(exceedsLimit) || (verdict === 'cut-short' && endedEarly)) return undefined;
   if (digestOf(options, true) === digest) return { seed, divergence: undefined };
   const isShared = digestOf(options, false) === digest;
   return {

@@ -21,7 +21,7 @@ export function decideVerdict(run: VerdictInput): Pick<RunResult, 'verdict' | 'r
   const unmet = unmetByOneRun(run.unmet);
   const verdict = verdictOf(run, unmet);
   const reason =
-    verdict === 'stuck'
+    verdict === 'stuck' || verdict === 'cut-short'
       ? (run.limit ?? run.stuck ?? null)
       : verdict === 'vacuous'
         ? unmet.map(describeUnmet).join('; ')
@@ -31,14 +31,15 @@ export function decideVerdict(run: VerdictInput): Pick<RunResult, 'verdict' | 'r
 
 function verdictOf({ violations, limit, stuck }: VerdictInput, unmet: readonly UnmetExpectation[]): Verdict {
   if (violations.length > 0) return 'violated';
-  if (limit !== undefined || stuck !== undefined) return 'stuck';
+  if (limit !== undefined) return 'cut-short';
+  if (stuck !== undefined) return 'stuck';
   return unmet.length > 0 ? 'vacuous' : 'held';
 }
 
 /** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
 function isExpected(verdict: Verdict, run: VerdictInput): boolean {
-  const { expect, limit } = run;
-  if (verdict === 'stuck' && limit !== undefined) return false;
+  const { expect } = run;
+  if (verdict === 'cut-short') return false;
   return findingsOf(run).length > 0 ? unexpectedFindings(expect, run).length === 0 : verdict === expect.kind;
 }
 

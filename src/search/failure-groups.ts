@@ -20,7 +20,10 @@ export function unexpectedResults(result: RunResult, { isRegression, expect }: T
 }
 
 export function groupOf(failed: RunResult, testCase: TestCase): FailureGroup {
-  return { kind: kindOfFinding(failed.violations[0]), cell: cellOf(failed, testCase) };
+  return {
+    kind: failed.verdict === 'cut-short' ? failed.verdict : kindOfFinding(failed.violations[0]),
+    cell: cellOf(failed, testCase),
+  };
 }
 
 /** Identifies a group within its test case. */

@@ -206,9 +206,9 @@ export class SeedLoop {
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, seedIndex, syncPoint } = ran;
-    const { seed, digest, violations } = ran.result;
+    const { seed, digest, violations, verdict, endedEarly } = ran.result;
     const { timeoutMs = this.testCases[testCase]!.cost.timeoutMs } = this.#options;
-    const task = { testCase, seedIndex, seed, syncPoint, digest, violations, deadline, timeoutMs };
+    const task = { testCase, seedIndex, seed, syncPoint, digest, violations, verdict, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'checked') return;

@@ -5,7 +5,7 @@
 
 import { findingKinds, type Guarantees } from '../contract/index.ts';
 import { classOfFault } from '../faults/index.ts';
-import { type RunResult, withEachKindFirst } from '../run/index.ts';
+import { isFailed, type RunResult, withEachKindFirst } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
 import type { Cell, TestCase } from './results.ts';
@@ -30,8 +30,8 @@ export function rowOf(result: RunResult, testCase: TableTestCase): string {
 }
 
 /** The kind of the first finding. `crashed` stands for every error of a program itself. */
-function columnOf({ violations: [first] }: RunResult): string {
-  return first === undefined ? 'stuck' : (first.kind ?? 'crashed');
+function columnOf({ verdict, violations: [first] }: RunResult): string {
+  return first === undefined ? verdict : (first.kind ?? 'crashed');
 }
 
 /** Undefined if the test case has no table. */
@@ -59,7 +59,7 @@ export function isEligibleSeed(seed: string, allowed: readonly FaultClass[]): bo
 }
 
 export function failedRuns(results: readonly RunResult[]): readonly RunResult[] {
-  return results.filter(({ verdict }) => verdict === 'violated' || verdict === 'stuck');
+  return results.filter(({ verdict }) => isFailed(verdict));
 }
 
 /** From mild to harsh. */
@@ -69,7 +69,7 @@ export function rowsOf({ faultClasses }: TableTestCase): readonly string[] {
 }
 
 /** `crashed`: a program exited by itself, or broke another rule that concerns no message. */
-const tableColumns = [...findingKinds, 'crashed'] as const;
+const tableColumns = [...findingKinds, 'crashed', 'cut-short'] as const;
 
 interface SurvivalRow {
   /** `no faults`, a class, or `mixed`. */
@@ -147,7 +147,8 @@ function survivalRow(row: string, runs: readonly RunResult[], fileOf: (cell: Cel
 }
 
 function columnsOf({ verdict, violations, crashes }: RunResult): readonly string[] {
-  const kinds = verdict === 'stuck' ? ['stuck'] : violations.map(({ kind = 'crashed' }) => kind);
+  const kinds =
+    verdict === 'stuck' || verdict === 'cut-short' ? [verdict] : violations.map(({ kind = 'crashed' }) => kind);
   return crashes.length > 0 ? [...kinds, 'crashed'] : kinds;
 }
 

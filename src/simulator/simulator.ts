@@ -23,6 +23,7 @@ import { Network, type NetworkModel } from './network/packet-fate.ts';
 import { Transport } from './network/transport.ts';
 import { type ClockModel, NodeClock } from './nodes/clock.ts';
 import { HandlerRunner } from './nodes/handler-runner.ts';
+import { OutOfResources } from './nodes/machine.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
 import { Timers } from './nodes/timers.ts';
@@ -54,6 +55,8 @@ export class Simulator {
   readonly #timers: Timers;
   readonly #dispatcher: EventDispatcher;
   readonly #floods: FloodDetector;
+  /** Why the run ended with `resources`. */
+  exhaustedResource: string | undefined;
   #endReason: EndReason | undefined;
 
   constructor(options: SimulatorOptions) {
@@ -178,7 +181,8 @@ export class Simulator {
     try {
       endReason = this.#runBatches();
     } catch (error) {
-      failure = { error };
+      if (error instanceof OutOfResources) [endReason, this.exhaustedResource] = ['resources', error.message];
+      else failure = { error };
     }
     for (const node of this.nodes) if (node !== undefined) this.#runner.powerOff(node);
     const changes = undoChanges();
@@ -305,10 +309,10 @@ export interface SimulatorOptions {
 
 /**
  * Why a run ended: `stop` was called, a violation was found (`violation`), a limit was reached (`events`,
- * `virtual-time`), or no event was left (`idle`). `event-timeout`: an event took longer than a handler may, but no
+ * `virtual-time`, `resources`), or no event was left (`idle`). `event-timeout`: an event took longer than a handler may, but no
  * handler ran.
  */
-export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'idle' | 'event-timeout';
+export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'resources' | 'idle' | 'event-timeout';
 
 function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
   const { layout, initialFiles = [], clocks, decisions } = options;

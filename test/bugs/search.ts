@@ -50,5 +50,7 @@ export function kindsWith(file: string, set: readonly string[], { drawn, seed }:
 }
 
 function kindsOf({ verdict, violations }: RunResult): readonly string[] {
-  return verdict === 'stuck' ? ['stuck'] : violations.map(({ kind, property }) => kind ?? property);
+  return verdict === 'stuck' || verdict === 'cut-short'
+    ? [verdict]
+    : violations.map(({ kind, property }) => kind ?? property);
 }

@@ -105,7 +105,7 @@ describe('a shrunk failure', () => {
       prepared,
       failureOfSeed(prepared, '1', 'tutti 0') as Failure,
     ) as Failure;
-    expect(violation.signature).toBe('stuck/bound');
+    expect(violation.signature).toBe('cut-short/bound');
     expect(counterexample?.elements.map(({ resultWithout }) => resultWithout)).toEqual(['held', 'held']);
   });
 

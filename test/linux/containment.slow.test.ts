@@ -31,13 +31,13 @@ function countProcesses(word: string): number {
 
 describeLinux('a Linux guest', ['gcc'], () => {
   it.each([
-    ['threads', 'main has more than 2048 threads'],
-    ['zombies', 'main has more than 1024 zombies: it does not wait for its child processes'],
-    ['segments', 'main needs more than 2048 MB of memory'],
-    ['allocate', 'main needs more than 2048 MB of memory'],
+    ['threads', 'has more than 2048 threads'],
+    ['zombies', 'has more than 1024 zombies: it does not wait for its child processes'],
+    ['segments', 'needs more than 2048 MB of memory'],
+    ['allocate', 'needs more than 2048 MB of memory'],
   ])('ends the run with the cause: %s', (how, description) => {
     const { result } = runAlone(compile('misbehave.c'), `main ${how}`, { key: 'exec', limits: { handler: '100s' } });
-    expect(result.violations).toMatchObject([{ description }]);
+    expect(result).toMatchObject({ verdict: 'cut-short', reason: expect.stringContaining(description) });
   });
 
   it('may load files for longer than the limit of a handler', () => {
@@ -52,13 +52,13 @@ describeLinux('a Linux guest', ['gcc'], () => {
   });
 
   it.each([
-    ['of=/dev/shm/file', 'main writes more than 512 MB of files'],
-    ['count=65', 'main prints more than 64 MB'],
+    ['of=/dev/shm/file', 'writes more than 512 MB of files'],
+    ['count=65', 'prints more than 64 MB'],
   ])('ends the run if it writes too much: %s', (option, description) => {
     const folder = temporaryFolder({ fill: `#!/bin/sh\ndd if=/dev/zero bs=1M ${option}\n` });
     chmodSync(resolve(folder, 'fill'), 0o755);
     const { result } = runAlone(folder, 'fill', { key: 'exec', limits: { handler: '100s' } });
-    expect(result.violations).toMatchObject([{ description }]);
+    expect(result).toMatchObject({ verdict: 'cut-short', reason: expect.stringContaining(description) });
   });
 
   it.each(['SIGINT', 'SIGKILL'] as const)('does not outlive %s of tutti', async (signal) => {

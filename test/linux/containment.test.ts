@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../src/programs/linux/tracer/libc.ts';
 import { injection } from '../../src/programs/linux/x86-64.ts';
@@ -13,15 +13,33 @@ const misbehave = (folder: string, how: string, seed = 1, handler = '10s') =>
 
 describeLinux('a Linux guest', ['gcc'], () => {
   it.each([
-    ['spin', '100ms', 'main does not become idle within 0.1 s of processor time'],
-    ['poll', '100ms', 'main does not become idle'],
-    ['reopen', '100ms', 'main does not become idle'],
-    ['fork-and-wait', '100ms', 'main does not become idle'],
-    ['fork', '10s', 'main has more than 256 processes'],
-    ['crash', '10s', 'SIGSEGV'],
-  ])('ends the run with the cause: %s', (how, limit, description) => {
+    ['spin', '100ms', 'does not become idle within 0.1 s of processor time'],
+    ['poll', '100ms', 'does not become idle'],
+    ['reopen', '100ms', 'does not become idle'],
+    ['fork-and-wait', '100ms', 'does not become idle'],
+    ['fork', '10s', 'has more than 256 processes'],
+  ])('is cut short at a limit, and is not blamed: %s', (how, limit, description) => {
     const { result } = misbehave(compile('misbehave.c'), how, 1, limit);
-    expect(result.violations).toMatchObject([{ description: expect.stringContaining(description) }]);
+    expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
+    expect(result.reason).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
+  });
+
+  it('has a column of its own at a limit, and the exit code of a run that proves nothing', () => {
+    const programs = { main: { exec: './main fork' }, client: { exec: 'sleep 9', role: 'client' } };
+    const files = { 'tutti.yaml': JSON.stringify({ programs, chaos: ['crashes'] }) };
+    const command = [resolve('dist/cli/main.js'), 'explore', 'tutti.yaml', '--seeds=1', '--workers=1', '--no-shrink'];
+    const { status, stdout } = spawnSync(process.execPath, command, {
+      cwd: compile('misbehave.c', { files }),
+      encoding: 'utf8',
+    });
+    expect(stdout).toMatch(/crashed +cut short\n[^\n]*· +1 /);
+    expect(stdout).not.toContain('violated');
+    expect(status).toBe(3);
+  });
+
+  it('fails the run if it crashes', () => {
+    const { result } = misbehave(compile('misbehave.c'), 'crash');
+    expect(result.violations).toMatchObject([{ description: expect.stringContaining('SIGSEGV') }]);
   });
 
   it('goes on after unsupported calls, which fail with a warning', () => {

@@ -75,7 +75,7 @@ export const exploreCommand = defineCommand({
   0    as expected
   1    not as expected, a run has no result, or a known bug (mutation check) was not found
   2    wrong options, scenario or protocol, or a report could not be written
-  3    too little happened to mean anything
+  3    too little happened to mean anything, or a limit cut a run short
   4    a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

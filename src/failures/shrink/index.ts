@@ -3,7 +3,7 @@
  * stopped at any time: each smaller run is a complete failure, and shrinking that failure continues the work.
  */
 import { causesIn } from '../../report/timeline/causes.ts';
-import { failureReportOf } from '../../run/index.ts';
+import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -66,7 +66,7 @@ export function shrinkAndExplain(
 function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSettings) {
   const prepared = withPreferredViolationKind(scenarioForSchedule(given, failure.schedule), failure.violation);
   // Every run with a handler that never returns takes as long as the time limit.
-  const isEndless = failure.violation.signature === 'contract/limit-exceeded';
+  const isEndless = endsAtRealLimit(failure.violation.signature);
   const trials = new Trials(failure, settings);
   const first = firstRun(isEndless ? withShortTimeLimit(prepared) : prepared, failure, trials);
   if (first === undefined) return undefined;

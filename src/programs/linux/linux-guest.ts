@@ -3,10 +3,11 @@
  * the machine, and runs the threads until all wait or time must advance.
  */
 import { constants } from 'node:os';
+import { posix } from 'node:path';
 import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessSpec } from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
 import { ProgramViolation } from './kernel/errno.ts';
-import type { ExitStatus, Process } from './kernel/kernel.ts';
+import type { ExitStatus, Process, Thread } from './kernel/kernel.ts';
 import { alignUp } from './kernel/struct.ts';
 import { startProgram } from './processes/exec.ts';
 import { MachineKernel } from './processes/machine-kernel.ts';
@@ -72,8 +73,11 @@ export class LinuxGuest implements Guest {
       this.#processes.hooks.each((hook) => hook.onEvent?.(event));
       return this.#run(clocks);
     } catch (error) {
+      const thread = this.#scheduler.currentThread;
+      const place = error instanceof ProgramViolation && thread !== undefined ? describeThread(thread) : '';
       this.kill();
       if (!(error instanceof ProgramViolation)) throw error;
+      if (error.kind === 'limit-exceeded') return this.#kernel.machine.process.endAtLimit(place + error.message);
       // `isReported` keeps the exit from counting as a second violation.
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
       this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
@@ -126,6 +130,11 @@ export class LinuxGuest implements Guest {
     this.#watchdog.onStepEnd(isIdle);
     return { type: 'waiting', deadlineUs: dueNs > maxDeadlineNs ? undefined : machineUs(alignUp(dueNs, timerSlackNs)) };
   }
+}
+
+function describeThread({ tid, tracee, process }: Thread): string {
+  const { name } = tracee;
+  return `(${posix.basename(process.executable)}, thread ${tid}${name === undefined ? '' : ` "${name}"`}) `;
 }
 
 function exitOf(status: ExitStatus): GuestState {

@@ -2,10 +2,10 @@
  * Emulates the instructions whose results would differ between runs. They trap with SIGSEGV. `rdrand`, `rdseed` and
  * `rdpid` cannot trap, so `cpuid` denies that they exist.
  */
-import { createRequire } from 'node:module';
 import type { Thread } from './kernel/kernel.ts';
 import { libc } from './tracer/libc.ts';
 import { code, pageBytes, registers } from './x86-64.ts';
+import { loadDecoder } from './x86-64-decoder.ts';
 
 export const ARCH_SET_CPUID = 0x1012;
 
@@ -98,15 +98,13 @@ function realCpuid(leaf: number, subleaf: number): Outputs {
   return { eax: outputs[0]!, ebx: outputs[1]!, ecx: outputs[2]!, edx: outputs[3]! };
 }
 
-let iced: typeof import('iced-x86') | undefined;
-
 /**
  * The offsets of `cpuid` in the code of one function. Its two bytes also occur inside other instructions, so the whole
  * function is decoded. A function with an invalid instruction contains data, and gives no offsets.
  */
 export function findCpuid(functionCode: Buffer): readonly number[] {
   if (!functionCode.includes(cpuidBytes)) return [];
-  iced ??= createRequire(import.meta.url)('iced-x86') as NonNullable<typeof iced>;
+  const iced = loadDecoder();
   const decoder = new iced.Decoder(64, functionCode, iced.DecoderOptions.None);
   const instruction = new iced.Instruction();
   const offsets: number[] = [];

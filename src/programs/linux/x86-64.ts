@@ -159,7 +159,13 @@ export function instructionKind(bytes: Uint8Array): InstructionKind {
   }
 }
 
-/** Every process maps `sharedCode` here. The next page holds the monotonic time and the wall clock's offset. */
+/** `struct user_fpregs_struct`: the x87 and SSE registers. */
+export const vectorRegistersBytes = 512;
+
+/** Offsets in `struct user`. With `enabled` in `control`, the thread stops before the instruction at `address`. */
+export const hardwareBreakpoint = { address: 848, control: 904, enabled: 1 } as const;
+
+/** Every process maps `sharedCode` here. The next page holds the monotonic time, the wall clock's offset and a count of reads. */
 export const sharedAddress = 0x7000_0000;
 
 /** The code in the shared page. Relative jumps depend on the offsets. */
@@ -168,10 +174,12 @@ export const sharedCode = {
   now: {
     offset: 0,
     bytes: code(
-      '488305 f80f0000 64', // add [monotonic], 100
-      '488b05 f10f0000', // mov rax, [monotonic]
+      '668305 08100000 10', // add word [reads], 16
+      '7302 0f31', // at each 4096th read: rdtsc, which traps
+      '488305 ec0f0000 64', // add [monotonic], 100
+      '488b05 e50f0000', // mov rax, [monotonic]
       'b9 21000000 0fa3f9 7307', // if edi is CLOCK_REALTIME or CLOCK_REALTIME_COARSE:
-      '480305 e80f0000', //   add rax, [wall offset]
+      '480305 dc0f0000', //   add rax, [wall offset]
       '31d2 b9 00ca9a3b 48f7f1 c3', // div 1e9; ret
     ),
   },
@@ -217,6 +225,9 @@ export const sharedCode = {
     ),
   },
 } as const;
+
+/** The `rdtsc` in `now`. */
+export const clockTrapAddress = sharedAddress + sharedCode.now.offset + 10;
 
 const injectAddress = sharedAddress + sharedCode.injectSyscall.offset;
 

@@ -62,13 +62,11 @@ export interface ProcessCalls {
   warn(description: string): void;
   /**
    * Fails the run. The program has failed an assertion (`asserted`), used something that cannot be simulated
-   * (`banned`), used `tutti/user` wrongly (`misused`), or exceeded a limit such as CPU time (`limit-exceeded`).
+   * (`banned`), or used `tutti/user` wrongly (`misused`).
    */
-  reportViolation(
-    kind: 'asserted' | 'banned' | 'misused' | 'limit-exceeded',
-    description: string,
-    error: ThrownError,
-  ): void;
+  reportViolation(kind: 'asserted' | 'banned' | 'misused', description: string, error: ThrownError): void;
+  /** Ends the run without a finding: the program has reached one of tutti's limits, such as that of CPU time. */
+  endAtLimit(description: string, stack?: string): never;
 }
 
 export type MachineEvent =

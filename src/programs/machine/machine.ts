@@ -4,6 +4,7 @@
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
+import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -209,6 +210,10 @@ export class ProgramMachine implements Machine<Packet> {
       warn: (description) => void diagnostics.warnings.add(description),
       reportViolation: (kind, description, error) =>
         recordContractViolation(kind, description, this.#withRealPaths(error)),
+      endAtLimit: (description, stack = '') => {
+        const where = callSite(this.#withRealPaths({ stack }));
+        throw new OutOfResources(`${description}${where === undefined ? '' : ` (${where})`}`);
+      },
     };
   }
 

@@ -13,7 +13,6 @@ const checkMs = 50;
 const callsPerCheck = 2_000;
 
 const maxStartMs = 60_000;
-const sigkillExitCode = 137;
 
 export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
@@ -35,14 +34,7 @@ export class NodeGuest implements Guest {
     } catch (error) {
       this.kill();
       if (!(error instanceof NoAnswer)) throw error;
-      const thrown = {
-        name: error.name,
-        message: error.message,
-        stack: this.#calls.modules.applySourceMaps(String(error.stack)),
-      };
-      // `isReported` prevents a second violation.
-      this.#calls.process.reportViolation('limit-exceeded', error.message, thrown);
-      return { type: 'exited', code: sigkillExitCode, signal: 'SIGKILL', error: { ...thrown, isReported: true } };
+      return this.#calls.process.endAtLimit(error.message, this.#calls.modules.applySourceMaps(String(error.stack)));
     }
   }
 

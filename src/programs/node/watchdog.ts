@@ -77,7 +77,8 @@ export class Watchdog {
       this.#nextReportBytes *= 2;
       this.#sampleStack(usedMs > this.#limitMs ? maxReportsAtLimit : maxReports);
     }
-    if (usedMs > this.#limitMs) this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time`);
+    if (usedMs > this.#limitMs)
+      this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time (limits.handler)`);
     if (grownBytes > growthBytes) this.#end('takes more and more memory');
     if (this.#idleMs > maxBlockedMs) this.#end('waits for something that is not simulated');
   }

@@ -67,11 +67,11 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
   if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
-  throw new SetupFailure(program, violation === undefined ? end : `fails: ${violation.description}`, output);
+  throw new SetupFailure(program, violation === undefined ? end : `fails: ${violation}`, output);
 }
 
-/** Runs until the program exits, or until a contract violation, such as an exceeded limit. */
-function simulate(options: MachineOptions): ContractViolation | undefined {
+/** Runs until the program exits, or until a contract violation or a limit, which it then describes. */
+function simulate(options: MachineOptions): string | undefined {
   const { diagnostics, processSpec } = options;
   const violations: ContractViolation[] = [];
   const node: ProgramNodeSpec<Packet> = {
@@ -112,7 +112,7 @@ function simulate(options: MachineOptions): ContractViolation | undefined {
     simulator.nodeControl.restart(setupNodeId);
   });
   simulator.run();
-  return violations[0];
+  return violations[0]?.description ?? simulator.exhaustedResource;
 }
 
 function ignoringAllBut(observer: Partial<RunObserver>): RunObserver {

@@ -86,7 +86,7 @@ export function recordDiagram(
 
 function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {
   const [violation] = result.violations;
-  if (violation === undefined && result.verdict !== 'stuck') return [];
+  if (signatureOf(result) === undefined) return [];
   const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
   const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
   const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;

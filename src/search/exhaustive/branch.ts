@@ -176,8 +176,8 @@ export function signatureOfExecution({ end, checker, phases }: Execution): strin
   const unmetRule = phases.stuck?.undecidedCheck ?? null;
   if (violations.length > 0) return signatureOf({ verdict: 'violated', violations, undecidedCheck: unmetRule });
   const hasReachedLimit = end === 'events' || end === 'virtual-time';
-  const isStuck = unmetRule !== null || hasReachedLimit;
-  return signatureOf({ verdict: isStuck ? 'stuck' : 'held', violations, undecidedCheck: unmetRule });
+  const verdict = unmetRule !== null ? 'stuck' : hasReachedLimit ? 'cut-short' : 'held';
+  return signatureOf({ verdict, violations, undecidedCheck: unmetRule });
 }
 
 /** Inspects a run after each event, until faults end. */

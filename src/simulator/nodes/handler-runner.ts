@@ -9,7 +9,7 @@ import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import { BannedCall, guard, HostMisuse, recordContractViolation } from '../sandbox/guard.ts';
 import { describeThrown } from '../sandbox/stack-trace.ts';
-import type { Machine } from './machine.ts';
+import { type Machine, OutOfResources } from './machine.ts';
 import { isSlowed, type SimNode, slowdowns } from './node.ts';
 import type { RunQueue } from './run-queue.ts';
 
@@ -163,6 +163,10 @@ export class HandlerRunner {
 
   #recordThrown(thrown: unknown): void {
     guard.isGuarding = false;
+    if (thrown instanceof OutOfResources) {
+      this.#reportContractViolations(this.#node!);
+      throw new OutOfResources(`${this.#node!.name} ${thrown.message}`);
+    }
     // The kernel is tutti's code, so its exception is not the program's fault.
     if (this.#node?.machine !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;

@@ -53,3 +53,6 @@ export interface ProcessTask {
   readonly readsNetwork: boolean;
   run(): void;
 }
+
+/** A machine throws this if its program needs more of the real machine than tutti allows. The run ends at once. */
+export class OutOfResources extends Error {}

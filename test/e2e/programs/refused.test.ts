@@ -9,7 +9,8 @@ function violationsOf(source: string, handlerMs = 1_000): readonly string[] {
   const options = { keepsHandlerLimit: true, limits: { events: 10_000, virtualUs: 5_000_000, handlerMs } };
   const { simulator, notes } = simulatedProgram(`\n${source}`, {}, options);
   simulator.run();
-  return notes.contractViolations.map(({ description, where = '' }) => {
+  const [, description, where] = /^(.*?)(?: \((\S+:\d+)\))?$/.exec(simulator.exhaustedResource ?? '')!;
+  return (description ? [{ description, where }] : notes.contractViolations).map(({ description, where = '' }) => {
     const [, line = '?'] = /program\.cjs:(\d+):\d+$/.exec(where) ?? [];
     return `${Number(line) - 1}: ${description}`;
   });
@@ -64,12 +65,12 @@ describe('a program that', () => {
     [
       'never returns',
       `setTimeout(() => {\n  while (true);\n}, 100);`,
-      /^2: server does not become idle within 1 s of processor time$/,
+      /^2: server does not become idle within 1 s of processor time \(limits.handler\)$/,
     ],
     [
       'awaits for ever',
       `async function spin(count = 0) {\n  for (;;) await count++;\n}\nspin();`,
-      /^[12]: server does not become idle within 1 s of processor time$/,
+      /^[12]: server does not become idle within 1 s of processor time \(limits.handler\)$/,
     ],
   ])('%s is reported with its line', (_what, source, expected) => {
     expect(violationsOf(source)).toEqual([expect.stringMatching(expected)]);

@@ -23,7 +23,7 @@ int main(int count, char **args) {
   sigfillset(&all);
   sigprocmask(SIG_BLOCK, &all, NULL);
   pthread_t threads[3];
-  WHEN("spin") for (fork();;) {}
+  WHEN("spin") for (volatile long rounds = fork();; rounds++) {}
   WHEN("poll") for (;;) close(-1);
   WHEN("fork") for (;;) fork();
   WHEN("fork-and-wait") while (fork()) wait(NULL);

@@ -94,7 +94,7 @@ describe('a replay', () => {
     // The same run, without the bound that it broke.
     const strict = preparedOf(twoPeople, { set: ['limits.events=30'] });
     const stuck = failureOf(strict, { base: { seed: '1' }, overrides: [] }, 'tutti 0') as Failure;
-    expect(stuck.violation).toMatchObject({ signature: 'stuck/bound', event: 30 });
+    expect(stuck.violation).toMatchObject({ signature: 'cut-short/bound', event: 30 });
     expect(replay(stuck, strict).outcome).toBe('reproduced');
     const replayed = replay(stuck, preparedOf(twoPeople));
     expect(replayed).toMatchObject({ outcome: 'not-reproduced', divergence: { after: 30, by: 31, hadEnded: true } });

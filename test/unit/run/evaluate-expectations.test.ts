@@ -217,9 +217,9 @@ describe('a run that must get stuck, and that a limit cut short', () => {
   const runs = ['1', '2'].map((seed) => run({ ...prepared, schedule: scheduleOfSeed(seed) }));
 
   it('is not as expected', () => {
-    expect(sentences(scenario, runs.slice(0, 1))).toEqual(['verdict: expected stuck, but cut short by a limit']);
+    expect(sentences(scenario, runs.slice(0, 1))).toEqual(['vacuous: expected stuck, but cut short by a limit']);
     expect(sentences(scenario, runs)).toEqual([
-      'verdict: expected stuck, but cut short by a limit with 2 of 2 seeds (1, 2)',
+      'vacuous: expected stuck, but cut short by a limit with 2 of 2 seeds (1, 2)',
     ]);
   });
 });

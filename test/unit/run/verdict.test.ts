@@ -65,7 +65,7 @@ describe('decideVerdict', () => {
     const limit = 'the bound of 500 events was reached';
     const cut = (expect: Expectation) =>
       decideVerdict({ violations: [], limit, stuck: undefined, undecidedCheck: null, unmet: [], expect });
-    const found = { verdict: 'stuck', reason: limit, asExpected: false };
+    const found = { verdict: 'cut-short', reason: limit, asExpected: false };
     expect(cut({ kind: 'stuck' })).toEqual(found);
     expect(cut({ kind: 'violated', names: ['liveness'] })).toEqual(found);
   });

@@ -5,7 +5,7 @@ import { ProgramViolation } from '../kernel/errno.ts';
 import { O_RDONLY, O_WRONLY, OpenDescription, POLLOUT } from './description.ts';
 
 const maxLineLength = 16_384;
-/** More output fails the run, with the violation `limit-exceeded`. */
+/** More output cuts the run short. */
 const maxOutputMb = 64;
 
 export class StandardInput extends OpenDescription {

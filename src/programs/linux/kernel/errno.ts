@@ -108,7 +108,7 @@ export function orFail<Value>(result: Value | Failure): Value {
 }
 
 /**
- * The program cannot run under the tracer (`banned`), or exceeded a limit (`limit-exceeded`). This fails the run. The
+ * The program cannot run under the tracer (`banned`), or has reached a limit (`limit-exceeded`). This ends the run. The
  * message is printed after the program's name: "has more than 256 processes".
  */
 export class ProgramViolation extends Error {

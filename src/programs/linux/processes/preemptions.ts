@@ -3,7 +3,6 @@
  * the thread just before or after that instruction, as a busy machine may. Few preemptions expose most races (PCT,
  * Burckhardt et al., ASPLOS 2010). Each is a decision of its own, and depends on counts of instructions, not on real time.
  */
-import { readFileSync } from 'node:fs';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
 import type { Kernel, Thread } from '../kernel/kernel.ts';
@@ -100,5 +99,5 @@ function sharesMemory(thread: Thread): boolean {
 }
 
 function describeThread({ tid, tracee }: Thread): string {
-  return `thread ${tid} (${readFileSync(`/proc/${tracee.realTid}/comm`, 'utf8').trim()})`;
+  return `thread ${tid} (${tracee.name})`;
 }

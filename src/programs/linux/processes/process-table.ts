@@ -6,7 +6,7 @@ import type { Tracee } from '../tracer/tracee.ts';
 import { startWatchdogTimer } from '../tracer/watchdog.ts';
 import { Hooks } from './hooks.ts';
 
-/** More processes or threads fail the run, with the violation `limit-exceeded`. */
+/** More processes or threads cut the run short. */
 const maxProcesses = 256;
 const maxThreads = 2048;
 

@@ -5,7 +5,7 @@ import { WaitQueue } from '../kernel/wait.ts';
 import { SA_NOCLDSTOP, SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGCONT, siginfoFrom } from '../signals/signal.ts';
 import { signalsOf } from '../signals/signals.ts';
 
-/** More zombies fail the run, with the violation `limit-exceeded`. */
+/** More zombies cut the run short. */
 const maxZombies = 1024;
 
 export const CLD_EXITED = 1;

@@ -37,6 +37,10 @@ export class Scheduler implements Subsystem {
     task.end();
   }
 
+  get currentThread(): Thread | undefined {
+    return this.#current?.thread;
+  }
+
   /** Undefined if all threads wait. */
   next(): Task | undefined {
     const { runnable } = this.#context;

@@ -9,6 +9,7 @@ import { SIGSEGV, stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
 import { registers } from '../x86-64.ts';
 import { emulateInstruction } from '../x86-64-traps.ts';
+import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
 import type { Preemptions } from './preemptions.ts';
 
@@ -27,6 +28,7 @@ export interface TaskContext {
 export class Task {
   readonly thread: Thread;
   readonly #context: TaskContext;
+  readonly #busyWaits: BusyWaits;
   /** The call whose handler has yielded. */
   #blocked: { readonly call: TracedCall; readonly steps: Blocking<Result> } | undefined;
   #wait: Wait | undefined;
@@ -47,6 +49,7 @@ export class Task {
   constructor(thread: Thread, context: TaskContext) {
     this.thread = thread;
     this.#context = context;
+    this.#busyWaits = new BusyWaits(thread.tracee, context.clock);
     context.runnable.add(this);
     thread.process.stops.add(this.#onStop);
   }
@@ -60,6 +63,7 @@ export class Task {
   handle(handler?: Handler): void {
     const call = new TracedCall(this.thread);
     this.#wasStopped = false;
+    this.#busyWaits.onSystemCall();
     let outcome: ReturnType<Handler>;
     try {
       outcome = (handler ?? this.#handlerOf(call.name))(call);
@@ -87,11 +91,21 @@ export class Task {
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
-    const stop = preemptions.attempt(thread, ++this.#runsSinceWait, runnable.size > 1) ?? thread.tracee.run();
+    const stop = preemptions.attempt(thread, ++this.#runsSinceWait, runnable.size > 1) ?? this.#busyWaits.run();
     if (typeof stop !== 'number') this.#startWaiting(stop);
     else if (stop === stops.seccomp) this.handle();
-    else if (stop !== SIGSEGV || !emulateInstruction(thread))
-      hooks.each((hook) => hook.onCpuFault?.(thread, stop, thread.tracee.siginfo));
+    else this.#handleFault(stop);
+  }
+
+  #handleFault(signal: number): void {
+    const { thread } = this;
+    const address = thread.tracee.get(registers.instruction);
+    if (signal === SIGSEGV && emulateInstruction(thread)) {
+      const wait = this.#busyWaits.onTrap(address);
+      if (wait !== undefined) this.#startWaiting(wait);
+    } else {
+      this.#context.hooks.each((hook) => hook.onCpuFault?.(thread, signal, thread.tracee.siginfo));
+    }
   }
 
   #handlerOf(name: string): Handler {

@@ -3,10 +3,12 @@ import { ProgramViolation } from '../kernel/errno.ts';
 import { lastError, libc } from './libc.ts';
 
 export const PTRACE = {
+  POKEUSER: 6,
   CONT: 7,
   SINGLESTEP: 9,
   GETREGS: 12,
   SETREGS: 13,
+  GETFPREGS: 14,
   DETACH: 17,
   SYSCALL: 24,
   GETEVENTMSG: 0x4201,
@@ -28,9 +30,11 @@ export const SIGSTOP = 19;
 
 /**
  * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. `step`: one instruction has run.
- * Any other reason is the number of a signal.
+ * `tick`: the watchdog's timer has fired. Any other reason is the number of a signal.
  */
 export const stops = {
+  breakpoint: -3,
+  tick: -2,
   step: -1,
   gone: 0,
   callExit: 0x85,

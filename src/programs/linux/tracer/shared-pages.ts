@@ -36,7 +36,7 @@ const unused: SharedPages[] = [];
 
 export class SharedPages {
   readonly descriptor = memoryFile();
-  /** The monotonic time and the wall clock's offset from it, in nanoseconds. */
+  /** The monotonic time and the wall clock's offset from it, in nanoseconds, and a count of reads. */
   readonly clockWords: BigInt64Array;
   readonly #bytes: Buffer;
   #end = argumentsOffset;
@@ -53,7 +53,7 @@ export class SharedPages {
     ftruncateSync(this.descriptor, sharedBytes);
     const memory = ffi.view(mmap(0, sharedBytes, PROT_READ_WRITE, MAP_SHARED, this.descriptor, 0), sharedBytes);
     this.#bytes = Buffer.from(memory);
-    this.clockWords = new BigInt64Array(memory, pageBytes, 2);
+    this.clockWords = new BigInt64Array(memory, pageBytes, 3);
   }
 
   release(): void {

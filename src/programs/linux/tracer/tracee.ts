@@ -1,11 +1,13 @@
 /** A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
-import { encode, i64, u16, u64 } from '../kernel/struct.ts';
+import { encode, i32, i64, u16, u64 } from '../kernel/struct.ts';
 import {
   callInstructionBytes,
   callNumbers,
+  hardwareBreakpoint,
   type InstructionKind,
   injection,
   instructionKind,
@@ -13,6 +15,7 @@ import {
   registers,
   savedMaskOffset,
   trapFlag,
+  vectorRegistersBytes,
 } from '../x86-64.ts';
 import { pinToTracerCpu } from './affinity.ts';
 import { libc } from './libc.ts';
@@ -30,6 +33,8 @@ export interface TraceContext {
 }
 
 const siginfoBytes = 128;
+const siginfoCodeOffset = 8;
+const TRAP_HWBKPT = 4;
 const noCall = -1;
 
 /** The registers before an injected call, and at a stop within it. */
@@ -58,6 +63,7 @@ export class Tracee {
   #isInCall = false;
   /** Whether the program's code last ran in single steps. */
   #isStepping = false;
+  #breakpoint: number | undefined;
   #childId = 0;
   #pinnedCpu: number | undefined;
 
@@ -92,6 +98,12 @@ export class Tracee {
     request(PTRACE.SETSIGMASK, this.realTid, u64.size, encode(u64, mask));
   }
 
+  /** As set with prctl(2). Undefined if the real thread is gone. */
+  get name(): string | undefined {
+    const file = `/proc/${this.realTid}/comm`;
+    return existsSync(file) ? readFileSync(file, 'utf8').trimEnd() : undefined;
+  }
+
   get siginfo(): Buffer {
     return this.#query(PTRACE.GETSIGINFO, siginfoBytes);
   }
@@ -100,19 +112,29 @@ export class Tracee {
     return instructionKind(this.memory.peek(this.get(registers.instruction), maxInstructionBytes));
   }
 
-  /** Runs the program's code. Returns `stops.seccomp` at a system call, or the signal of a fault. */
-  run(): number {
-    return this.#runProgram(PTRACE.CONT);
+  get vectorRegisters(): Buffer {
+    return this.#query(PTRACE.GETFPREGS, vectorRegistersBytes);
   }
 
   /**
-   * Like `run`, but returns `stops.step` after one instruction. The program cannot notice: the kernel would reset a
-   * blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
+   * Runs the program's code. Returns `stops.seccomp` at a system call, the signal of a fault, `stops.tick`, or
+   * `stops.breakpoint` before the instruction at that address.
+   */
+  run(breakpoint?: number): number {
+    this.#setBreakpoint(breakpoint);
+    const stop = this.#runProgram(PTRACE.CONT);
+    return stop === SIGTRAP && i32.decode(this.siginfo, siginfoCodeOffset) === TRAP_HWBKPT ? stops.breakpoint : stop;
+  }
+
+  /**
+   * Like `run`, but returns `stops.step` after one instruction, and no tick. The program cannot notice: the kernel
+   * would reset a blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
    */
   step(): number {
     const address = this.get(registers.instruction);
     const kind = this.nextInstruction;
     const wasInCall = this.#isInCall;
+    this.#setBreakpoint(undefined);
     let stop = this.#runProgram(PTRACE.SINGLESTEP);
     // The kernel reports the return from a call as a step of its own.
     if (wasInCall && stop === SIGTRAP && this.get(registers.instruction) === address)
@@ -221,10 +243,19 @@ export class Tracee {
   #runProgram(type: number): number {
     this.#isStepping = type === PTRACE.SINGLESTEP;
     request(PTRACE.SETREGS, this.realTid, 0, this.registers);
-    const stop = this.#resume(type);
+    const stop = this.#resume(type, 0, type === PTRACE.CONT);
     this.callNumber = this.#loadRegisters();
     this.#isAtCall = stop === stops.seccomp;
     return stop;
+  }
+
+  /** Errors are ignored: on a machine without debug registers, the thread stops at the next tick instead. */
+  #setBreakpoint(address: number | undefined): void {
+    if (address === this.#breakpoint) return;
+    this.#breakpoint = address;
+    const poke = (offset: number, value: number) => libc().ptrace(PTRACE.POKEUSER, this.realTid, offset, value);
+    if (address !== undefined) poke(hardwareBreakpoint.address, address);
+    poke(hardwareBreakpoint.control, address === undefined ? 0 : hardwareBreakpoint.enabled);
   }
 
   #prepareCall(address: number, number: number, values: readonly (number | bigint)[]): void {
@@ -258,9 +289,15 @@ export class Tracee {
   }
 
   /** The program does not notice the watchdog's stops. */
-  #resume(type: number, signal = 0): number {
+  #resume(type: number, signal = 0, endsAtTick = false): number {
     let stop = this.#resumeOnce(type, signal);
-    for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) this.#context.onWatchdogTick();
+    for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) {
+      this.#context.onWatchdogTick();
+      if (!endsAtTick) continue;
+      // The real kernel may have to restart a call that the tick has interrupted.
+      request(PTRACE.GETREGS, this.realTid, 0, stopped);
+      if (i64.decode(stopped, registers.callNumber) === noCall) return stops.tick;
+    }
     if (stop === stops.gone) throw killedFromOutside();
     return stop;
   }

@@ -1,5 +1,5 @@
 /**
- * Ends a program that computes or allocates without end, with the violation `limit-exceeded`. The tracer is blocked
+ * Ends a program that computes or allocates without end. The tracer is blocked
  * while a thread of the program runs, so each process has a real timer on its CPU time. At each tick the timer sends
  * SIGSTOP, which no program can block, and the tracer discards it.
  */
@@ -12,7 +12,8 @@ import { array, chars, encode, i32, i64, struct, timespec } from '../kernel/stru
 import { SIGSTOP } from './ptrace.ts';
 import type { Tracee } from './tracee.ts';
 
-const tickMs = 100;
+const tickMs = 10;
+const ticksPerCheck = 10;
 const processesPerCheck = 16;
 export const maxMemoryMb = 2048;
 
@@ -39,6 +40,7 @@ export class Watchdog {
   readonly #openedFiles = new WeakSet<object>();
   /** CPU time since all threads were last waiting, or since the program loaded another file. */
   #busyMs = 0;
+  #ticks = 0;
   /** The tracer's CPU time at the last check within this step. */
   #checkedMs: number | undefined;
 
@@ -48,7 +50,7 @@ export class Watchdog {
 
   onTick(): void {
     this.#charge(tickMs);
-    this.#checkMemory();
+    if (++this.#ticks % ticksPerCheck === 0) this.#checkMemory();
   }
 
   /** Many processes may each allocate for less than a tick. */
@@ -110,7 +112,7 @@ export class Watchdog {
     if (this.#busyMs <= handlerLimitMs()) return;
     throw new ProgramViolation(
       'limit-exceeded',
-      `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler)`,
+      `does not become idle within ${handlerLimitMs() / 1_000} s of processor time (limits.handler). Raise the limit for a long computation. A loop that counts its rounds while it waits for another thread must sleep, yield or read a clock`,
     );
   }
 }

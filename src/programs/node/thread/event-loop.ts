@@ -6,7 +6,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
-import { binding, errorOf, exit, internal, replace, simulator, simulatorOneWay } from './system.ts';
+import { binding, internal, replace, simulator, simulatorOneWay } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 import { sampleDueTimer } from './timer-places.ts';
 
@@ -211,7 +211,7 @@ function runImmediates(): void {
 /** `memoryMb` limits the heap. Buffers lie outside the heap, and get the same limit. */
 function checkBuffers(): void {
   if (memoryUsage().arrayBuffers <= memoryMb * 2 ** 20) return;
-  exit({ code: 1, error: errorOf(new RangeError(`more than ${memoryMb} MB of buffers`)) });
+  simulator.process.endAtLimit(`needs more than ${memoryMb} MB of buffers`);
 }
 
 function turn(): void {

@@ -1,0 +1,118 @@
+/**
+ * Parks a thread that waits in user space, so that other threads run and time advances. The point must not depend on
+ * real time. A loop that reads a clock is parked after a count of reads. Any other loop is parked once its state
+ * provably repeats: then it is endless while the thread runs alone, and the number of its rounds leaves no trace. Real
+ * time only decides when the proof is tried. A loop that reads a count of its rounds runs into the watchdog.
+ */
+import type { Clock } from '../kernel/clock.ts';
+import type { Wait } from '../kernel/wait.ts';
+import { stops } from '../tracer/ptrace.ts';
+import type { Tracee } from '../tracer/tracee.ts';
+import { clockTrapAddress } from '../x86-64.ts';
+import { withoutArithmeticFlags } from '../x86-64-decoder.ts';
+import { type Cycle, findCycle } from './cycle.ts';
+
+const maxSleepMs = 10;
+const trapsPerParking = 256;
+/** A computation may also read the clock often, so its sleep starts at 0, and grows by 1 ms after this many. */
+const parkingsPerMs = 16;
+
+/** A step costs about 30 µs, so failed proofs slow a computation by half at most. */
+const stepsPerTick = 128;
+const ticksFactor = 4;
+/** The breakpoint in a known loop is removed after this many passes that did not wait. */
+const maxMisses = 8;
+
+export class BusyWaits {
+  readonly #tracee: Tracee;
+  readonly #clock: Clock;
+  /** Since the last system call. */
+  #traps = 0;
+  #cycles = 0;
+  /** The last loop that the thread was parked in. It only saves real time. */
+  #known: { readonly cycle: Cycle; misses: number } | undefined;
+  /** While the thread is parked in a cycle: the index of its state, and the parkings since the cycle was found. */
+  #parked: { readonly cycle: Cycle; readonly index: number; readonly count: number } | undefined;
+
+  constructor(tracee: Tracee, clock: Clock) {
+    this.#clock = clock;
+    this.#tracee = tracee;
+  }
+
+  /** Runs the thread to its next system call or fault, and returns that stop, unless the thread is parked before. */
+  run(): number | Wait {
+    return this.#continueCycle() ?? this.#runFreely();
+  }
+
+  onSystemCall(): void {
+    this.#traps = 0;
+  }
+
+  /** The tracer has emulated the instruction at `address`, such as a read of the time stamp counter. */
+  onTrap(address: number): Wait | undefined {
+    const before = Math.floor(this.#traps / trapsPerParking);
+    this.#traps += address === clockTrapAddress ? trapsPerParking : 1;
+    if (this.#traps < (before + 1) * trapsPerParking) return undefined;
+    return this.#sleep(Math.floor(before / parkingsPerMs));
+  }
+
+  #runFreely(): number | Wait {
+    const tracee = this.#tracee;
+    let samples: Set<string> | undefined;
+    for (let ticks = 0, hits = 0, nextProofTicks = 0; ; ) {
+      const known = this.#known;
+      const stop = tracee.run(known?.cycle.outermostAddress);
+      let maxSteps: number;
+      if (stop === stops.breakpoint) {
+        // In the first round, registers still hold values from before the loop.
+        if (++hits === 1) continue;
+        maxSteps = 2 * known!.cycle.states.length + stepsPerTick;
+        if (++known!.misses === maxMisses) this.#known = undefined;
+      } else if (stop === stops.tick) {
+        // A computation almost never has the same registers at two ticks.
+        const sample = withoutArithmeticFlags(tracee.registers);
+        samples ??= new Set();
+        const isRepeated = samples.has(sample);
+        samples.add(sample);
+        if (++ticks < nextProofTicks || !isRepeated) continue;
+        nextProofTicks = ticks * ticksFactor;
+        maxSteps = ticks * stepsPerTick;
+      } else {
+        return stop;
+      }
+      const found = findCycle(tracee, maxSteps);
+      if (typeof found === 'number') return found;
+      if (found === undefined) continue;
+      this.#known = { cycle: found, misses: 0 };
+      // At the same point each time, the thread could starve another one that needs its lock.
+      const index = found.parkingPoints[this.#cycles++ % found.parkingPoints.length]!;
+      for (let steps = 0; steps < index; steps++) tracee.step();
+      this.#parked = { cycle: found, index, count: 0 };
+      return this.#sleep(1);
+    }
+  }
+
+  /**
+   * Steps to the next parking point of the cycle, because the thread may hold a lock at this one. Undefined if the
+   * thread leaves the cycle.
+   */
+  #continueCycle(): number | Wait | undefined {
+    if (this.#parked === undefined) return undefined;
+    const tracee = this.#tracee;
+    const { cycle, count } = this.#parked;
+    let { index } = this.#parked;
+    this.#parked = undefined;
+    do {
+      const stop = tracee.step();
+      if (stop !== stops.step) return stop;
+      index = (index + 1) % cycle.states.length;
+      if (!cycle.states[index]!.startsWith(withoutArithmeticFlags(tracee.registers))) return undefined;
+    } while (!cycle.parkingPoints.includes(index));
+    this.#parked = { cycle, index, count: count + 1 };
+    return this.#sleep(count + 1);
+  }
+
+  #sleep(ms: number): Wait {
+    return { queues: [], deadlineNs: this.#clock.nowNs + Math.min(ms, maxSleepMs) * 1e6, interruption: 'eintr' };
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * Proves by single-stepping that a thread is in an endless loop. A state holds the inputs of an instruction: the
+ * registers and the memory that it reads. If two rounds have the same states, they write the same values, so every
+ * later round is like them. The exception is a counter in memory that the loop adds to and never uses, such as
+ * MongoDB's statistics of locks.
+ */
+import { getOrCreate } from '../../../contract/maps.ts';
+import { encode, u64 } from '../kernel/struct.ts';
+import { stops } from '../tracer/ptrace.ts';
+import type { Tracee } from '../tracer/tracee.ts';
+import { maxInstructionBytes, registers } from '../x86-64.ts';
+import { type Effects, effectsOf, withoutArithmeticFlags } from '../x86-64-decoder.ts';
+
+/** The same loop gives the same cycle, wherever the proof began. */
+export interface Cycle {
+  /** One round. Each state starts with the registers. */
+  readonly states: readonly string[];
+  /** Indexes of states, from 0. They lie before the atomic instructions, so at one of them each lock is free. */
+  readonly parkingPoints: readonly number[];
+  /** An instruction of the function that contains the loop, and not of one that the loop calls. */
+  readonly outermostAddress: number;
+}
+
+interface Operand {
+  readonly address: number;
+  readonly size: number;
+}
+
+interface Step {
+  readonly state: string;
+  readonly isAtomic: boolean;
+  readonly address: number;
+  readonly stack: number;
+  /** Without `increment`. */
+  readonly operands: readonly Operand[];
+  /** With its value before the instruction. */
+  readonly increment: (Operand & { readonly value: bigint }) | undefined;
+}
+
+interface Counter extends Operand {
+  readonly perRound: bigint;
+}
+
+/**
+ * Leaves the thread in the first state of the cycle. Returns the stop if the thread makes a system call or a fault, and
+ * undefined if `maxSteps` show no cycle.
+ */
+export function findCycle(tracee: Tracee, maxSteps: number): Cycle | number | undefined {
+  const recorder = new Recorder(tracee);
+  const steps: Step[] = [];
+  while (!isTwoRounds(steps)) {
+    if (steps.length === maxSteps) return undefined;
+    const stop = tracee.step();
+    if (stop !== stops.step) return stop;
+    // A call that the real kernel runs may change a state that the tracer does not see.
+    if (tracee.steppedInstruction === 'systemCall') return undefined;
+    steps.push(recorder.nextStep());
+  }
+  const round = steps.slice(steps.length / 2);
+  const counters = countersOf(steps, round);
+  if (counters.some((counter) => isUsed(counter, round))) return undefined;
+  const first = firstIndexOf(round);
+  // The thread is in the last state of the round.
+  for (let left = (first + 1) % round.length; left > 0; left--) tracee.step();
+  skipRounds(tracee, counters);
+  const ordered = [...round.slice(first), ...round.slice(0, first)];
+  return {
+    states: ordered.map(({ state }) => state),
+    parkingPoints: ordered.flatMap(({ isAtomic }, index) => (isAtomic || index === 0 ? index : [])),
+    outermostAddress: ordered.reduce((outer, step) => (step.stack > outer.stack ? step : outer)).address,
+  };
+}
+
+class Recorder {
+  readonly #tracee: Tracee;
+  readonly #code = new Map<number, Effects & { readonly isAtomic: boolean }>();
+  /** The flags that increments have set. An instruction that reads them depends on the value. */
+  #taints: { readonly flags: number; readonly value: bigint }[] = [];
+
+  constructor(tracee: Tracee) {
+    this.#tracee = tracee;
+  }
+
+  nextStep(): Step {
+    const tracee = this.#tracee;
+    const address = tracee.get(registers.instruction);
+    const { isAtomic, isIncrement, flagsRead, flagsWritten, ...effects } = this.#decode(address);
+    const operands = effects.operands.map((each) => ({ ...each, address: each.addressIn(tracee.registers) }));
+    const sum = isIncrement ? operands.pop() : undefined;
+    const increment = sum && { ...sum, value: readInteger(tracee, sum) };
+    let state = withoutArithmeticFlags(tracee.registers) + tracee.vectorRegisters.toString('latin1');
+    for (const { address, size, isRead } of operands)
+      if (isRead) state += tracee.memory.peek(address, size).toString('latin1');
+    for (const { flags, value } of this.#taints) if (flags & flagsRead) state += value;
+    this.#taints = this.#taints.flatMap(({ flags, value }) =>
+      flags & ~flagsWritten ? { flags: flags & ~flagsWritten, value } : [],
+    );
+    if (increment !== undefined) this.#taints.push({ flags: flagsWritten, value: increment.value });
+    return { state, isAtomic, address, stack: tracee.get(registers.stack), operands, increment };
+  }
+
+  #decode(address: number) {
+    return getOrCreate(this.#code, address, () => {
+      const effects = effectsOf(this.#tracee.memory.peek(address, maxInstructionBytes), address);
+      return { ...effects, isAtomic: this.#tracee.nextInstruction === 'atomic' };
+    });
+  }
+}
+
+function isTwoRounds(steps: readonly Step[]): boolean {
+  const half = steps.length / 2;
+  if (half === 0 || !Number.isInteger(half)) return false;
+  for (let index = 0; index < half; index++) if (steps[index]!.state !== steps[half + index]!.state) return false;
+  return true;
+}
+
+/** The start of the least rotation, among those that begin with an atomic instruction if the round has one. */
+function firstIndexOf(round: readonly Step[]): number {
+  const hasAtomic = round.some(({ isAtomic }) => isAtomic);
+  const stateAt = (index: number) => round[index % round.length]!.state;
+  return round
+    .flatMap(({ isAtomic }, index) => (isAtomic || !hasAtomic ? index : []))
+    .reduce((least, index) => {
+      const offset = round.findIndex((_, at) => stateAt(index + at) !== stateAt(least + at));
+      return stateAt(index + offset) < stateAt(least + offset) ? index : least;
+    });
+}
+
+/** The widest comes first. */
+function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] {
+  const counters = new Map<number, Counter>();
+  for (const [index, { increment }] of round.entries()) {
+    if (increment === undefined) continue;
+    const perRound = BigInt.asIntN(8 * increment.size, increment.value - before[index]!.increment!.value);
+    if (perRound !== 0n) counters.set(increment.address, { ...increment, perRound });
+  }
+  return [...counters.values()].sort((one, other) => other.size - one.size || one.address - other.address);
+}
+
+function isUsed({ address, size }: Counter, round: readonly Step[]): boolean {
+  return round.some(({ operands }) =>
+    operands.some((other) => other.address < address + size && address < other.address + other.size),
+  );
+}
+
+/** More than a counter can grow in the real time before its proof. */
+const skippedBits = 40;
+
+/**
+ * The counters depend on the real time before the proof. So they get the values of a much later round, in which the
+ * first counter passes the next multiple of a large power of two.
+ */
+function skipRounds(tracee: Tracee, counters: readonly Counter[]): void {
+  const [first] = counters;
+  if (first === undefined) return;
+  const sign = first.perRound < 0n ? -1n : 1n;
+  const bits = Math.min(skippedBits, 8 * first.size);
+  const distance = 2n ** BigInt(bits) - BigInt.asUintN(bits, sign * readInteger(tracee, first));
+  const rounds = (distance - 1n) / (sign * first.perRound) + 1n;
+  for (const counter of counters) {
+    const value = BigInt.asUintN(64, readInteger(tracee, counter) + rounds * counter.perRound);
+    tracee.memory.write(counter.address, encode(u64, value).subarray(0, counter.size));
+  }
+}
+
+function readInteger(tracee: Tracee, { address, size }: Operand): bigint {
+  return u64.decode(Buffer.concat([tracee.memory.peek(address, size)], u64.size));
+}

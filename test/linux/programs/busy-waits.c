@@ -1,0 +1,82 @@
+// Waits in user space for another thread, in the way that its first argument names.
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+#define WHEN(name) if (strcmp(how, name) == 0)
+
+static const char *how;
+static long delayMs;
+static atomic_int *flag, turn;
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static pthread_spinlock_t spinlock;
+
+static long nowNs(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+static void onAlarm(int unused) { *flag = 1; }
+
+static void *finish(void *unused) {
+  usleep(delayMs * 1000);
+  WHEN("turns") for (int i = 0; i < 20; i++, turn = 0) while (turn != 1) {}
+  pthread_mutex_lock(&mutex);
+  pthread_spin_lock(&spinlock);
+  *flag = 1;
+  pthread_spin_unlock(&spinlock);
+  pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+int main(int count, char **args) {
+  how = args[1];
+  delayMs = atol(args[2]);
+  flag = mmap(NULL, sizeof *flag, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  pthread_spin_init(&spinlock, 0);
+  pthread_setname_np(pthread_self(), "waiter");
+  long startNs = nowNs(), rounds = 0;
+  pthread_t other;
+  if (strcmp(how, "signal") == 0) {
+    signal(SIGALRM, onAlarm);
+    ualarm(delayMs * 1000, 0);
+  } else if (strcmp(how, "process") != 0) {
+    pthread_create(&other, NULL, finish, NULL);
+  } else if (fork() == 0) {
+    finish(NULL);
+    _exit(0);
+  }
+
+  WHEN("pause") while (!*flag) __builtin_ia32_pause();
+  WHEN("mutex") for (int seen = 0; !seen; pthread_mutex_unlock(&mutex)) pthread_mutex_lock(&mutex), seen = *flag;
+  WHEN("spinlock") for (int seen = 0; !seen; pthread_spin_unlock(&spinlock)) pthread_spin_lock(&spinlock), seen = *flag;
+  WHEN("backoff") while (!*flag) for (volatile int i = 0; i < 20; i++) {}
+  WHEN("clock") while (!*flag) rounds++, nowNs();
+  WHEN("rdtsc") while (!*flag) rounds++, __builtin_ia32_rdtsc();
+  WHEN("turns") for (; rounds < 20; rounds++) for (turn = 1; turn != 0;) {}
+  WHEN("count-in-register") while (!*flag) __asm__ volatile("inc %0" : "+r"(rounds));
+  WHEN("count-in-memory") for (volatile long sum = 0; !*flag;) sum++;
+  WHEN("statistics") {
+    static atomic_long sums[2];
+    while (!*flag) sums[0] += 3, sums[1]--;
+    rounds = sums[0] ^ sums[1];
+    if (sums[0] != -3 * sums[1]) abort();
+  }
+  WHEN("count-in-vector") for (double sum = 0; !*flag;) __asm__ volatile("addsd %1, %0" : "+x"(sum) : "x"(1.0));
+  // Its registers repeat, and it ends by itself.
+  WHEN("compute") {
+    static long left = 200000000;
+    __asm__ volatile("1: subq $1, %0; jz 2f; or $1, %%eax; jmp 1b; 2:" : "+m"(left) : : "eax");
+    printf("interrupted %d\n", *flag);
+  }
+  while (!*flag) {}
+  printf("done after %ld ms\n%ld rounds, %ld ns\n", (nowNs() - startNs) / 1000000, rounds, nowNs() - startNs);
+}
