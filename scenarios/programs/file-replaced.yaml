@@ -7,6 +7,6 @@ programs:
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 50ms..150ms, reads: 3 }
 faults:
-  # Often while the server saves a message.
-  - { after: { received: data, to: server }, nth: 6, times: 8, wait: 0us..3ms, power-loss: it, restart: 100ms..300ms, at-least: 3 }
+  # Often while the server saves a message. `posix` keeps only what fsync guarantees, which is less than ext4 does.
+  - { after: { received: data, to: server }, nth: 6, times: 8, wait: 0us..3ms, power-loss: it, file-system: posix, restart: 100ms..300ms, at-least: 3 }
 at-least: { lost-directory-entry: { count: 1, of: 30% } }

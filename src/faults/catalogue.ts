@@ -155,6 +155,13 @@ const nodeFaults = entriesOf('node', [
     scenario: 'flaky-network',
   },
   {
+    name: 'posix-power-loss',
+    summary: 'A power loss with file-system: posix. It keeps only what fsync guarantees, which is less than ext4 does.',
+    chaosClass: 'posix-power-loss',
+    causes: ['power-loss'],
+    scenario: 'file-replaced',
+  },
+  {
     name: 'restart',
     summary: 'A new process boots on a node that was down.',
     causes: ['crash', 'power-loss', 'roll-back', 'signal', 'deploy'],

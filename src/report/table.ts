@@ -144,7 +144,8 @@ function adviceOf(survival: Survival): Advice[] {
 
 /** Whether all runs with a power loss have held, and none of them lost or tore unsynced data. */
 function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
-  const own = runs.filter(({ faults, verdict }) => faults.has('power-loss') && verdict !== 'vacuous');
+  const hasPowerLoss = ({ faults }: RunResult) => faults.has('power-loss') || faults.has('posix-power-loss');
+  const own = runs.filter((run) => hasPowerLoss(run) && run.verdict !== 'vacuous');
   const damage = ['lost-sector', 'torn-sector', 'lost-directory-entry'];
   const isHarmless = ({ faults, verdict }: RunResult) => verdict === 'held' && !damage.some((name) => faults.has(name));
   return own.length > 0 && own.every(isHarmless);

@@ -54,7 +54,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
     case 'signal':
       return `${node} gets ${entry.name}`;
     case 'power-loss':
-      return `${node} loses power`;
+      return `${node} loses power${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
     case 'pause':
       return `${node} is paused`;
     case 'resume':

@@ -60,7 +60,7 @@ const known: readonly Bug[] = [
     reference: 'https://github.com/louischatriot/nedb/issues/235',
     fixed: fixedIn('server'),
     kinds: ['lost', 'not-delivered'],
-    classes: ['power-loss', 'mixed'],
+    classes: ['power-loss', 'posix-power-loss', 'mixed'],
   },
   {
     name: 'new-aedes-qos2',

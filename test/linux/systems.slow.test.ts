@@ -31,3 +31,11 @@ for (const { name, binary, hasUnsyncedTwin } of systems) {
     }
   });
 }
+
+describeLinux('Redis on ext4', ['redis-server'], () => {
+  it('starts after each power loss, although it never syncs', () => {
+    const { crashes, faults } = simulate(join(import.meta.dirname, 'systems/redis/redis-unsynced.yaml'));
+    expect(faults.get('lost-sector')).toBeGreaterThan(0);
+    expect(crashes).toEqual([]);
+  });
+});

@@ -25,7 +25,7 @@ function inodesOf(files: TestFileSystem) {
   });
 }
 
-describe('after a power loss', () => {
+describe.each(['ext4', 'posix'] as const)('after a power loss on %s', (model) => {
   it('each byte of a file is one that it has had since its last sync, or lies in a new hole', () => {
     const law = fc.property(stepsOf('write', 'write', 'truncate', 'sync', 'power'), fc.nat(), (steps, seed) => {
       const files = new TestFileSystem({ '/f': '0123456789' }, seed, { tearPpm: 200_000 });
@@ -44,7 +44,7 @@ describe('after a power loss', () => {
           files.sync('/f');
           versions = [now];
         } else {
-          files.losePower();
+          files.losePower(model);
           expectMixture(files.read('/f'), versions);
           versions = [files.read('/f')];
         }
@@ -62,7 +62,7 @@ describe('after a power loss', () => {
         changeNames(files, ...step);
         states.push(inodesOf(files));
       }
-      files.losePower();
+      files.losePower(model);
       expect(states).toContainEqual(inodesOf(files));
     });
     fc.assert(law, { numRuns: runs(1_000, 100) });
@@ -76,13 +76,40 @@ describe('after a power loss', () => {
       const synced = before[seed % before.length]!;
       const entries = files.calls.readdir(synced.path);
       files.sync(synced.path);
-      files.losePower();
+      files.losePower(model);
       const after = inodesOf(files);
       for (const { ino } of before) expect(after.filter((each) => each.ino === ino)).toHaveLength(1);
       expect(files.calls.readdir(after.find(({ ino }) => ino === synced.ino)!.path)).toEqual(entries);
     });
     fc.assert(law, { numRuns: runs(2_000, 200) });
   });
+});
+
+it('on ext4, unsynced appends survive as a prefix, and only with all earlier names', () => {
+  const law = fc.property(stepsOf('append', 'append', 'mkdir', 'sync'), fc.nat(), (steps, seed) => {
+    const files = new TestFileSystem({ '/f': '', '/d/': '' }, seed);
+    const file = files.open('/f');
+    let [text, synced] = ['', ''];
+    const sizesAtMkdir: number[] = [];
+    for (const [nth, [verb, length]] of steps.entries()) {
+      if (verb === 'append') {
+        const added = String.fromCharCode(65 + nth).repeat(1 + length ** 2);
+        files.write(file, added);
+        text += added;
+      } else if (verb === 'mkdir') {
+        files.must(files.calls.mkdir(`/d/${nth}`, 0o755));
+        sizesAtMkdir.push(text.length);
+      } else {
+        files.sync('/f');
+        synced = text;
+      }
+    }
+    files.losePower('ext4');
+    const found = files.read('/f');
+    expect(found).toBe(text.slice(0, Math.max(found.length, synced.length)));
+    expect(files.tree('/d').length).toBeGreaterThanOrEqual(sizesAtMkdir.filter((size) => size < found.length).length);
+  });
+  fc.assert(law, { numRuns: runs(1_000, 100) });
 });
 
 function expectMixture(found: string, versions: readonly string[]): void {

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
 import { type Answer, type FileCalls, isPending, openFlags } from '../../src/programs/machine/files/calls.ts';
 import { FileSystem } from '../../src/programs/machine/files/file-system.ts';
+import type { FileSystemModel } from '../../src/simulator/disk/context.ts';
 import type { DiskFaults } from '../../src/simulator/index.ts';
 import { hashText } from '../../src/simulator/random/index.ts';
 import { bytes, FakeDiskContext, text } from '../unit/simulator/fake-disk-context.ts';
@@ -55,7 +56,7 @@ export class TestFileSystem {
 
   /** Zero bytes are dots. */
   read(path: string): string {
-    return text(this.must(this.calls.read(this.open(path, 0), 1_000)));
+    return text(this.must(this.calls.read(this.open(path, 0), 100_000)));
   }
 
   sync(path: string): void {
@@ -70,8 +71,8 @@ export class TestFileSystem {
     });
   }
 
-  losePower(): void {
-    this.context.disk.losePower();
+  losePower(model: FileSystemModel): void {
+    this.context.disk.losePower(model);
     this.system.processEnded();
   }
 }

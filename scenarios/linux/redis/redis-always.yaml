@@ -2,14 +2,7 @@
 name: redis-always
 summary: Redis syncs its log before each reply, and keeps every confirmed message through a power loss.
 programs:
-  redis:
-    # A power loss may tear the unsynced end of the log, and Redis then starts only after this repair.
-    # The repair also takes a read error for damage, and then deletes confirmed writes from the log.
-    # After a crash, Redis serves that end without syncing it.
-    exec: |
-      echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true
-      sync
-      exec redis-server --protected-mode no --appendonly yes --appendfsync always
+  redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync always }
   client: { run: ./client.mjs, role: client, count: 2, after: [redis] }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }

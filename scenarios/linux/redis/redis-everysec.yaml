@@ -4,11 +4,7 @@ summary: Redis syncs its log once a second, so a power loss takes confirmed mess
 programs:
   # With `--appendfsync always`, nothing is lost.
   redis:
-    # A power loss may tear the unsynced end of the log, and Redis then starts only after this repair.
-    # The repair also takes a read error for damage, and then deletes confirmed writes from the log.
-    exec: |
-      echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true
-      exec redis-server --protected-mode no --appendonly yes --appendfsync everysec
+    exec: redis-server --protected-mode no --appendonly yes --appendfsync everysec
     restart: 1s
   client: { run: ./client.mjs, role: client, count: 2, after: [redis] }
 topology: { rooms: [general] }

@@ -10,8 +10,8 @@ import { ExitCode } from '../exit-codes.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
-const chaosHint = `# Lets each seed of \`npx tutti explore\` draw faults of its own.
-# chaos: everything
+const chaosHint = (classes = 'everything') => `# Lets each seed of \`npx tutti explore\` draw faults of its own.
+# chaos: ${classes}
 `;
 
 export const scenarioTemplate = `# One room, six people, two hundred messages. Run it with
@@ -26,7 +26,7 @@ network:
   loss: 0%
 workload: { broadcasts: 200, every: 5ms..15ms }
 
-${chaosHint}
+${chaosHint()}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
@@ -90,7 +90,7 @@ workload: { broadcasts: 30, every: 100ms }
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
 
-${chaosHint}
+${chaosHint()}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 faults:
   - { at: 1s, disconnect: client, for: 1s }
@@ -133,6 +133,8 @@ interface ServerExample {
   readonly url: string;
   readonly debianPackage: string;
   readonly npmPackages: string;
+  /** The classes of faults that the server claims to survive. Default: all. */
+  readonly chaos?: string;
 }
 
 const storeFile = ['store.mjs', 'how the server stores and reads messages'] as const;
@@ -145,6 +147,7 @@ const serverExamples = new Map<string, ServerExample>([
       url: 'redis://redis',
       debianPackage: 'redis-server',
       npmPackages: 'ioredis',
+      chaos: '[network, disconnects, deploys, crashes, power-loss, clocks]',
     },
   ],
   [
@@ -183,7 +186,7 @@ function serverExample(server: string): ServerExample {
  * Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. The clients
  * of the example use the store directly. Here a service does, and takes over their `after` and `env`.
  */
-function serverTemplates({ scenario, files, url }: ServerExample): readonly Template[] {
+function serverTemplates({ scenario, files, url, chaos }: ServerExample): readonly Template[] {
   const path = join(linuxExamplesFolder, scenario);
   const programs = `  server: { run: ./server.mjs, count: 2, restart: 1s, $<storeKeys>
   # Your own service replaces server.mjs above. Pass it ${url} in \`env\`.
@@ -193,7 +196,7 @@ function serverTemplates({ scenario, files, url }: ServerExample): readonly Temp
     .replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '')
     .replace(/^ {2}(?<client>client: .*) (?<storeKeys>after: .*)$/m, programs);
   return [
-    ...programTemplates(`${text}\n${chaosHint}`, join(linuxExamplesFolder, 'postgres/server.mjs')),
+    ...programTemplates(`${text}\n${chaosHint(chaos)}`, join(linuxExamplesFolder, 'postgres/server.mjs')),
     ...files.map(([name, about]) => copyOf(join(dirname(path), name), about)),
   ];
 }

@@ -18,6 +18,7 @@ export const reduceScenario: Pass = (run) => [
   ...fewerServers(run),
   ...defaultKeys(run),
   ...withoutUnusedRules(run),
+  ...onExt4(run),
 ];
 
 function edit(name: string, prior: number, change: (draft: Draft) => Partial<Draft>): Edit {
@@ -123,6 +124,15 @@ function withoutUnusedRules({ prepared: { scenario }, schedule: { faults = [] } 
     },
   });
   return [edit('unused rules', linePrior ** 2, change)];
+}
+
+/** A failure keeps `file-system: posix` only if the same losses on ext4 do not cause it. */
+function onExt4({ prepared: { scenario } }: FailingRun): readonly Edit[] {
+  const isPosix = scenario.faults.some((rule) => rule.verb === 'power-loss' && rule['file-system'] === 'posix');
+  const change = ({ data }: Draft) => ({
+    data: { ...data, faults: (data.faults as readonly ScenarioData[]).map(({ 'file-system': _, ...rule }) => rule) },
+  });
+  return isPosix ? [edit('ext4', partPrior, change)] : [];
 }
 
 const seedsPerCluster = 20;

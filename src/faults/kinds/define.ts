@@ -14,6 +14,7 @@ export const faultClasses = [
   'deploys',
   'crashes',
   'power-loss',
+  'posix-power-loss',
   'disk-errors',
   'clocks',
 ] as const;

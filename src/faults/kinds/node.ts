@@ -31,7 +31,12 @@ export const nodeFaults = [
     category: 'node',
     chaosClass: 'power-loss',
     scenario: 'power-loss',
-    keys: { restart: restartKey('Time until power returns.') },
+    keys: {
+      restart: restartKey('Time until power returns.'),
+      'file-system': keyword(['ext4', 'posix'])
+        .optional()
+        .describe('posix keeps only what fsync guarantees, as the disks of protocols always do. Default: ext4.'),
+    },
     decisions: ['lasts'],
     longestUs: longestOutageUs,
     inject(outage, injection) {
@@ -40,7 +45,10 @@ export const nodeFaults = [
       if (running.length === 0) return false;
       // A role or a list of names includes the nodes that are already down: their disks lose unsynced data too.
       const nodes = target.kind === 'all' || target.kind === 'named' ? injection.draw.nodes(target) : running;
-      injection.context.simulator.nodeControl.powerLoss(nodes.map(({ id }) => id));
+      injection.context.simulator.nodeControl.powerLoss(
+        nodes.map(({ id }) => id),
+        outage['file-system'],
+      );
       restartOrRetire(nodes, outage, injection);
       return true;
     },

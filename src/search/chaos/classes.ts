@@ -7,18 +7,22 @@ import { type FaultClass, faultClasses } from '../../scenario/index.ts';
 import { hashText } from '../../simulator/random/index.ts';
 import { RandomStream } from './random-stream.ts';
 
+/** Most users run ext4, so the harsher power loss comes later in a round. */
+const firstClasses = faultClasses.filter((name) => name !== 'posix-power-loss');
+
 /** The class of each seed of a round. */
 const roundPlan: readonly (FaultClass | 'none' | 'mixed')[] = [
   'none',
-  ...faultClasses,
-  ...(['disconnects', 'mixed', 'power-loss', 'network', 'disconnects', 'mixed', 'crashes', 'disconnects'] as const),
+  ...firstClasses,
+  ...(['disconnects', 'mixed', 'posix-power-loss', 'network', 'disconnects', 'mixed', 'crashes'] as const),
+  'disconnects',
   'mixed',
 ];
 
 export const seedsPerRound = roundPlan.length;
 
-/** The number of seeds at the start of a round: one without faults, and one for each class. */
-export const singleClassSeeds = 1 + faultClasses.length;
+/** The number of seeds at the start of a round: one without faults, and one for each of the first classes. */
+export const singleClassSeeds = 1 + firstClasses.length;
 
 /** The first fault of each pair leaves a state that only the second one exposes, or slows the recovery from it. */
 const relatedClasses: readonly (readonly FaultClass[])[] = [

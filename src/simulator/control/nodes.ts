@@ -1,5 +1,6 @@
 import type { NodeId, NodeSpec } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
+import type { FileSystemModel } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
@@ -152,17 +153,17 @@ export class NodeControl {
     this.#stopAfter(node, graceUs, 'SIGKILL', restartUs);
   }
 
-  /** Ends the processes of a group at once. Each disk loses any subset of its unsynced changes. */
-  powerLoss(ids: readonly NodeId[]): void {
+  /** Ends the processes of a group at once. Each disk may lose unsynced changes. */
+  powerLoss(ids: readonly NodeId[], model: FileSystemModel = 'ext4'): void {
     for (const id of ids) {
       const node = this.#node(id);
       if (node.retired) continue;
-      this.#log.recordEvent({ what: 'power-loss' }, id, node.incarnation, 0);
-      this.#log.counters.count('power-loss');
+      this.#log.recordEvent({ what: 'power-loss', name: model }, id, node.incarnation, 0);
+      this.#log.counters.count(model === 'posix' ? 'posix-power-loss' : 'power-loss');
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
-      node.disk.losePower(this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
+      node.disk.losePower(model, this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
       this.#log.observer.lostPower(id);
     }
   }

@@ -83,6 +83,9 @@ export class DiskCompletions extends SlotMap<DiskCompletion & { readonly cause: 
   }
 }
 
+/** The rules of a power loss for the files of programs: those of ext4, or only the guarantees of fsync(2). */
+export type FileSystemModel = 'ext4' | 'posix';
+
 /** Decides which unsynced changes survive a power loss, one by one, and counts the outcomes. */
 export interface PowerLoss {
   /** Called once per change. */

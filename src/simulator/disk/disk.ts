@@ -9,7 +9,7 @@ import { hashAppend, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { LostData, OperationKind } from '../engine/trace.ts';
 import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
-import type { DiskContext, PowerLoss } from './context.ts';
+import type { DiskContext, FileSystemModel, PowerLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
 import { watchLosses } from './lost-data.ts';
 import { DiskFaultInjector, type DiskFaults, DiskOperations, type DiskOwner, noFaults } from './operations.ts';
@@ -105,7 +105,7 @@ export class SimDisk {
   }
 
   /** The cache is gone: each unsynced change is kept or lost. */
-  losePower(onLoss?: (lost: LostData) => void): void {
+  losePower(model: FileSystemModel = 'ext4', onLoss?: (lost: LostData) => void): void {
     if (this.#created === undefined) return;
     const { operations, faultInjector } = this.#created;
     operations.crash();
@@ -115,7 +115,7 @@ export class SimDisk {
       count: (counter) => this.#context.counters.count(counter),
     };
     const losses = onLoss && this.#volume && watchLosses(this.#volume, this.#model.sectorBytes);
-    this.#volume?.losePower(loss);
+    this.#volume?.losePower(loss, model);
     for (const lost of losses?.() ?? []) onLoss?.(lost);
   }
 

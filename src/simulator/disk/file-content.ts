@@ -7,7 +7,7 @@ import { hashAppend, hashBytes } from '../digest/value-hash.ts';
 import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 import { SparseBytes } from './sparse-bytes.ts';
-import { type CachedWrite, sectorDecision, survivingSectors } from './surviving-sectors.ts';
+import { type CachedWrite, type Constraints, sectorDecision, survivingSectors } from './surviving-sectors.ts';
 
 /**
  * The checker, and the fault that rolls a file back to old content, see only this much of a file, because they need its
@@ -90,6 +90,23 @@ export class FileContent {
     return this.#durableNth < this.#nth;
   }
 
+  /** The `nth` of the last write or truncation. */
+  get lastChange(): number {
+    return this.#nth;
+  }
+
+  get durableSize(): number {
+    return this.#durable.size;
+  }
+
+  isDurable(nth: number): boolean {
+    return nth <= this.#durableNth;
+  }
+
+  hasDurableSector(offset: number, length: number): boolean {
+    return this.#durable.sectorsOf(offset, length).some((sector) => this.#durable.sectors.has(sector));
+  }
+
   read(offset: number, length: number): Uint8Array {
     return this.#cache.read(offset, length);
   }
@@ -155,6 +172,11 @@ export class FileContent {
     return { truncatedTo, size: snapshot.size, sectors: snapshot.sectors };
   }
 
+  /** Makes the truncations up to `nth` durable, without any data. Only a power loss may follow. */
+  commitTruncations(nth: number): void {
+    if (!this.isDurable(nth)) this.#makeTruncationsDurable(nth);
+  }
+
   /** Linux marks the pages of a failed sync as clean (fsyncgate). If they are evicted, reads show the disk again. */
   failSync({ sectors }: Snapshot, isEvicted: boolean): void {
     const validBytes = this.#truncations.reduce((least, { size }) => Math.min(least, size), this.size);
@@ -168,18 +190,19 @@ export class FileContent {
   }
 
   /** Keeps or loses each unsynced change. Afterwards the cache equals the durable bytes. */
-  losePower(loss: PowerLoss): DurableUpdate {
+  losePower(loss: PowerLoss, constraints?: Constraints): DurableUpdate {
     const firstLost =
       this.#truncations.find(({ operationId }) => !loss.isKept(diskDecision(operationId, 'kept')))?.nth ?? Infinity;
     const truncatedTo = this.#makeTruncationsDurable(firstLost - 1);
     const candidates = [...this.#dirty].filter(([, { nth }]) => nth < firstLost);
-    const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss);
+    const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss, constraints);
     const sectors = kept.map((sector) => ({ sector, bytes: this.#survivingBytes(sector, torn.get(sector)) }));
     for (const { sector, bytes } of sectors) {
       const write = this.#dirty.get(sector)!;
       this.#durable.resize(Math.max(this.#durable.size, Math.min((sector + 1) * this.#sectorBytes, write.size)));
       this.#store(sector, write, bytes);
     }
+    if (constraints !== undefined) this.#durable.resize(constraints.size);
     this.#dirty.clear();
     this.#truncations = [];
     this.#durableNth = this.#nth;

@@ -52,19 +52,23 @@ export class Journal<Directory = never> {
     this.#open = this.#open.filter(({ transaction }) => !chosen.has(transaction));
   }
 
-  /**
-   * Chooses how many changes survive. One random decision for each change in turn would nearly always keep only a few,
-   * so the choice is a bisection.
-   */
   losePower(loss: PowerLoss): void {
-    const decisions = this.powerLossDecisions;
-    let kept = 0;
-    for (let firstLost = decisions.length; kept < firstLost; ) {
-      const middle = (kept + firstLost) >> 1;
-      if (loss.isKept(decisions[middle]!)) kept = middle + 1;
-      else firstLost = middle;
-    }
+    const kept = keptPrefix(this.powerLossDecisions, loss);
     for (const _ of this.#open.splice(kept)) loss.count('lost-directory-entry');
     this.commit(this.#lastSequence);
   }
+}
+
+/**
+ * Chooses how many ordered changes survive. One random decision for each change in turn would nearly always keep only a
+ * few, so the choice is a bisection.
+ */
+export function keptPrefix(decisions: readonly DiskDecision[], loss: PowerLoss): number {
+  let kept = 0;
+  for (let firstLost = decisions.length; kept < firstLost; ) {
+    const middle = (kept + firstLost) >> 1;
+    if (loss.isKept(decisions[middle]!)) kept = middle + 1;
+    else firstLost = middle;
+  }
+  return kept;
 }

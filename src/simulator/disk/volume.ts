@@ -1,5 +1,5 @@
 /** The interface between a simulated disk and the file system on it: that of protocols, or that of programs. */
-import type { PowerLoss } from './context.ts';
+import type { FileSystemModel, PowerLoss } from './context.ts';
 import type { FileContent } from './file-content.ts';
 import type { Journal } from './journal.ts';
 import type { DiskFaultInjector, DiskOperations } from './operations.ts';
@@ -14,7 +14,7 @@ export interface Volume {
   bytesForChecker(): ReadonlyMap<string, Uint8Array>;
   /** The sectors of a durable file that belong to the last batch. */
   lastBatch(name: string): readonly number[];
-  losePower(loss: PowerLoss): void;
+  losePower(loss: PowerLoss, model: FileSystemModel): void;
 }
 
 /** The parts of a simulated disk that a file system uses. */

@@ -34,7 +34,8 @@ export type Happening =
   | Unnamed<'data-loss', LostData>
   | Named<'disk-damage', 'lying-sync' | 'misdirected-write'>
   | Named<'timer' | 'signal', string>
-  | Unnamed<'boot' | 'power-loss' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
+  | Named<'power-loss', 'ext4' | 'posix'>
+  | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
   | Named<'crash', ProgramEnding | undefined>
   | Unnamed<'exit-reason' | 'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>

@@ -2,4 +2,4 @@ programs:
   redis: { exec: redis-server --protected-mode no --save '', restart: 500ms }
   server: { run: ./server.mjs, after: [redis], restart: 500ms, files: { /data/: "" }, env: { VERSION: buggy } }
   client: { run: ./client.mjs, role: client, count: 2, after: [server] }
-chaos: everything
+chaos: [network, disconnects, deploys, crashes, power-loss, clocks]

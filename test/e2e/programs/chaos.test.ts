@@ -22,7 +22,10 @@ function classesIn({ faults, network, disk }: Scenario): string[] {
     lossPpm + duplicatePpm + reorderPpm > 0 ? 'network' : [],
     disk.failReadPpm + disk.failWritePpm + disk.failSyncPpm > 0 ? 'disk-errors' : [],
   ];
-  return [...new Set([...faults.flatMap(({ verb }) => classOfFault(verb) ?? []), ...random.flat()])].sort();
+  const names = faults.map((rule) =>
+    'file-system' in rule && rule['file-system'] === 'posix' ? 'posix-power-loss' : rule.verb,
+  );
+  return [...new Set([...names.flatMap((name) => classOfFault(name) ?? []), ...random.flat()])].sort();
 }
 
 function broadcastsIn({ operations }: Scenario) {

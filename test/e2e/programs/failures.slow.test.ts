@@ -38,16 +38,35 @@ it.each([
 
 it('a lost write shrinks in a few runs, although the number of earlier writes is random', () => {
   const server = `const fs = require('fs');
-    if (fs.existsSync('log')) require('tutti/user').always(fs.readFileSync('log', 'utf8').endsWith('x'.repeat(4000)), 'lost');
+    if (fs.existsSync('log')) require('tutti/user').always(fs.readFileSync('log', 'utf8').endsWith('x'.repeat(40000)), 'lost');
     const log = fs.openSync('log', 'a');
     fs.fsyncSync(fs.openSync('.'));
     for (let left = require('crypto').randomInt(100); left > 0; left--) fs.writeSync(log, '-');
     fs.fsyncSync(log);
-    fs.writeSync(log, 'x'.repeat(4000));
+    fs.writeSync(log, 'x'.repeat(40000));
     require('net').createServer((socket) => socket.on('error', () => {})).listen(80);`;
   const faults = [{ at: '1s', 'power-loss': 'server' }];
   const small = shrink(simulateWith({ workload: { broadcasts: 1 }, faults }, { 'server.cjs': server }), { runs: 10 });
   expect(small.counterexample?.elements.filter(({ kind }) => kind === 'random')).toEqual([]);
+});
+
+it.each([
+  ['1s', 'ext4'],
+  ['8s', 'posix'],
+])('a name that is lost after %s shrinks to the mildest file system that loses it: %s', (at, needed) => {
+  const server = `const fs = require('fs');
+    if (fs.existsSync('started')) require('tutti/user').always(fs.existsSync('data'), 'lost');
+    fs.writeFileSync('started', '');
+    fs.fsyncSync(fs.openSync('.'));
+    fs.mkdirSync('data', { recursive: true });
+    require('net').createServer((socket) => socket.on('error', () => {}).resume()).listen(80);`;
+  const keys = { workload: { broadcasts: 1 }, faults: [{ at, 'power-loss': 'server', 'file-system': 'posix' }] };
+  let run = simulateWith(keys, { 'server.cjs': server });
+  for (let seed = 2; seed <= 10 && run.violations.length === 0; seed++)
+    run = simulateWith({ ...keys, seed }, { 'server.cjs': server });
+  const causes = shrink(run).counterexample?.elements.map(({ description }) => description);
+  expect(causes?.join().includes('posix') ? 'posix' : 'ext4').toBe(needed);
+  expect(causes?.join()).toContain('loses power');
 });
 
 it('a narrow race between two send queues shrinks to a few messages in a few runs', () => {

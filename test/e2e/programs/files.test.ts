@@ -24,7 +24,7 @@ const exit = 'ends with exit code 0';
 function restartAfter({ simulator }: SimulatedProgram, timeUs: number, how: 'crash' | 'power-loss'): void {
   simulator.schedule(timeUs, () => {
     if (how === 'crash') simulator.nodeControl.crash(1);
-    else simulator.nodeControl.powerLoss([1]);
+    else simulator.nodeControl.powerLoss([1], 'posix');
     simulator.nodeControl.restart(1);
   });
   simulator.run();

@@ -99,14 +99,15 @@ describe('a message that leaves the disk', () => {
   });
 
   it.each([
-    ['its bytes', `sync('data')`, /without a sync[\s\S]*loses power.*bytes of data\/log.*c1-s1/],
+    ['its bytes', 'ext4', `sync('data')`, /without a sync[\s\S]*loses power.*bytes of data\/log.*c1-s1/],
     [
       'its name',
+      'posix',
       `sync('data/log')`,
-      /creates data\/log[\s\S]*syncs data\/log[\s\S]*loses power.*directory was not synced.*c1-s1/,
+      /creates data\/log[\s\S]*syncs data\/log[\s\S]*loses power.*posix.*directory was not synced.*c1-s1/,
     ],
-  ])('shows that a power loss takes %s', (_, code, story) => {
-    const keys = { operations, faults: [{ at: '2s', 'power-loss': 'server', restart: '10ms' }] };
+  ])('shows that a power loss takes %s on %s', (_, model, code, story) => {
+    const keys = { operations, faults: [{ at: '2s', 'power-loss': 'server', 'file-system': model, restart: '10ms' }] };
     let text = '';
     for (let seed = 1; seed <= 12 && !text.includes('has lost'); seed++)
       ({ text } = failure(filesWith(code), keys, seed));

@@ -1,7 +1,13 @@
 summary: Syncs of Redis fail, and then its power. The survey drew this run from bullmq.yaml.
 seed: 10
 programs:
-  redis: { exec: sh ../systems/redis/start.sh --appendfsync always, restart: 1s }
+  redis:
+    # The repair is part of the finding.
+    exec: |
+      echo y | redis-check-aof --fix appendonlydir/appendonly.aof.manifest || true
+      sync
+      exec redis-server --protected-mode no --appendonly yes --appendfsync always
+    restart: 1s
   client:
     {
       run: ../../../scenarios/linux/bullmq/client.mjs,

@@ -1,6 +1,6 @@
 summary: A BullMQ queue on a Redis that syncs before it answers. Stalled jobs run again.
 programs:
-  redis: { exec: sh ../systems/redis/start.sh --appendfsync always, restart: 1s }
+  redis: { exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always, restart: 1s }
   client:
     {
       run: ../../../scenarios/linux/bullmq/client.mjs,
@@ -12,4 +12,4 @@ programs:
 topology: { rooms: [general] }
 guarantees: { to: one, delivery: at-least-once }
 heal: { within: 1m }
-chaos: everything
+chaos: [network, disconnects, deploys, crashes, power-loss, clocks]

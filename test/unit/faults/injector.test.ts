@@ -160,15 +160,25 @@ describe('a wipe', () => {
 describe('a crash or a power loss with `restart: never`', () => {
   it('retires the node, and does not restart it', () => {
     const crash: FaultAction = { verb: 'crash', target: named('c1'), restart: 'never' };
-    const dark: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), restart: 'never' };
+    const dark: FaultAction = {
+      verb: 'power-loss',
+      'file-system': 'ext4',
+      target: named('s1', 's2'),
+      restart: 'never',
+    };
     const { log, acts } = strike(new FakeSimulator('s1 s2 c1'), once(5, crash), once(10, dark), once(20, crash));
     expect(log).toEqual(['5 crash c1', '5 retire c1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
     expect(acts).toEqual([1, 1, 0]);
   });
 
   it('prevents the restart of an earlier fault', () => {
-    const soon: FaultAction = { verb: 'power-loss', target: named('s1'), restart: exactly(50) };
-    const never: FaultAction = { verb: 'power-loss', target: named('s1', 's2'), restart: 'never' };
+    const soon: FaultAction = { verb: 'power-loss', 'file-system': 'ext4', target: named('s1'), restart: exactly(50) };
+    const never: FaultAction = {
+      verb: 'power-loss',
+      'file-system': 'ext4',
+      target: named('s1', 's2'),
+      restart: 'never',
+    };
     const { log } = strike(new FakeSimulator('s1 s2'), once(5, soon), once(10, never));
     expect(log).toEqual(['5 power-loss s1', '10 power-loss s1 s2', '10 retire s1', '10 retire s2']);
   });

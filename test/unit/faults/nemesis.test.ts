@@ -146,7 +146,12 @@ describe('the target', () => {
   it('counts current voters: a minority leaves a majority of each set', () => {
     const hit = (kind: 'minority' | 'majority', sets: readonly (readonly NodeId[])[]) => {
       const world = new FakeSimulator('s1 s2 s3 s4 s5');
-      const act: FaultAction = { verb: 'power-loss', target: { kind, shard: 1 }, restart: exactly(1) };
+      const act: FaultAction = {
+        verb: 'power-loss',
+        'file-system': 'ext4',
+        target: { kind, shard: 1 },
+        restart: exactly(1),
+      };
       nemesis(world, [again({ min: 100, max: 100 }, act)], { votersOf: () => sets });
       const groups = world.runUntil(10_000).filter((line) => line.includes('power-loss'));
       return [...new Set(groups.map((line) => line.split(' ').slice(2).sort().join(' ')))].sort();
@@ -178,14 +183,16 @@ describe('undoing a fault', () => {
     const world = new FakeSimulator('s1 s2');
     nemesis(world, [
       once(100, { verb: 'crash', target: named('s1'), restart: exactly(500) }),
-      once(200, { verb: 'power-loss', target: all('replica'), restart: exactly(100) }),
+      once(200, { verb: 'power-loss', 'file-system': 'ext4', target: all('replica'), restart: exactly(100) }),
     ]);
     expect(world.runUntil(9000)).toEqual(['100 crash s1', '200 power-loss s1 s2', '300 restart s1', '300 restart s2']);
   });
 
   it('happens at its own time for each node of a group', () => {
     const world = new FakeSimulator('s1 s2 s3 s4');
-    nemesis(world, [once(0, { verb: 'power-loss', target: all('replica'), restart: { min: 1, max: 1000 } })]);
+    nemesis(world, [
+      once(0, { verb: 'power-loss', 'file-system': 'ext4', target: all('replica'), restart: { min: 1, max: 1000 } }),
+    ]);
     const times = world.runUntil(9000).map((line) => line.split(' ')[0]);
     expect(new Set(times).size).toBe(5);
   });

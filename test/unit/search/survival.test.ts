@@ -13,12 +13,15 @@ import { resultWith, violationOf } from '../../support/results.ts';
 
 const testCase = testCaseWith({ name: 'chat', file: 'chat.yaml', faultClasses });
 
+const firstClasses = faultClasses.filter((name) => name !== 'posix-power-loss');
+
 const faultOf: Record<FaultClass, string> = {
   network: 'partition',
   disconnects: 'disconnect',
   deploys: 'deploy',
   crashes: 'crash',
   'power-loss': 'power-loss',
+  'posix-power-loss': 'posix-power-loss',
   'disk-errors': 'failed-sync',
   clocks: 'pause',
 };
@@ -48,7 +51,8 @@ const classesIn = (results: readonly RunResult[]) => results.map(({ seed }) => c
 
 describe('the order of seeds', () => {
   it('begins without faults, and then tries each class alone from mild to harsh', () => {
-    expect(classesIn(explore(8, sound))).toEqual(['', ...faultClasses]);
+    expect(classesIn(explore(8, sound))).toEqual(['', ...firstClasses]);
+    expect(classesIn(explore(11, sound))).toContain('posix-power-loss');
   });
 
   it('gives a red class a smaller share, and mixes only the classes that held', () => {
@@ -57,7 +61,7 @@ describe('the order of seeds', () => {
     expect(countIn(unsynced)).toBeLessThan(countIn(sound) / 2);
     const mixes = classesIn(explore(120, unsynced)).filter((name) => name.includes('+'));
     expect(mixes.length).toBeGreaterThan(10);
-    expect(mixes.join()).not.toContain('power-loss');
+    expect(mixes.flatMap((mix) => mix.split('+'))).not.toContain('power-loss');
   });
 
   it('spends little on runs without faults if there is only one class', () => {
@@ -93,7 +97,7 @@ describe('the table', () => {
       '  crashes          1        1      ·            ·              ·       ·         ·',
       '  power-loss       1        1      1            ·              ·       ·         ·   failures/lost-power-loss.json',
     ]);
-    expect(text).toMatch(/Not tested: clocks .* disk-errors/);
+    expect(text).toMatch(/Not tested: .*clocks .* disk-errors/);
     expect(text).toContain("npx tutti explore chat.yaml --seeds 4 --set 'chaos=[network,deploys,crashes]'");
   });
 
@@ -109,7 +113,7 @@ describe('the table', () => {
     const crashed = tableOf(runs).rows.filter(({ cells }) => cells.at(-1)?.mark === 'warn');
     expect(crashed.map(({ name }) => name)).toEqual(['clocks']);
     expect(textOf(runs)).toMatch(/crashed +client.*TypeError: no list \(seed 8\)/);
-    expect(survivalIn(runs).passingSettings?.chaos).toEqual(faultClasses);
+    expect(survivalIn(runs).passingSettings?.chaos).toEqual(firstClasses);
   });
 
   it('states the largest of each bound, and never more than was tried', () => {
@@ -169,7 +173,7 @@ describe('the table', () => {
     const held = runOf('6', sound);
     expect(textOf([held])).toContain('unsynced');
     expect(textOf([{ ...held, faults: new Map([...held.faults, ['lost-sector', 2]]) }])).not.toContain('unsynced');
-    expect(textOf([held, runOf('11', unsynced)])).not.toContain('unsynced');
+    expect(textOf([held, runOf('23', unsynced)])).not.toContain('unsynced');
   });
 
   it('names the first seed if the exploration began later', () => {

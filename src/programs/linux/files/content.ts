@@ -22,8 +22,8 @@ export const contentCalls: CallTable = {
   truncate,
   ftruncate: (call) => awaitDisk(call, call.kernel.machine.files.ftruncate(fileOf(call).file, call.long(1))),
   fallocate,
-  fsync,
-  fdatasync: fsync,
+  fsync: (call) => fsync(call, false),
+  fdatasync: (call) => fsync(call, true),
   sync,
   syncfs: (call) => (descriptorsOf(call.process).find(call.int(0)) ? sync(call) : fail('EBADF')),
   flock: (call) => flock(call, fileOf(call)),
@@ -76,9 +76,9 @@ function fallocate(call: Call): Blocking<Result> {
   return awaitDisk(call, call.kernel.machine.inodes.fallocate(file, offset + length, mode === FALLOC_FL_KEEP_SIZE));
 }
 
-/** fsync(2) */
-function fsync(call: Call): Blocking<Result> {
-  return awaitDisk(call, call.kernel.machine.files.fsync(fileOf(call).file));
+/** fsync(2) and fdatasync(2) */
+function fsync(call: Call, isDataOnly: boolean): Blocking<Result> {
+  return awaitDisk(call, call.kernel.machine.files.fsync(fileOf(call).file, isDataOnly));
 }
 
 /** sync(2) */

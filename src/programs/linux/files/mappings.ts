@@ -149,7 +149,7 @@ function* msync(call: Call): Blocking<Result> {
   if (checked < 0 || !(flags & MS_SYNC)) return checked;
   for (const node of kernel.get(PageCache).sharedFiles(thread, address, address + length)) {
     const file = kernel.machine.inodes.open(node, O_RDONLY);
-    const answer = kernel.machine.files.fsync(file);
+    const answer = kernel.machine.files.fsync(file, true);
     kernel.machine.files.close(file);
     yield* awaitDisk(call, answer);
   }

@@ -83,7 +83,8 @@ export interface FileCalls {
   /** Takes ownership of `bytes`. */
   write(file: number, bytes: Uint8Array, offset?: number): Answer<number>;
   ftruncate(file: number, size: number): Answer<0>;
-  fsync(file: number): Answer<0>;
+  /** With `isDataOnly`, fdatasync(2). */
+  fsync(file: number, isDataOnly?: boolean): Answer<0>;
   stat(target: FileTarget): FileStatus | Failure;
   statfs(path: string): { readonly totalBytes: number; readonly freeBytes: number } | Failure;
   /** chmod(2), chown(2) and utimes(2). */

@@ -57,12 +57,12 @@ export class FileSystem {
 
   readonly calls: FileCalls = {
     open: (path, flags, mode, owner) => this.#byName(() => this.#open(path, flags, mode, owner)),
-    close: (file) => void this.#files.delete(file),
+    close: (file) => this.#close(file),
     seek: (file, offset) => void this.#withFile(file, (open) => (open.position = offset)),
     read: (file, length, offset) => this.#withFile(file, (open) => open.read(length, offset)),
     write: (file, bytes, offset) => this.#withFile(file, (open) => open.write(bytes, offset)),
     ftruncate: (file, size) => this.#withFile(file, (open) => open.ftruncate(size)),
-    fsync: (file) => this.#withFile(file, (open) => open.fsync()),
+    fsync: (file, isDataOnly = false) => this.#withFile(file, (open) => open.fsync(isDataOnly)),
     stat: (target) => this.#withNode(target, (node) => node.status),
     statfs: (path) =>
       this.#withNode({ path, follows: true }, () => ({
@@ -124,7 +124,7 @@ export class FileSystem {
 
   processEnded(): void {
     this.#dispatcher.abandon();
-    this.#files.clear();
+    for (const file of this.#files.keys()) this.#close(file);
     this.#changes.unwatchAll();
   }
 
@@ -174,6 +174,12 @@ export class FileSystem {
     return this.#register(open);
   }
 
+  #close(file: number): void {
+    const open = this.#files.get(file);
+    if (open !== undefined) this.#overlay.ext4.close(open.node);
+    this.#files.delete(file);
+  }
+
   #createAnonymous(name: string, owner: Owner): Inode {
     const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs, owner);
     this.#withNode({ path: tmpfsDirectory, follows: true }, (directory) => (node.parent = directory));
@@ -183,12 +189,13 @@ export class FileSystem {
 
   /** A failure leaves the pages dirty, and so does a lying sync. */
   #syncAll(): DiskWork<0> {
-    const { device, journal, mappings, writeBack } = this.#overlay;
+    const { device, journal, ext4, mappings, writeBack } = this.#overlay;
     mappings.collectAllMappedWrites();
     return new DiskWork<0>('sync', ['/'], (operationId) => {
       if (device.faultInjector.isLyingSync(operationId)) return 0;
       for (const file of writeBack.files) file.makeDurable(file.snapshot());
       journal.commit(journal.lastSequence);
+      ext4.commit();
       return 0;
     });
   }
@@ -217,6 +224,7 @@ export class FileSystem {
 
   #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 {
     Object.assign(node.metadata, attributes);
+    this.#overlay.ext4.addAttributeChange(node);
     this.#overlay.markChanged(node);
     this.#changes.notifyAfter(() => this.#changes.attributesChanged(node));
     return 0;

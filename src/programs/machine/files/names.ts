@@ -137,6 +137,7 @@ export class DirectoryCalls {
 
   #edit(operationId: OperationId, edits: readonly EntryEdit[]): 0 {
     const previous = edits.map(({ directory, name }) => directory.entries.get(name));
+    this.#overlay.ext4.addEdits(operationId, edits);
     this.#overlay.edit(operationId, edits);
     this.#overlay.writeBack.addDirectoryChange();
     for (const [nth, edit] of edits.entries()) this.#changes.entryChanged(edit, previous[nth], edits.length > 1);

@@ -11,7 +11,7 @@ import type { Inode } from './inode.ts';
 import type { Overlay } from './overlay.ts';
 import { DiskWork, type Plan } from './requests.ts';
 
-const { O_WRONLY, O_RDWR, O_APPEND, O_DSYNC } = openFlags;
+const { O_WRONLY, O_RDWR, O_APPEND, O_DSYNC, O_SYNC } = openFlags;
 
 /** The limit of ext4. */
 const maxFileBytes = 2 ** 44;
@@ -68,7 +68,8 @@ export class OpenFile {
       return bytes.length;
     });
     work.tracedArguments = [start(), bytes];
-    if (this.flags & O_DSYNC) work.next = (written) => this.#syncContent(content, written);
+    const isDataOnly = (this.flags & O_SYNC) !== O_SYNC;
+    if (this.flags & O_DSYNC) work.next = (written) => this.#syncContent(content, isDataOnly, written);
     return work;
   }
 
@@ -81,7 +82,9 @@ export class OpenFile {
     const content = this.#overlay.copyUp(this.node);
     return new DiskWork('truncate', [this.node.path], (operationId) => {
       this.#overlay.writeBack.addFile(content);
+      const oldSize = content.size;
       content.truncate(size, operationId);
+      this.#overlay.ext4.addTruncation(this.node, operationId, oldSize);
       this.#changes.contentChanged(this.node);
       return result();
     });
@@ -100,18 +103,21 @@ export class OpenFile {
     });
   }
 
-  /** Covers the changes that are complete at the call. The sync of a file does not make its directory entry durable. */
-  fsync(): Plan<0> {
+  /** Covers the changes that are complete at the call. */
+  fsync(isDataOnly: boolean): Plan<0> {
     const { node } = this;
     if (node.kind === 'device') return { errno: 'EINVAL' };
     if (node.isOnTmpfs) return 0;
     // The sync also covers writes through mmap(2).
     this.#overlay.mappings.collectMappedWrites(node);
-    if (node.kind === 'file') return node.content === undefined ? 0 : this.#syncContent<0>(node.content, 0);
-    const { journal, device } = this.#overlay;
+    if (node.kind === 'file') return node.content === undefined ? 0 : this.#syncContent<0>(node.content, isDataOnly, 0);
+    const { journal, ext4, device } = this.#overlay;
     const { lastSequence } = journal;
+    const commit = ext4.beginDirectorySync();
     return new DiskWork<0>('syncDirectory', [node.path], (operationId) => {
-      if (!device.faultInjector.isLyingSync(operationId)) journal.commit(lastSequence, node);
+      if (device.faultInjector.isLyingSync(operationId)) return 0;
+      journal.commit(lastSequence, node);
+      commit();
       return 0;
     });
   }
@@ -121,16 +127,22 @@ export class OpenFile {
     const sectors = this.node.isOnTmpfs ? 0 : Math.ceil(content.size / sectorBytes);
     const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);
     this.#overlay.writeBack.addFile(content);
+    const oldSize = content.size;
     content.write(offset, bytes, operationId, targetSector);
+    this.#overlay.ext4.addWrite(this.node, operationId, offset, oldSize);
     this.#changes.contentChanged(this.node);
   }
 
   /** Also fails if a concurrent sync has failed, because that sync may have dropped the same pages. */
-  #syncContent<Value>(content: FileContent, result: Value): DiskWork<Value> {
+  #syncContent<Value>(content: FileContent, isDataOnly: boolean, result: Value): DiskWork<Value> {
     const snapshot = content.snapshot();
+    const commit = this.#overlay.ext4.beginSync(content, snapshot, isDataOnly);
     const knownFailures = this.#reportedFailures;
     const work = new DiskWork<Value>('sync', [this.node.path], (operationId) => {
-      if (!this.#overlay.device.faultInjector.isLyingSync(operationId)) content.makeDurable(snapshot);
+      if (!this.#overlay.device.faultInjector.isLyingSync(operationId)) {
+        content.makeDurable(snapshot);
+        commit();
+      }
       this.#reportedFailures = this.node.failedSyncs;
       return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });

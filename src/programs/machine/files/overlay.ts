@@ -14,12 +14,13 @@ import {
   realpathSync,
 } from 'node:fs';
 import { posix } from 'node:path';
-import type { PowerLoss } from '../../../simulator/disk/context.ts';
+import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import { FileContent } from '../../../simulator/disk/file-content.ts';
 import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
 import type { Device, Volume } from '../../../simulator/disk/volume.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
 import type { DirectoryEntry, FileKind, Owner } from './calls.ts';
+import { Ext4Journal } from './ext4.ts';
 import { applyEdit, type EntryEdit, Inode } from './inode.ts';
 import { Mappings } from './mappings.ts';
 import { locate } from './resolve-path.ts';
@@ -68,6 +69,7 @@ export class Overlay implements Volume {
   readonly device: Device;
   readonly root: Inode;
   readonly journal = new Journal<Inode>();
+  readonly ext4: Ext4Journal;
   readonly writeBack: WriteBack;
   readonly mappings: Mappings;
   /** The paths that may differ from the lower layer. The set only grows. */
@@ -81,7 +83,8 @@ export class Overlay implements Volume {
     const { sourceRoot, mountPoint, initialFiles, system, saved, real = realFiles } = image;
     this.#owner = image.owner ?? { uid: 0, gid: 0 };
     this.device = device;
-    this.writeBack = new WriteBack(device, this.journal);
+    this.ext4 = new Ext4Journal(device);
+    this.writeBack = new WriteBack(device, this.journal, this.ext4);
     this.mappings = new Mappings(device, this.writeBack);
     this.#source = new SourceTree(real, sourceRoot, mountPoint, system);
     this.#mountPoint = mountPoint;
@@ -210,14 +213,17 @@ export class Overlay implements Volume {
     return this.durable().get(name)?.lastBatch ?? [];
   }
 
-  losePower(loss: PowerLoss): void {
+  losePower(anyLoss: PowerLoss, model: FileSystemModel): void {
+    const recovery = model === 'ext4' ? this.ext4.losePower(anyLoss) : undefined;
+    const loss = recovery?.loss ?? anyLoss;
+    this.ext4.clear();
     this.journal.losePower(loss);
     const links = linksBelow(this.root, 'durableEntries');
     this.root.entries = new Map(this.root.durableEntries);
     for (const node of new Set(links.map((link) => link.node))) {
       node.metadata.nlink = 0;
       node.entries = new Map(node.durableEntries);
-      node.content?.losePower(loss);
+      node.content?.losePower(loss, recovery?.recover(node.content));
     }
     for (const { directory, name, node } of links) node.addLink(directory, name);
   }

@@ -7,6 +7,7 @@
 import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { Journal } from '../../../simulator/disk/journal.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
+import type { Ext4Journal } from './ext4.ts';
 import type { Inode } from './inode.ts';
 
 /** The flusher runs one round in each interval. A change is flushed in the seventh round after it. */
@@ -16,6 +17,7 @@ const expiryRounds = 7;
 export class WriteBack {
   readonly #device: Device;
   readonly #journal: Journal<Inode>;
+  readonly #ext4: Ext4Journal;
   /** The round that flushes each file. */
   readonly #files = new Map<FileContent, number>();
   /** The journal holds the changes of directories. For each round, the sequence number up to which it commits them. */
@@ -24,9 +26,10 @@ export class WriteBack {
   #isScheduled = false;
   #findChanges: (() => void) | undefined;
 
-  constructor(device: Device, journal: Journal<Inode>) {
+  constructor(device: Device, journal: Journal<Inode>, ext4: Ext4Journal) {
     this.#device = device;
     this.#journal = journal;
+    this.#ext4 = ext4;
   }
 
   /** Call this before each change of the file. */
@@ -65,11 +68,18 @@ export class WriteBack {
     this.#isScheduled = false;
     this.#round++;
     for (const [file, round] of this.#files) {
-      if (round <= this.#round) file.makeDurable(file.snapshot());
+      if (round <= this.#round) this.#write(file);
       if (!file.isDirty) this.#files.delete(file);
     }
     this.#journal.commit(this.#commits.get(this.#round) ?? 0);
     this.#commits.delete(this.#round);
     this.#schedule();
+  }
+
+  #write(file: FileContent): void {
+    const snapshot = file.snapshot();
+    const commit = this.#ext4.beginSync(file, snapshot, true);
+    file.makeDurable(snapshot);
+    commit();
   }
 }

@@ -46,6 +46,14 @@ const delay = ({ random, target, length, timerUs }: Outage) => ({
 const crash = ({ target, length }: Outage) => ({ crash: target, restart: length });
 const pause = ({ target, length }: Outage) => ({ pause: target, for: length });
 
+const powerLoss = (keys: ScenarioFragment): OutageKind => ({
+  weight: 1,
+  hits: 'server',
+  restarts: true,
+  losesUnsyncedData: true,
+  rule: ({ target, length }) => ({ 'power-loss': target, restart: length, ...keys }),
+});
+
 const clockStep = ({ random, target, timerUs }: Outage) => ({
   'clock-step': target,
   by: random.chance(70) ? duration(2 * timerUs) : duration(random.logUniform(1_000, 3_600_000_000)),
@@ -90,15 +98,8 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
     { weight: 5, hits: 'server', restarts: true, rule: crash },
     { weight: 1, hits: 'client', restarts: true, rule: crash },
   ],
-  'power-loss': [
-    {
-      weight: 1,
-      hits: 'server',
-      restarts: true,
-      losesUnsyncedData: true,
-      rule: ({ target, length }) => ({ 'power-loss': target, restart: length }),
-    },
-  ],
+  'power-loss': [powerLoss({})],
+  'posix-power-loss': [powerLoss({ 'file-system': 'posix' })],
   'disk-errors': [
     { weight: 1, hits: 'disk', rule: ({ target, length }) => ({ 'disk-stall': target, for: length }) },
     { weight: 1, hits: 'disk', rule: ({ target, length }) => ({ 'disk-full': target, for: length }) },

@@ -199,7 +199,7 @@ function drawDisk(
 ): ScenarioFragment {
   const canFail = classes.includes('disk-errors') && nodes.some(({ usesDisk, isReliable }) => usesDisk && !isReliable);
   // Only a power loss shows whether a program has ignored a failed sync.
-  const hasPowerLoss = classes.includes('power-loss');
+  const hasPowerLoss = classes.includes('power-loss') || classes.includes('posix-power-loss');
   const failing = random.weighted([
     [hasPowerLoss ? 12 : 1, 'fail-sync'],
     [1, 'fail-write'],

@@ -1,7 +1,9 @@
 name: redis
 summary: Redis keeps every confirmed message through crashes and power losses, also while a child rewrites its log.
 programs:
-  redis: { exec: sh start.sh --appendfsync always --auto-aof-rewrite-min-size 1kb }
+  redis:
+    # After a crash, Redis does not sync the log that it loads. See ../README.md.
+    exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always --auto-aof-rewrite-min-size 1kb
   client: { run: ../../../../scenarios/linux/redis/client.mjs, role: client, count: 2, after: [redis] }
 topology: { rooms: [general] }
 # Syncs are slow, so that power losses often interrupt one.

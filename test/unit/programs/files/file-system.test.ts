@@ -18,13 +18,13 @@ function outcomes(look: Use<string>, change: Use<unknown>, faults: Partial<DiskF
   const states = Array.from({ length: 50 }, (_, seed) => {
     const files = new TestFileSystem(initial, seed, faults);
     change(files);
-    files.losePower();
+    files.losePower('posix');
     return look(files);
   });
   return [...new Set(states)].sort();
 }
 
-describe('a power loss', () => {
+describe('a power loss under the rules of POSIX', () => {
   it('keeps any of the unsynced sectors, or half of one', () => {
     const write = (text: string) => (files: TestFileSystem) => files.write(files.open('/f'), text);
     expect(outcomes(content, write('NEW TEXT'))).toEqual(['NEW TEXT', 'NEW text', 'old TEXT', 'old text']);
@@ -84,7 +84,7 @@ describe('disk faults', () => {
     const results = [first, first, second, second].map((file) => files.wait(files.calls.fsync(file)));
     expect(results).toEqual([{ errno: 'EIO' }, 0, { errno: 'EIO' }, 0]);
     expect(content(files)).toBe('NEW text');
-    files.losePower();
+    files.losePower('ext4');
     expect(content(files)).toBe('old text');
   });
 

@@ -8,7 +8,7 @@ function outcomes(act: (files: TestFileSystem, file: number) => void): readonly 
     const files = new TestFileSystem({ '/tmp/a': 'old' }, seed);
     act(files, files.open('/tmp/a'));
     files.system.inodes.unmapAll();
-    files.losePower();
+    files.losePower('posix');
     return files.read('/tmp/a');
   });
   return [...new Set(texts)].sort();
@@ -70,6 +70,6 @@ it('/dev/shm survives a crash, and no power loss', () => {
   files.sync('/dev/shm');
   files.system.processEnded();
   expect(files.read('/dev/shm/a')).toBe('memory');
-  files.losePower();
+  files.losePower('posix');
   expect(files.tree('/dev/shm')).toEqual([]);
 });

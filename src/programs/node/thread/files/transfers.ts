@@ -27,7 +27,7 @@ function partOf(view: ArrayBufferView, offset: number | null, length: number | n
 }
 
 function* sync(fd: number, syscall: string): FsCoroutine {
-  orThrow(yield* awaitDisk(simulator.files.fsync(machineFile(fd))), syscall);
+  orThrow(yield* awaitDisk(simulator.files.fsync(machineFile(fd), syscall === 'fdatasync')), syscall);
 }
 
 export const readWriteOperations = {
