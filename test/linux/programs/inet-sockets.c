@@ -184,6 +184,22 @@ static void datagrams(void) {
   SHOW(read(client, buffer, 9));
 }
 
+// DNS servers ask for the destination of each query.
+static void packet_info(int family) {
+  struct sockaddr_in6 any = {family};
+  server = socket(family, SOCK_DGRAM, 0);
+  bind(server, &any, sizeof any);
+  getsockname(server, &any, &(socklen_t){sizeof any});
+  SHOW(setsockopt(server, IPPROTO_IP, IP_PKTINFO, &(int){1}, sizeof(int)));
+  SHOW(setsockopt(server, IPPROTO_IPV6, IPV6_RECVPKTINFO, &(int){1}, sizeof(int)));
+  name = (struct sockaddr_in){AF_INET, any.sin6_port, {htonl(INADDR_LOOPBACK + 1)}};
+  SHOW(sendto(socket(AF_INET, SOCK_DGRAM, 0), "a", 1, 0, &name, sizeof name));
+  unsigned control[32] = {0};
+  struct msghdr message = {NULL, 0, &(struct iovec){buffer, 1}, 1, control, sizeof control};
+  SHOW(recvmsg(server, &message, 0));
+  for (int index = 0; index < message.msg_controllen / sizeof *control; index++) SHOW(control[index]);
+}
+
 static void interfaces(void) {
   struct ifaddrs *each;
   SHOW(getifaddrs(&each));
@@ -204,6 +220,8 @@ int main(void) {
   discarding();
   datagrams();
   wildcard_after_loopback();
+  packet_info(AF_INET);
+  packet_info(AF_INET6);
   interfaces();
   buffer_size(SO_SNDBUF);
   buffer_size(SO_RCVBUF);

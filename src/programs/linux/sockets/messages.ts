@@ -101,6 +101,7 @@ function* recvmsg(call: Call, address: number, flags: number): Blocking<Result> 
   const control = new ControlBuffer(header.control === 0 ? 0 : header.controlLength);
   try {
     if (sender !== undefined && socket.options.get('SO_PASSCRED')) control.addCredentials(sender);
+    if (message.destination !== undefined) control.addPacketInfo(call, socket.options, message.destination);
     control.addRights(call, rights, flags & MSG_CMSG_CLOEXEC ? O_CLOEXEC : 0);
   } finally {
     releaseRights(message);

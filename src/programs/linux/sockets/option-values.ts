@@ -3,7 +3,7 @@
  * buffers itself, and has no routers that could use IP options.
  */
 export const SOL_SOCKET = 1;
-const IPPROTO_IP = 0;
+export const IPPROTO_IP = 0;
 export const IPPROTO_TCP = 6;
 export const IPPROTO_UDP = 17;
 export const IPPROTO_IPV6 = 41;
@@ -34,6 +34,7 @@ const declarations = {
   IP_TOS: [IPPROTO_IP, 1],
   IP_TTL: [IPPROTO_IP, 2, 64],
   IP_OPTIONS: [IPPROTO_IP, 4],
+  IP_PKTINFO: [IPPROTO_IP, 8],
   IP_MTU_DISCOVER: [IPPROTO_IP, 10, 1],
   IP_RECVERR: [IPPROTO_IP, 11],
   IP_BIND_ADDRESS_NO_PORT: [IPPROTO_IP, 24],
@@ -42,6 +43,7 @@ const declarations = {
   IPV6_MULTICAST_HOPS: [IPPROTO_IPV6, 18, 1],
   IPV6_RECVERR: [IPPROTO_IPV6, 25],
   IPV6_V6ONLY: [IPPROTO_IPV6, 26],
+  IPV6_RECVPKTINFO: [IPPROTO_IPV6, 49],
   IPV6_TCLASS: [IPPROTO_IPV6, 67],
   TCP_NODELAY: [IPPROTO_TCP, 1],
   TCP_MAXSEG: [IPPROTO_TCP, 2, 1448],

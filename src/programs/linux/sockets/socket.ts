@@ -32,6 +32,8 @@ export interface Message {
   readonly rights?: readonly OpenDescription[] | undefined;
   /** The sender, for `SCM_CREDENTIALS`. */
   readonly sender?: Ucred | undefined;
+  /** The IP address that a received datagram was sent to. */
+  readonly destination?: string;
 }
 
 export const endOfStream: Message = { bytes: new Uint8Array(0) };

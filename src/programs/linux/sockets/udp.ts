@@ -72,8 +72,8 @@ export class UdpSocket extends Socket {
   receive(_length: number, isPeek: boolean): Message | undefined {
     const result = this.#machine.receive(this.#id, isPeek);
     if (isFailure(result) && result.errno === 'EAGAIN') return this.isShutDown.read ? endOfStream : undefined;
-    const { bytes, from } = orFail(result);
-    return { bytes, name: encodeInet(from) };
+    const { bytes, from, destination } = orFail(result);
+    return { bytes, name: encodeInet(from), destination };
   }
 
   override takeError(): Failure | undefined {

@@ -96,6 +96,8 @@ export interface UdpOptions {
 export interface Datagram {
   readonly bytes: Uint8Array;
   readonly from: InetAddress;
+  /** The address of the machine that it was sent to. Never IPv4-mapped. */
+  readonly destination: string;
 }
 
 export interface UdpStatus {

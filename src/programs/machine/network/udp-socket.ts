@@ -43,10 +43,10 @@ export class UdpSocket {
   }
 
   /** Returns false if the receive buffer is full. */
-  enqueue(bytes: Uint8Array, from: InetAddress): boolean {
+  enqueue(bytes: Uint8Array, from: InetAddress, to: InetAddress): boolean {
     if (this.#queuedBytes >= bufferBytes) return false;
     this.#queuedBytes += overheadBytes + bytes.length;
-    this.#queue.push({ bytes: new Uint8Array(bytes), from: this.inFamily(from) });
+    this.#queue.push({ bytes: new Uint8Array(bytes), from: this.inFamily(from), destination: to.address });
     return true;
   }
 

@@ -64,7 +64,7 @@ export class Udp {
     const from = this.#sourceOfPacket(node, sourcePort, to);
     const socket = this.#socketFor(from, to);
     if (socket !== undefined) {
-      const hasChanged = kind === 'udp' ? socket.enqueue(packet.bytes, from) : refuse(socket);
+      const hasChanged = kind === 'udp' ? socket.enqueue(packet.bytes, from, to) : refuse(socket);
       if (hasChanged) notify({ type: 'socket', socket: socket.id, readiness: 'readable' });
     } else if (kind === 'udp') {
       const summary = `ICMP: UDP port ${port} is unreachable`;
@@ -139,7 +139,7 @@ export class Udp {
   #sendLocally(bytes: Uint8Array, from: InetAddress, to: InetAddress): SocketId | undefined {
     this.#environment.loopback.addFrame('udp', bytes.length);
     const target = this.#socketFor(from, to);
-    return target?.enqueue(bytes, from) ? target.id : undefined;
+    return target?.enqueue(bytes, from, to) ? target.id : undefined;
   }
 
   #sendRemotely(socket: UdpSocket, bytes: Uint8Array, to: InetAddress): Failure | undefined {
