@@ -10,6 +10,11 @@ describeLinux('signals, time and process state behave as on Linux', ['gcc'], () 
     },
   );
 
+  it('loops on the clock and on sched_yield end soon', () => {
+    const { lines } = runAlone(compile('short-loops.c'), 'main', { key: 'exec' });
+    expect(lines).toEqual(['sees a tick: 1', 'sees a tick: 1', 'a yield lets the other thread run: 1']);
+  });
+
   it('a step of the wall clock moves only absolute deadlines, and a signal fault arrives', () => {
     const faults = [
       { at: '1s', 'clock-step': 'main', by: '5s', direction: 'back' },

@@ -170,13 +170,16 @@ export const sharedAddress = 0x7000_0000;
 
 /** The code in the shared page. Relative jumps depend on the offsets. */
 export const sharedCode = {
-  /** Reads clock edi: seconds into rax, nanoseconds into rdx. Each read takes 100 ns, so busy waits end. */
+  /**
+   * Reads clock edi: seconds into rax, nanoseconds into rdx. Each read takes 101 ns, so busy waits end.
+   * With a round number, a loop could miss every tick: MariaDB reads in pairs until the two readings differ.
+   */
   now: {
     offset: 0,
     bytes: code(
       '668305 08100000 10', // add word [reads], 16
       '7302 0f31', // at each 4096th read: rdtsc, which traps
-      '488305 ec0f0000 64', // add [monotonic], 100
+      '488305 ec0f0000 65', // add [monotonic], 101
       '488b05 e50f0000', // mov rax, [monotonic]
       'b9 21000000 0fa3f9 7307', // if edi is CLOCK_REALTIME or CLOCK_REALTIME_COARSE:
       '480305 dc0f0000', //   add rax, [wall offset]

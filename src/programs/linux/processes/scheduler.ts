@@ -7,7 +7,7 @@ import { mix32 } from '../../../simulator/random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import { Task, type TaskContext } from './task.ts';
 
-/** A time slice lasts 2^n ptrace stops, with a random n up to this. */
+/** A time slice lasts 2^n ptrace stops, with a random n up to this. A wait ends it. */
 const maxSliceExponent = 8;
 
 export class Scheduler implements Subsystem {
@@ -46,7 +46,7 @@ export class Scheduler implements Subsystem {
     const { runnable } = this.#context;
     const current = this.#current;
     if (current !== undefined && runnable.has(current)) {
-      if (this.#sliceLeft-- > 0 && !current.thread.process.isStopped) return current;
+      if (this.#sliceLeft-- > 0 && !current.hasWaited && !current.thread.process.isStopped) return current;
       runnable.delete(current);
       runnable.add(current);
     }

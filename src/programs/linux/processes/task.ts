@@ -27,6 +27,8 @@ export interface TaskContext {
 
 export class Task {
   readonly thread: Thread;
+  /** Whether the last `advance` ended with a wait, even one that is over at once, as in sched_yield(2). */
+  hasWaited = false;
   readonly #context: TaskContext;
   readonly #busyWaits: BusyWaits;
   /** The call whose handler has yielded. */
@@ -55,6 +57,7 @@ export class Task {
   }
 
   advance(): void {
+    this.hasWaited = false;
     if (this.#blocked !== undefined) this.#continueCall();
     else this.#runToStop();
   }
@@ -144,6 +147,7 @@ export class Task {
   #startWaiting(wait: Wait): void {
     const { clock, hooks, runnable } = this.#context;
     runnable.delete(this);
+    this.hasWaited = true;
     this.#wait = wait;
     for (const queue of wait.queues) queue.add(this.#onWake);
     if (wait.deadlineNs !== undefined) this.#timer = clock.at(wait.deadlineNs, this.#onTimeout);
