@@ -69,8 +69,7 @@ export class FileContent {
   /** The `initial` bytes are durable. Keeps references to them, and to the bytes of each write. */
   constructor(sectorBytes: number, initial: Uint8Array) {
     this.#sectorBytes = sectorBytes;
-    this.#durable = new SparseBytes(sectorBytes);
-    this.#durable.write(0, initial);
+    this.#durable = SparseBytes.of(sectorBytes, initial);
     this.#cache = this.#durable.clone();
   }
 

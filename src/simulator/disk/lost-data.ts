@@ -9,7 +9,7 @@ export function watchLosses(volume: Volume, sectorBytes: number): () => readonly
   return () => {
     const surviving = volume.cached();
     return files.flatMap(({ file, content, before }) => {
-      const after = surviving.get(file)?.copyOfCache() ?? new SparseBytes(sectorBytes);
+      const after = surviving.get(file)?.copyOfCache() ?? SparseBytes.of(sectorBytes, new Uint8Array(0));
       const ranges = changedRanges(before, after, sectorBytes);
       return ranges.length === 0 ? [] : { file, isNameLost: surviving.get(file) !== content, ranges };
     });
@@ -18,9 +18,9 @@ export function watchLosses(volume: Volume, sectorBytes: number): () => readonly
 
 /** Each range has an intact sector on both sides, so that it contains a message id that crosses its edge. */
 function changedRanges(before: SparseBytes, after: SparseBytes, sectorBytes: number): LostData['ranges'] {
-  const isChanged = ([sector, bytes]: readonly [number, Uint8Array]) =>
-    bytes !== after.sectors.get(sector) && Buffer.compare(bytes, after.sector(sector)) !== 0;
-  const changed = [...before.sectors].filter(isChanged).map(([sector]) => sector);
+  const isChanged = (sector: number) =>
+    !before.sectors.shares(after.sectors, sector) && Buffer.compare(before.sector(sector), after.sector(sector)) !== 0;
+  const changed = [...before.sectors.keys()].filter(isChanged);
   const ranges: { from: number; to: number }[] = [];
   for (const sector of changed.sort((a, b) => a - b)) {
     const last = ranges.at(-1);

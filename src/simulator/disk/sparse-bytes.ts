@@ -1,13 +1,22 @@
 import { copyOf, newBytes } from '../../contract/bytes/index.ts';
+import { SectorMap } from './sector-map.ts';
 
 /** The bytes of a sparse file, in sectors. Sectors are immutable, so copies share them. */
 export class SparseBytes {
   /** Invariant: each sector begins below `size`, and is zero from `size` on. */
-  readonly sectors: Map<number, Uint8Array>;
+  readonly sectors: SectorMap;
   readonly #sectorBytes: number;
   #size: number;
 
-  constructor(sectorBytes: number, sectors = new Map<number, Uint8Array>(), size = 0) {
+  /** Keeps a reference to `bytes`. */
+  static of(sectorBytes: number, bytes: Uint8Array): SparseBytes {
+    const whole = bytes.length - (bytes.length % sectorBytes);
+    const file = new SparseBytes(sectorBytes, new SectorMap(sectorBytes, bytes), whole);
+    file.write(whole, bytes.subarray(whole));
+    return file;
+  }
+
+  private constructor(sectorBytes: number, sectors: SectorMap, size: number) {
     this.#sectorBytes = sectorBytes;
     this.sectors = sectors;
     this.#size = size;
@@ -18,7 +27,7 @@ export class SparseBytes {
   }
 
   clone(): SparseBytes {
-    return new SparseBytes(this.#sectorBytes, new Map(this.sectors), this.#size);
+    return new SparseBytes(this.#sectorBytes, this.sectors.clone(), this.#size);
   }
 
   /** The numbers of the sectors that a range touches. */
@@ -63,9 +72,10 @@ export class SparseBytes {
   }
 
   resize(size: number): void {
-    for (const sector of size < this.#size ? this.sectors.keys() : []) {
-      if (sector * this.#sectorBytes >= size) this.sectors.delete(sector);
-      else this.sectors.set(sector, this.sector(sector, size));
+    if (size < this.#size) {
+      const last = Math.ceil(size / this.#sectorBytes) - 1;
+      this.sectors.deleteFrom(last + 1);
+      if (this.sectors.has(last)) this.sectors.set(last, this.sector(last, size));
     }
     this.#size = size;
   }

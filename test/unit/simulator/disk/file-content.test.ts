@@ -9,6 +9,20 @@ const durable = (it: FlatFile) => text(it.durableBytes());
 /** The changes that a disk reader gets. */
 const reported = (it: FlatFile, update: DurableUpdate | undefined) => it.uncorrupted.apply(update!);
 
+describe('the initial bytes', () => {
+  it('take up space, stay unchanged, and do not return when the file shrinks and grows', () => {
+    const initial = bytes('aaaabbbbccccd');
+    const it = new FlatFile(4, initial);
+    it.write(1, bytes('x'), named('w1'));
+    expect([cached(it), it.writtenBytes]).toEqual(['axaabbbbccccd', 16]);
+    it.truncate(5, named('t1'));
+    it.truncate(12, named('t2'));
+    expect([...it.read(4, 8)]).toEqual([...bytes('b'), 0, 0, 0, 0, 0, 0, 0]);
+    expect([it.writtenBytes, it.isAllocated(8, 4)]).toEqual([8, false]);
+    expect([durable(it), text(initial)]).toEqual(['aaaabbbbccccd', 'aaaabbbbccccd']);
+  });
+});
+
 describe('a sync', () => {
   it('brings to the platter what the cache held when the sync was issued', () => {
     const it = file('aaaa');
