@@ -1,6 +1,6 @@
 /** Reads and writes on every kind of descriptor. */
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { fail } from '../kernel/errno.ts';
+import { errno, fail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import type { Vectors } from './description.ts';
 import {
@@ -33,7 +33,8 @@ function* read(call: Call, vectors: Vectors, givenOffset?: number): Blocking<Res
   const offset = checkedOffset(description, givenOffset);
   description.checkAlignment?.('read', vectors, offset);
   const length = totalLength(vectors);
-  const bytes = yield* new Transfer(call, description, 'read').whenReady(() => description.read(call, length, offset));
+  const bytes = yield* new Transfer(call, description, 'read').ifReady(() => description.read(call, length, offset));
+  if (bytes === undefined) return -errno.EAGAIN;
   scatter(call.memory, vectors, bytes);
   call.process.io.syscr++;
   call.process.io.rchar += bytes.length;

@@ -1,4 +1,5 @@
 /** The file descriptors of a process. They exist only in the simulator: the real process has none of them. */
+import { getOrCreate } from '../../../contract/maps.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process } from '../kernel/kernel.ts';
 import { O_CLOEXEC, type OpenDescription } from './description.ts';
@@ -17,9 +18,7 @@ const tables = new WeakMap<Process, DescriptorTable>();
 
 /** The first call for a process copies the table of its parent. */
 export function descriptorsOf(process: Process): DescriptorTable {
-  if (!tables.has(process))
-    tables.set(process, new DescriptorTable(process, process.parent && tables.get(process.parent)));
-  return tables.get(process)!;
+  return getOrCreate(tables, process, () => new DescriptorTable(process, process.parent && tables.get(process.parent)));
 }
 
 class DescriptorTable {

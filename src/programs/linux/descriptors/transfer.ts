@@ -56,7 +56,7 @@ export function scatter(memory: Memory, vectors: Vectors, bytes: Uint8Array): vo
   let offset = 0;
   for (const { address, length } of vectors) {
     if (offset >= bytes.length) return;
-    memory.write(address, bytes.subarray(offset, offset + length));
+    memory.write(address, offset === 0 && length >= bytes.length ? bytes : bytes.subarray(offset, offset + length));
     offset += length;
   }
 }
@@ -89,6 +89,11 @@ export class Transfer {
 
   /** Repeats `attempt` until it has a result. The description stays open, even if another thread closes it. */
   *whenReady<Value>(attempt: () => MaybeBlocking<Value | undefined>): Blocking<Value> {
+    return (yield* this.ifReady(attempt)) ?? fail('EAGAIN');
+  }
+
+  /** Like `whenReady`, but returns undefined for `EAGAIN`, which ends each read loop of a server. */
+  *ifReady<Value>(attempt: () => MaybeBlocking<Value | undefined>): Blocking<Value | undefined> {
     const description = this.#description.retain();
     const deadlineNs = this.#deadlineNs;
     // After a signal, `SA_RESTART` repeats the call (`restart`), unless it has a timeout (`eintr`): see signal(7).
@@ -101,7 +106,7 @@ export class Transfer {
         const result = isBlocking(started) ? yield* started : started;
         if (result !== undefined) return result;
         if (wakeup === 'signal') fail('EINTR');
-        if (wakeup === 'timeout' || description.isNonBlocking || this.#options.neverWaits) fail('EAGAIN');
+        if (wakeup === 'timeout' || description.isNonBlocking || this.#options.neverWaits) return undefined;
       }
     } finally {
       description.release();

@@ -1,12 +1,13 @@
 /** The calls that open files. Those of /proc, /sys, /dev/fd and /dev/pts are synthetic: no disk holds them. */
 
+import { isFailure } from '../../machine/failure.ts';
 import { openFlags } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_CLOEXEC, O_RDWR, O_WRONLY, OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';
-import { fail } from '../kernel/errno.ts';
+import { fail, failedWith } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { O_NOCTTY, Terminals } from '../terminals/terminals.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
@@ -41,10 +42,9 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   if (flags & O_PATH || isSynthetic(path)) return add(openExisting(call, path, flags));
   const target = confined(process, path, !(flags & (O_EXCL | O_NOFOLLOW)) || path.endsWith('/'));
   const owner = ownerOf(call.thread.credentials);
-  const file = yield* awaitDisk(
-    call,
-    kernel.machine.files.open(target, flags, mode & ~pathContextOf(process).umask, owner),
-  );
+  const answer = kernel.machine.files.open(target, flags, mode & ~pathContextOf(process).umask, owner);
+  if (isFailure(answer)) return failedWith(answer);
+  const file = yield* awaitDisk(call, answer);
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);
   // A program that keeps opening other files is not in an endless loop.

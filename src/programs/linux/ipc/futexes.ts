@@ -75,7 +75,10 @@ export class Futexes implements Subsystem {
   readonly robustLists = new WeakMap<Thread, number>();
 
   waitersOf(futex: Futex, limit: number, bitset = FUTEX_BITSET_MATCH_ANY): Waiter[] {
-    return [...this.waiters].filter((waiter) => waiter.bitset & bitset && futex.equals(waiter.futex)).slice(0, limit);
+    const found: Waiter[] = [];
+    for (const waiter of this.waiters)
+      if (found.length < limit && waiter.bitset & bitset && futex.equals(waiter.futex)) found.push(waiter);
+    return found;
   }
 
   wake(futex: Futex, limit: number, bitset?: number): number {

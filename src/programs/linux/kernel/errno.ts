@@ -102,9 +102,17 @@ export function fail(name: ErrnoName): never {
 
 /** Unwraps the result of a call to the simulated machine. A failure ends the current system call. */
 export function orFail<Value>(result: Value | Failure): Value {
-  if (!isFailure(result)) return result;
-  if (!(result.errno in errno)) throw new Error(`${result.errno} has no number`);
-  return fail(result.errno as ErrnoName);
+  return isFailure(result) ? fail(nameOf(result)) : result;
+}
+
+/** The result of a system call that fails. Frequent failures return it, because `throw` is slow. */
+export function failedWith(failure: Failure): number {
+  return -errno[nameOf(failure)];
+}
+
+function nameOf(failure: Failure): ErrnoName {
+  if (!(failure.errno in errno)) throw new Error(`${failure.errno} has no number`);
+  return failure.errno as ErrnoName;
 }
 
 /**

@@ -26,6 +26,7 @@ export abstract class Memory {
       // The next page may be unmapped.
       const part = this.read(address + length, Math.min(256, pageBytes - ((address + length) % pageBytes)));
       const end = part.indexOf(0);
+      if (end >= 0 && length === 0) return part.toString('utf8', 0, end);
       parts.push(part);
       if (end >= 0) return Buffer.concat(parts).toString('utf8', 0, length + end);
       length += part.length;

@@ -4,6 +4,7 @@
 export interface Codec<Value, Input = Value> {
   readonly size: number;
   readonly alignment: number;
+  /** The value keeps no reference to `bytes`. */
   decode(bytes: Buffer, offset?: number): Value;
   encodeInto(bytes: Buffer, offset: number, value: Input): void;
 }
@@ -63,7 +64,7 @@ export function chars(size: number): Codec<Buffer, Uint8Array | string> {
   return {
     size,
     alignment: 1,
-    decode: (bytes, at = 0) => bytes.subarray(at, at + size),
+    decode: (bytes, at = 0) => Buffer.from(bytes.subarray(at, at + size)),
     encodeInto: (bytes, at, value) => Buffer.from(value).copy(bytes, at, 0, size),
   };
 }

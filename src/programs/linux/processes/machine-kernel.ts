@@ -1,5 +1,6 @@
 /** The emulated kernel of one program: creates each subsystem on first use, and supplies seeded random bytes. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
+import { getOrCreate } from '../../../contract/maps.ts';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
 import { type ExitStatus, initPid, type Kernel, Process } from '../kernel/kernel.ts';
@@ -44,7 +45,6 @@ export class MachineKernel implements Kernel {
   }
 
   get<Instance extends object>(subsystem: new (kernel: Kernel) => Instance): Instance {
-    if (!this.#instances.has(subsystem)) this.#instances.set(subsystem, new subsystem(this));
-    return this.#instances.get(subsystem) as Instance;
+    return getOrCreate(this.#instances, subsystem, () => new subsystem(this)) as Instance;
   }
 }

@@ -25,7 +25,7 @@ function load() {
     ptrace: library.func('long ptrace(int, int, long, long)'),
     ptraceBytes: library.func('long ptrace(int, int, long, void *)'),
     syscall: library.func('long syscall(long, long, long)'),
-    waitpid: library.func('int waitpid(int, void *, int)'),
+    waitpid: library.func('int waitpid(int, long, int)'),
     kill: library.func('int kill(int, int)'),
     tgkill: library.func('int tgkill(int, int, int)'),
     process_vm_readv: library.func('long process_vm_readv(int, long, long, long, long, long)'),
@@ -54,6 +54,11 @@ let loaded: ReturnType<typeof load> | undefined;
 export function libc(): ReturnType<typeof load> {
   loaded ??= load();
   return loaded;
+}
+
+/** Passing a number is faster than passing a buffer. The caller must keep `bytes` alive. */
+export function addressOf(bytes: ArrayBufferView): number {
+  return Number(libc().koffi.address(bytes));
 }
 
 /** The name of `errno`. */

@@ -1,6 +1,6 @@
 /** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
 import { ProgramViolation } from '../kernel/errno.ts';
-import { lastError, libc } from './libc.ts';
+import { addressOf, lastError, libc } from './libc.ts';
 
 export const PTRACE = {
   POKEUSER: 6,
@@ -70,16 +70,17 @@ export class TracedGroup {
   stopCount = 0;
   /** New threads that stopped while the tracer waited for another thread. */
   readonly #stoppedEarly = new Set<number>();
+  readonly #statusAddress = addressOf(status);
 
   constructor(id: number) {
     this.id = id;
   }
 
-  /** The next stop of any thread. Undefined if no thread is left. */
-  next(): { readonly realTid: number; readonly stop: number } | undefined {
+  /** The next stop of any thread, or of the thread `id`. Undefined if no such thread is left. */
+  next(id = -this.id): { readonly realTid: number; readonly stop: number } | undefined {
     this.stopCount++;
     for (;;) {
-      const realTid = libc().waitpid(-this.id, status, waitOptions);
+      const realTid = libc().waitpid(id, this.#statusAddress, waitOptions);
       if (realTid > 0) return { realTid, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
       if (lastError() !== 'EINTR') return undefined;
     }
@@ -88,6 +89,11 @@ export class TracedGroup {
   /** The first stop of a new thread may come before its creator's. */
   awaitStart(realTid: number): void {
     if (!this.#stoppedEarly.delete(realTid)) this.awaitStop(realTid);
+  }
+
+  /** Only for a thread that is no leader and runs no execve(2). The kernel then need not scan all traced threads. */
+  awaitOwnStop(realTid: number): number {
+    return this.next(realTid)?.stop ?? stops.gone;
   }
 
   awaitStop(realTid: number): number {

@@ -1,8 +1,8 @@
 /** The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects page protections. */
 import { fail } from '../kernel/errno.ts';
 import { MAX_RW_COUNT, Memory } from '../kernel/memory.ts';
-import { i64 } from '../kernel/struct.ts';
-import { libc } from './libc.ts';
+import { type Codec, i64 } from '../kernel/struct.ts';
+import { addressOf, libc } from './libc.ts';
 
 const chunkBytes = 2 ** 18;
 
@@ -41,6 +41,22 @@ export class RemoteMemory extends Memory {
     }
   }
 
+  /** Most system calls move a small structure. `get` and `set` allocate no buffer for it. */
+  override get<Value>(address: number, type: Codec<Value, never>): Value {
+    if (type.size > chunkBytes) return super.get(address, type);
+    if (!this.#copy(libc().process_vm_readv, address, type.size)) fail('EFAULT');
+    return type.decode(transfer, layout.data);
+  }
+
+  override set<Input>(address: number, type: Codec<unknown, Input>, value: NoInfer<Input>): void {
+    if (type.size > chunkBytes) {
+      super.set(address, type, value);
+      return;
+    }
+    type.encodeInto(transfer.fill(0, layout.data, layout.data + type.size), layout.data, value);
+    if (!this.#copy(libc().process_vm_writev, address, type.size)) fail('EFAULT');
+  }
+
   /** False also for a bad address. `bytes` must fit into one chunk. */
   hasBytesAt(address: number, bytes: Buffer): boolean {
     return (
@@ -60,7 +76,7 @@ export class RemoteMemory extends Memory {
   }
 
   #copyPart(copy: Copy, address: number, length: number): number {
-    transferAddress ??= Number(libc().koffi.address(transfer));
+    transferAddress ??= addressOf(transfer);
     setVector(layout.local, transferAddress + layout.data, length);
     setVector(layout.remote, address, length);
     return copy(this.realTid, transferAddress + layout.local, 1, transferAddress + layout.remote, 1, 0);

@@ -18,7 +18,7 @@ import {
   vectorRegistersBytes,
 } from '../x86-64.ts';
 import { pinToTracerCpu } from './affinity.ts';
-import { libc } from './libc.ts';
+import { addressOf, libc } from './libc.ts';
 import { killedFromOutside, PTRACE, request, SIGKILL, SIGSTOP, SIGTRAP, stops, type TracedGroup } from './ptrace.ts';
 import { RemoteMemory } from './remote-memory.ts';
 import type { SharedPages } from './shared-pages.ts';
@@ -57,6 +57,7 @@ export class Tracee {
   /** The instruction that the last `step` began with. */
   steppedInstruction: InstructionKind = 'other';
   readonly #context: TraceContext;
+  readonly #registersAddress = addressOf(this.registers);
   /** Whether the real thread is still stopped at the entry of that call. */
   #isAtCall = false;
   /** Whether the real thread is stopped within any system call, also an injected one. */
@@ -242,8 +243,8 @@ export class Tracee {
 
   #runProgram(type: number): number {
     this.#isStepping = type === PTRACE.SINGLESTEP;
-    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
-    const stop = this.#resume(type, 0, type === PTRACE.CONT);
+    request(PTRACE.SETREGS, this.realTid, 0, this.#registersAddress);
+    const stop = this.#resume(type, 0, true);
     this.callNumber = this.#loadRegisters();
     this.#isAtCall = stop === stops.seccomp;
     return stop;
@@ -274,7 +275,7 @@ export class Tracee {
 
   /** Returns the number of the current call. The real kernel skips that call once the registers are written back. */
   #loadRegisters(): number {
-    request(PTRACE.GETREGS, this.realTid, 0, this.registers);
+    request(PTRACE.GETREGS, this.realTid, 0, this.#registersAddress);
     const number = this.get(registers.callNumber);
     this.set(registers.callNumber, noCall);
     // After a step over `popf`, the kernel takes its own trap flag for the program's, and would leave it set.
@@ -289,11 +290,11 @@ export class Tracee {
   }
 
   /** The program does not notice the watchdog's stops. */
-  #resume(type: number, signal = 0, endsAtTick = false): number {
-    let stop = this.#resumeOnce(type, signal);
+  #resume(type: number, signal = 0, runsProgram = false): number {
+    let stop = this.#resumeOnce(type, signal, runsProgram);
     for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) {
       this.#context.onWatchdogTick();
-      if (!endsAtTick) continue;
+      if (!runsProgram || type !== PTRACE.CONT) continue;
       // The real kernel may have to restart a call that the tick has interrupted.
       request(PTRACE.GETREGS, this.realTid, 0, stopped);
       if (i64.decode(stopped, registers.callNumber) === noCall) return stops.tick;
@@ -302,11 +303,13 @@ export class Tracee {
     return stop;
   }
 
-  #resumeOnce(type: number, signal: number): number {
+  #resumeOnce(type: number, signal: number, runsProgram = false): number {
     this.#isAtCall = false;
     this.#pinnedCpu = pinToTracerCpu(this.realTid, this.#pinnedCpu);
     request(type, this.realTid, 0, signal);
-    const stop = this.#context.group.awaitStop(this.realTid);
+    const { group } = this.#context;
+    const { realTid } = this;
+    const stop = runsProgram && realTid !== this.realPid ? group.awaitOwnStop(realTid) : group.awaitStop(realTid);
     this.#isInCall = stop === stops.seccomp || stop === stops.exec;
     return stop;
   }

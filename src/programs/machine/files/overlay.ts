@@ -95,7 +95,8 @@ export class Overlay implements Volume {
   }
 
   child(directory: Inode, name: string): Inode | undefined {
-    if (directory.entries.has(name)) return directory.entries.get(name);
+    const known = directory.entries.get(name);
+    if (known !== undefined || directory.entries.has(name)) return known;
     const source = directory.source && this.#source.child(directory.source, name);
     if (source === undefined) return undefined;
     const node = new Inode({ ...source.status, ...(source.owner ?? this.#owner), nlink: 0 }, source);

@@ -37,13 +37,13 @@ export function locate<Node extends TreeNode<Node>>(
   jail = tree.root,
 ): Location<Node> | Failure {
   if (path === '') return { errno: 'ENOENT' };
-  if (Buffer.byteLength(path) > maxPathBytes) return { errno: 'ENAMETOOLONG' };
+  if (isLongerThan(path, maxPathBytes)) return { errno: 'ENAMETOOLONG' };
   const names = namesOf(path);
   let hasFinalSlash = path.endsWith('/');
   let directory = tree.root;
   for (let links = 0; links <= maxLinks; ) {
     const name = names.shift() ?? '.';
-    if (Buffer.byteLength(name) > maxNameBytes) return { errno: 'ENAMETOOLONG' };
+    if (isLongerThan(name, maxNameBytes)) return { errno: 'ENAMETOOLONG' };
     const stays = name === '.' || (name === '..' && directory === jail);
     const node = stays ? directory : name === '..' ? directory.parent : tree.child(directory, name);
     const isLast = names.length === 0;
@@ -66,6 +66,11 @@ export function find<Node extends TreeNode<Node>>(tree: Tree<Node>, path: string
   const { node, hasFinalSlash } = location;
   if (node === undefined) return { errno: 'ENOENT' };
   return hasFinalSlash && node.kind !== 'directory' ? { errno: 'ENOTDIR' } : node;
+}
+
+/** In UTF-8, a code unit takes at most three bytes. */
+function isLongerThan(text: string, maxBytes: number): boolean {
+  return text.length * 3 > maxBytes && Buffer.byteLength(text) > maxBytes;
 }
 
 function namesOf(path: string): string[] {

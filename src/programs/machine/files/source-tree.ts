@@ -83,6 +83,8 @@ export class SourceNode {
   bytes: Uint8Array | undefined;
   /** The names that have been looked up. */
   readonly children = new Map<string, SourceNode | undefined>();
+  /** Once it is set, `children` is complete, and a missing name needs no look at the real disk. */
+  listing: readonly SourceNode[] | undefined;
 
   constructor(parent: SourceNode | undefined, name: string, kind: FileKind) {
     this.name = name;
@@ -137,15 +139,18 @@ export class SourceTree {
   }
 
   child(directory: SourceNode, name: string): SourceNode | undefined {
-    if (!directory.children.has(name)) directory.children.set(name, this.#load(directory, name));
+    if (directory.listing === undefined && !directory.children.has(name))
+      directory.children.set(name, this.#load(directory, name));
     return directory.children.get(name);
   }
 
   /** Sorted by name. */
   list(directory: SourceNode): readonly SourceNode[] {
+    if (directory.listing !== undefined) return directory.listing;
     const realNames = directory.realPaths.flatMap((path) => orUndefined(() => this.#real.readdir(path)) ?? []);
     const names = new Set([...directory.children.keys(), ...realNames]);
-    return [...names].sort().flatMap((name) => this.child(directory, name) ?? []);
+    directory.listing = [...names].sort().flatMap((name) => this.child(directory, name) ?? []);
+    return directory.listing;
   }
 
   /** Undefined if the real file cannot be read. */
