@@ -1,12 +1,13 @@
-/** Linux guests in the shipped examples: speed, stops and memory. Then leaks over many seeds. */
+/** Linux guests in the shipped examples: speed, stops and memory. Then boots of heavy servers, and leaks. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type ProgramUsage, usageChannel } from '../../src/programs/linux/tracer/usage.ts';
 import { type RunResult, run } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { bootRows } from './boot.ts';
+import { measureGuests } from './guest-usage.ts';
 import type { Row } from './table.ts';
 
 const examples = [
@@ -34,6 +35,7 @@ export async function* linuxRows(): AsyncIterable<Row> {
     const runSeed = runnerOf(file, readFileSync(file, 'utf8'));
     if (runSeed !== undefined) yield speedRow(name, runSeed);
   }
+  yield* bootRows();
   const runSeed = runnerOf('scenarios/linux/leaks.yaml', leakScenario);
   if (runSeed !== undefined) yield* leakRows(runSeed);
 }
@@ -48,23 +50,14 @@ function runnerOf(file: string, text: string): Runner | undefined {
 /** The time is that of the simulator, the clients and the guests together. */
 function speedRow(name: string, runSeed: Runner): Row {
   runSeed(0);
-  const guests: ProgramUsage[] = [];
-  const collect = (usage: unknown) => guests.push(usage as ProgramUsage);
-  usageChannel.subscribe(collect);
-  const start = process.cpuUsage();
-  const virtualS = perSeed(seeds.map((seed) => runSeed(seed).virtualUs / 1e6));
-  const { user, system } = process.cpuUsage(start);
-  usageChannel.unsubscribe(collect);
-  const guestS = perSeed(guests.map(({ processorMs }) => processorMs / 1e3));
-  const totalS = guestS + perSeed([(user + system) / 1e6]);
-  const stops = perSeed(guests.map((guest) => guest.stops)).toFixed(0);
-  const memoryMb = Math.max(...guests.map((guest) => guest.memoryMb)).toFixed(0);
-  const detail = `per seed ${totalS.toFixed(2)} s, ${guestS.toFixed(2)} s in guests, ${stops} stops; largest guest ${memoryMb} MB`;
+  let virtualS = 0;
+  const { tuttiS, guestS, stops, memoryMb } = measureGuests(() => {
+    for (const seed of seeds) virtualS += runSeed(seed).virtualUs / 1e6;
+  });
+  const totalS = tuttiS + guestS;
+  const perSeed = (sum: number, digits: number) => (sum / seeds.length).toFixed(digits);
+  const detail = `per seed ${perSeed(totalS, 2)} s, ${perSeed(guestS, 2)} s in guests, ${perSeed(stops, 0)} stops; largest guest ${memoryMb.toFixed(0)} MB`;
   return { figure: name, value: virtualS / totalS, goal: undefined, better: 'more', unit: 'virtual s per s', detail };
-}
-
-function perSeed(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / seeds.length;
 }
 
 async function* leakRows(runSeed: Runner): AsyncIterable<Row> {

@@ -10,25 +10,7 @@ import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeLinux } from '../compare.ts';
-
-interface Server {
-  /** The folder of its scenario. */
-  readonly name: string;
-  /** A command, or a path from that folder. */
-  readonly binary: string;
-  readonly install: string;
-  /** It takes a few seconds, and needs no library of this folder's package.json. */
-  readonly isCheap?: boolean;
-}
-
-const servers: readonly Server[] = [
-  { name: 'celery', binary: '.venv/bin/celery', install: 'see test/linux/servers/README.md' },
-  { name: 'haproxy', binary: 'haproxy', install: 'apt-get install haproxy' },
-  { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
-  { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
-  { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
-  { name: 'zookeeper', binary: '/usr/share/zookeeper/bin/zkServer.sh', install: 'apt-get install zookeeper' },
-];
+import { folderOf, isInstalled, servers } from './catalogue.ts';
 
 /** Also counts the messages that were first delivered before the first restart, and after the last one. */
 function runScenario(folder: string) {
@@ -44,10 +26,12 @@ function runScenario(folder: string) {
 }
 
 describeLinux('servers', [], () => {
-  for (const { name, binary, install } of servers.filter(({ isCheap }) => isCheap || process.env.TUTTI_ALL_SERVERS)) {
-    it(`${name} delivers messages, survives a restart, and repeats its digest`, { timeout: 3_600_000 }, ({ skip }) => {
-      const folder = join(import.meta.dirname, name);
-      skip(findBinary(binary, folder) === undefined, `not installed: ${install}`);
+  for (const server of servers.filter(({ isCheap }) => isCheap || process.env.TUTTI_ALL_SERVERS)) {
+    it(`${server.name} delivers messages, survives a restart, and repeats its digest`, { timeout: 3_600_000 }, ({
+      skip,
+    }) => {
+      const folder = folderOf(server);
+      skip(!isInstalled(server), `not installed: ${server.install}`);
       const { verdict, reason, violations, crashes, before, after, persistence, digest } = runScenario(folder);
       expect({ verdict, reason, violations, crashes }).toEqual({
         verdict: 'held',

@@ -54,8 +54,10 @@ function contains(folder: string, path: string): boolean {
   return real(path).startsWith(real(folder));
 }
 
-export function systemLayer(processSpec: Omit<ProcessSpec, 'seed'>, packages: PackageFiles): SystemLayer {
-  const { binaries, hostName, address, sourceRoot, mountPoint, needsRealPath } = processSpec;
+type Placement = Pick<ProcessSpec, 'binaries' | 'hostName' | 'address' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'>;
+
+export function systemLayer(placement: Placement, packages: PackageFiles): SystemLayer {
+  const { binaries, hostName, address, sourceRoot, mountPoint, needsRealPath } = placement;
   const mounts = systemMounts(binaries);
   const isUnmounted = ([path]: readonly [string, unknown]) => !mounts.some((mount) => isWithin(path, mount));
   const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);

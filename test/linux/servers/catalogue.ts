@@ -1,0 +1,34 @@
+/** The servers of this folder, for its test and for `npm run bench linux`. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { findBinary } from '../../../src/programs/binaries.ts';
+
+export interface Server {
+  /** The folder of its scenario. */
+  readonly name: string;
+  /** A command, or a file in that folder. */
+  readonly binary: string;
+  readonly install: string;
+  /** It takes a few seconds, and needs no library of this folder's package.json. */
+  readonly isCheap?: boolean;
+}
+
+export const servers: readonly Server[] = [
+  { name: 'celery', binary: '.venv/bin/celery', install: 'see test/linux/servers/README.md' },
+  { name: 'haproxy', binary: 'haproxy', install: 'apt-get install haproxy' },
+  { name: 'kafka', binary: 'libs/kafka_2.13-3.9.0.jar', install: 'see test/linux/servers/README.md' },
+  { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
+  { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
+  { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
+  { name: 'rabbitmq', binary: 'rabbitmq-server', install: 'apt-get install rabbitmq-server' },
+  { name: 'zookeeper', binary: '/usr/share/zookeeper/bin/zkServer.sh', install: 'apt-get install zookeeper' },
+];
+
+export function folderOf({ name }: Server): string {
+  return resolve('test/linux/servers', name);
+}
+
+export function isInstalled(server: Server): boolean {
+  const folder = folderOf(server);
+  return existsSync(join(folder, server.binary)) || findBinary(server.binary, folder) !== undefined;
+}

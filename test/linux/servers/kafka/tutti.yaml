@@ -1,0 +1,13 @@
+name: kafka
+summary: One broker in KRaft mode. The options of the JVM are those of kafka-server-start.sh, which Maven Central lacks.
+programs:
+  kafka:
+    setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
+    exec: java -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -cp 'libs/*' kafka.Kafka server.properties
+  client: { run: ./client.mjs, role: client, count: 2, after: [kafka] }
+topology: { rooms: [general] }
+workload: { broadcasts: 30, every: 500ms }
+guarantees: { delivery: at-least-once }
+# Kafka leaves durability to its replicas, so a single broker may lose messages with its power.
+faults: [{ at: 10s, crash: kafka, restart: 200ms }]
+heal: { within: 60s }
