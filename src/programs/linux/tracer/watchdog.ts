@@ -14,6 +14,8 @@ import type { Tracee } from './tracee.ts';
 
 const tickMs = 10;
 const ticksPerCheck = 10;
+/** An emulated call takes at least this many times as long as a real one. The program is not charged for that. */
+const emulationFactor = 8;
 const processesPerCheck = 16;
 export const maxMemoryMb = 2048;
 
@@ -59,13 +61,13 @@ export class Watchdog {
   }
 
   /**
-   * Called periodically while the program makes system calls. Counts the tracer's own time, because short-lived
-   * processes exit before their first tick.
+   * Called periodically while the program makes system calls. Counts a part of the tracer's own time, because
+   * short-lived processes exit before their first tick.
    */
   onManyCalls(): void {
     // Without a per-thread CPU clock, the reading includes other threads.
     const nowMs = tracerClock.read() / tracerClock.overcountFactor;
-    this.#charge(nowMs - (this.#checkedMs ?? nowMs));
+    this.#charge((nowMs - (this.#checkedMs ?? nowMs)) / emulationFactor);
     this.#checkedMs = nowMs;
   }
 
