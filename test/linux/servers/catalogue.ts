@@ -15,9 +15,11 @@ export interface Server {
 
 export const servers: readonly Server[] = [
   { name: 'celery', binary: '.venv/bin/celery', install: 'see test/linux/servers/README.md' },
+  { name: 'ejabberd', binary: 'ejabberdctl', install: 'apt-get install ejabberd' },
   { name: 'haproxy', binary: 'haproxy', install: 'apt-get install haproxy' },
   { name: 'kafka', binary: 'libs/kafka_2.13-3.9.0.jar', install: 'see test/linux/servers/README.md' },
   { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
+  { name: 'mongodb', binary: 'mongod', install: 'micromamba install -c conda-forge mongodb' },
   { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
   { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
   { name: 'rabbitmq', binary: 'rabbitmq-server', install: 'apt-get install rabbitmq-server' },

@@ -1,0 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MongoClient } from 'mongodb';
+
+const client = new MongoClient('mongodb://db/?directConnection=true');
+const admin = client.db('admin');
+await admin.command({ replSetInitiate: { _id: 'chat', members: [{ _id: 0, host: 'db' }] } });
+while (!(await admin.command({ hello: 1 })).isWritablePrimary) await sleep(100);
+await client.close();
