@@ -32,13 +32,16 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     expect(Math.floor(waitedMs(wait(compiled(), how, 10_000, '1s').lines) / 100)).toBe(100);
   });
 
-  it('is not confused with a computation whose registers repeat', () => {
-    expect(wait(compiled(), 'compute', 1).lines[0]).toBe('interrupted 0');
+  it.each(['compute', 'compute-in-lane'])('is not confused with a computation whose registers repeat: %s', (how) => {
+    expect(wait(compiled(), how, 1).lines[0]).toBe('interrupted 0');
   });
 
-  it.each(['register', 'memory', 'vector'])('is named if it counts its rounds in a %s', (place) => {
-    const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');
-    expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
-    expect(result.reason).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
-  });
+  it.each(['register', 'memory', 'vector', 'narrow-counter', 'fast-counter'])(
+    'is named if it counts its rounds in a %s',
+    (place) => {
+      const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');
+      expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
+      expect(result.reason).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
+    },
+  );
 });

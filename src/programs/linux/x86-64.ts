@@ -159,8 +159,11 @@ export function instructionKind(bytes: Uint8Array): InstructionKind {
   }
 }
 
-/** `struct user_fpregs_struct`: the x87 and SSE registers. */
-export const vectorRegistersBytes = 512;
+/**
+ * NT_X86_XSTATE, up to the end of the AVX-512 registers. Its header tells which parts are in use, and may change at a
+ * real context switch.
+ */
+export const vectorRegisterSet = { type: 0x202, size: 2688, header: { start: 512, end: 576 } } as const;
 
 /** Offsets in `struct user`. With `enabled` in `control`, the thread stops before the instruction at `address`. */
 export const hardwareBreakpoint = { address: 848, control: 904, enabled: 1 } as const;

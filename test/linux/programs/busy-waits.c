@@ -15,6 +15,8 @@
 static const char *how;
 static long delayMs;
 static atomic_int *flag, turn;
+static int narrow;
+static long bytes;
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_spinlock_t spinlock;
 
@@ -71,6 +73,15 @@ int main(int count, char **args) {
     if (sums[0] != -3 * sums[1]) abort();
   }
   WHEN("count-in-vector") for (double sum = 0; !*flag;) __asm__ volatile("addsd %1, %0" : "+x"(sum) : "x"(1.0));
+  WHEN("count-in-narrow-counter") while (!*flag) __asm__ volatile("incl %0" : "+m"(narrow));
+  WHEN("count-in-fast-counter") while (!*flag) __asm__ volatile("addq $1000003, %0" : "+m"(bytes));
+  // Only the highest lane of an AVX register changes.
+  WHEN("compute-in-lane") {
+    static const double start[4] = {0, 0, 0, 1e8}, step[4] = {0, 0, 0, 1};
+    __asm__ volatile("vmovupd %0, %%ymm0; 1: vsubpd %1, %%ymm0, %%ymm0; vtestpd %%ymm0, %%ymm0; jz 1b; vzeroupper"
+                     : : "m"(start), "m"(step) : "xmm0");
+    printf("interrupted %d\n", *flag);
+  }
   // Its registers repeat, and it ends by itself.
   WHEN("compute") {
     static long left = 200000000;

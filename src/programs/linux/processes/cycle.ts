@@ -1,11 +1,12 @@
 /**
  * Proves by single-stepping that a thread is in an endless loop. A state holds the inputs of an instruction: the
  * registers and the memory that it reads. If two rounds have the same states, they write the same values, so every
- * later round is like them. The exception is a counter in memory that the loop adds to and never uses, such as
+ * later round is like them. The exception is a 64-bit counter in memory that the loop adds to and never uses, such as
  * MongoDB's statistics of locks.
  */
+import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../../contract/maps.ts';
-import { encode, u64 } from '../kernel/struct.ts';
+import { u64 } from '../kernel/struct.ts';
 import { stops } from '../tracer/ptrace.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import { maxInstructionBytes, registers } from '../x86-64.ts';
@@ -58,7 +59,7 @@ export function findCycle(tracee: Tracee, maxSteps: number): Cycle | number | un
   }
   const round = steps.slice(steps.length / 2);
   const counters = countersOf(steps, round);
-  if (counters.some((counter) => isUsed(counter, round))) return undefined;
+  if (counters.some((counter) => !canSkip(counter) || isUsed(counter, round))) return undefined;
   const first = firstIndexOf(round);
   // The thread is in the last state of the round.
   for (let left = (first + 1) % round.length; left > 0; left--) tracee.step();
@@ -88,7 +89,8 @@ class Recorder {
     const operands = effects.operands.map((each) => ({ ...each, address: each.addressIn(tracee.registers) }));
     const sum = isIncrement ? operands.pop() : undefined;
     const increment = sum && { ...sum, value: readInteger(tracee, sum) };
-    let state = withoutArithmeticFlags(tracee.registers) + tracee.vectorRegisters.toString('latin1');
+    const vectors = createHash('sha1').update(tracee.vectorRegisters).digest('binary');
+    let state = withoutArithmeticFlags(tracee.registers) + vectors;
     for (const { address, size, isRead } of operands)
       if (isRead) state += tracee.memory.peek(address, size).toString('latin1');
     for (const { flags, value } of this.#taints) if (flags & flagsRead) state += value;
@@ -126,7 +128,6 @@ function firstIndexOf(round: readonly Step[]): number {
     });
 }
 
-/** The widest comes first. */
 function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] {
   const counters = new Map<number, Counter>();
   for (const [index, { increment }] of round.entries()) {
@@ -134,7 +135,7 @@ function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] 
     const perRound = BigInt.asIntN(8 * increment.size, increment.value - before[index]!.increment!.value);
     if (perRound !== 0n) counters.set(increment.address, { ...increment, perRound });
   }
-  return [...counters.values()].sort((one, other) => other.size - one.size || one.address - other.address);
+  return [...counters.values()].sort((one, other) => one.address - other.address);
 }
 
 function isUsed({ address, size }: Counter, round: readonly Step[]): boolean {
@@ -145,6 +146,12 @@ function isUsed({ address, size }: Counter, round: readonly Step[]): boolean {
 
 /** More than a counter can grow in the real time before its proof. */
 const skippedBits = 40;
+const maxPerRound = 256n;
+
+/** A narrower counter would wrap around, and a faster one may pass `skippedBits` before its proof. */
+function canSkip({ size, perRound }: Counter): boolean {
+  return size === u64.size && -maxPerRound <= perRound && perRound <= maxPerRound;
+}
 
 /**
  * The counters depend on the real time before the proof. So they get the values of a much later round, in which the
@@ -154,12 +161,11 @@ function skipRounds(tracee: Tracee, counters: readonly Counter[]): void {
   const [first] = counters;
   if (first === undefined) return;
   const sign = first.perRound < 0n ? -1n : 1n;
-  const bits = Math.min(skippedBits, 8 * first.size);
-  const distance = 2n ** BigInt(bits) - BigInt.asUintN(bits, sign * readInteger(tracee, first));
+  const distance = 2n ** BigInt(skippedBits) - BigInt.asUintN(skippedBits, sign * readInteger(tracee, first));
   const rounds = (distance - 1n) / (sign * first.perRound) + 1n;
   for (const counter of counters) {
     const value = BigInt.asUintN(64, readInteger(tracee, counter) + rounds * counter.perRound);
-    tracee.memory.write(counter.address, encode(u64, value).subarray(0, counter.size));
+    tracee.memory.set(counter.address, u64, value);
   }
 }
 

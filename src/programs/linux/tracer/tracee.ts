@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
-import { encode, i32, i64, u16, u64 } from '../kernel/struct.ts';
+import { array, encode, i32, i64, u16, u64 } from '../kernel/struct.ts';
 import {
   callInstructionBytes,
   callNumbers,
@@ -15,7 +15,7 @@ import {
   registers,
   savedMaskOffset,
   trapFlag,
-  vectorRegistersBytes,
+  vectorRegisterSet,
 } from '../x86-64.ts';
 import { pinToTracerCpu } from './affinity.ts';
 import { addressOf, libc } from './libc.ts';
@@ -40,6 +40,8 @@ const noCall = -1;
 /** The registers before an injected call, and at a stop within it. */
 const injected = Buffer.alloc(registers.size);
 const stopped = Buffer.alloc(registers.size);
+
+const vectors = Buffer.alloc(vectorRegisterSet.size);
 
 function isStoppedAtInjectedCall(number: number): boolean {
   return (
@@ -113,8 +115,11 @@ export class Tracee {
     return instructionKind(this.memory.peek(this.get(registers.instruction), maxInstructionBytes));
   }
 
+  /** The next read overwrites the result. */
   get vectorRegisters(): Buffer {
-    return this.#query(PTRACE.GETFPREGS, vectorRegistersBytes);
+    const { type, size, header } = vectorRegisterSet;
+    request(PTRACE.GETREGSET, this.realTid, type, encode(array(i64, 2), [addressOf(vectors), size]));
+    return vectors.fill(0, header.start, header.end);
   }
 
   /**
