@@ -13,7 +13,7 @@ function scenarioOf(exec: string): string {
 }
 
 describeLinux('preemption', ['gcc'], () => {
-  it('finds a race between two locks, and shrinks it to the preemptions that it needs', () => {
+  it('finds a race between two locks far from any call, and shrinks it to the preemptions that it needs', () => {
     const scenario = scenarioOf('./main racy');
     const seed = seeds.find((each) => simulate(scenario, { seed: each }).verdict === 'violated');
     expect(seed).toBeDefined();

@@ -165,8 +165,11 @@ export function instructionKind(bytes: Uint8Array): InstructionKind {
  */
 export const vectorRegisterSet = { type: 0x202, size: 2688, header: { start: 512, end: 576 } } as const;
 
-/** Offsets in `struct user`. With `enabled` in `control`, the thread stops before the instruction at `address`. */
-export const hardwareBreakpoint = { address: 848, control: 904, enabled: 1 } as const;
+/**
+ * Offsets in `struct user`. With `enabled` in `control`, the thread stops before the instruction at `address`. The kernel
+ * then sets `resumeFlag` in its flags.
+ */
+export const hardwareBreakpoint = { address: 848, control: 904, enabled: 1, resumeFlag: 0x1_0000 } as const;
 
 /** Every process maps `sharedCode` here. The next page holds the monotonic time, the wall clock's offset and a count of reads. */
 export const sharedAddress = 0x7000_0000;

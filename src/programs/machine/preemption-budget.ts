@@ -1,20 +1,24 @@
 /**
- * Bounds the single steps that a run spends on preempting threads. All machines of the run share the budget. It grows
- * with the work of the programs, also during their boots, and is spent while messages flow.
+ * Bounds the single steps and breakpoints that a run spends on preempting threads. All its machines share the budget.
+ * It grows with the work of the programs, also during their boots, and is spent while messages flow.
  */
 import { bernoulli, mix32 } from '../../simulator/random/hash.ts';
 
 /** About half a second of processor time. */
-const initialSteps = 16_384;
+const initialSteps = 12_288;
 /** A system call costs at least as much as two single steps. */
-const stepsPerCall = 1 / 2;
+const stepsPerCall = 1 / 4;
 /** With this many steps left, an attempt of the lowest rarity is certain. With fewer, the rate falls in proportion. */
 const certainSteps = 65_536;
+/** A breakpoint costs a few steps. With this many left, an attempt is certain. */
+const initialBreakpoints = 512;
+const breakpointsPerCall = 1 / 128;
 /** Messages count as flowing for this long after an operation. */
 const flowUs = 1_000_000;
 
 export class PreemptionBudget {
   #steps = initialSteps;
+  #breakpoints = initialBreakpoints;
   #flowsUntilUs: number;
   /** Drawn with the run's first decision. */
   #isEnabled: boolean | undefined;
@@ -30,6 +34,7 @@ export class PreemptionBudget {
 
   onSystemCall(): void {
     this.#steps += stepsPerCall;
+    this.#breakpoints += breakpointsPerCall;
   }
 
   spend(steps: number): void {
@@ -44,5 +49,12 @@ export class PreemptionBudget {
   grants(word: number, rarity: number): boolean {
     this.#isEnabled ??= (mix32(word) & 1) === 1;
     return this.#isEnabled && bernoulli(word, Math.floor((1e6 * this.#steps) / certainSteps / rarity));
+  }
+
+  /** Whether a random word leads to a breakpoint. If so, it is spent. */
+  takeBreakpoint(word: number): boolean {
+    if (!bernoulli(word, Math.floor((1e6 * this.#breakpoints) / initialBreakpoints))) return false;
+    this.#breakpoints--;
+    return true;
   }
 }

@@ -22,6 +22,10 @@ static void *teller(void *unused) {
   pthread_setname_np(pthread_self(), "teller");
   for (int round = 0; round < rounds; round++) {
     pthread_barrier_wait(&start);
+    // Single steps reach this use of the lock, but not the deposits.
+    lock();
+    unlock();
+    for (volatile int work = 0; work < 100000; work++) {}
     for (int deposit = 0; deposit < deposits; deposit++) {
       lock();
       int seen = balance;

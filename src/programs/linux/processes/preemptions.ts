@@ -2,14 +2,20 @@
  * Preempts threads between two system calls. The tracer single-steps a thread to its nth atomic instruction, and parks
  * the thread just before or after that instruction, as a busy machine may. Few preemptions expose most races (PCT,
  * Burckhardt et al., ASPLOS 2010). Each is a decision of its own, and depends on counts of instructions, not on real time.
+ *
+ * Steps are slow and do not get far. So the tracer also sets hardware breakpoints on the atomic instructions that
+ * earlier steps have passed (DataCollider, Erickson et al., OSDI 2010).
  */
+import { getOrCreate } from '../../../contract/maps.ts';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
-import type { Kernel, Thread } from '../kernel/kernel.ts';
+import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { type Wait, WaitQueue } from '../kernel/wait.ts';
 import { describeLocation } from '../system/code-location.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { stops } from '../tracer/ptrace.ts';
+import { registers } from '../x86-64.ts';
+import type { BusyWaits } from './busy-waits.ts';
 
 /** After half of these steps, the next atomic instruction is taken, so that the steps are not wasted. */
 const maxSteps = 8192;
@@ -23,10 +29,16 @@ const rarityWithoutRival = 8;
  * two calls. In a runtime such as Go's, dozens belong to the scheduler before the program's own code runs.
  */
 const pointBounds = [8, 32, 128, 512];
-/** A preemption lasts up to 2^4 ms, a few time slices of Linux. */
-const maxDurationExponent = 4;
-/** A decision has the value `point * perPoint + durationMs`. */
-const perPoint = 100;
+/** A preemption lasts 2^0 to 2^4 ms, up to a few time slices of Linux. */
+const durations = 5;
+/** The points of a breakpoint: before and after each of its first four hits. */
+const breakpointPoints = 8;
+/**
+ * A decision has the value `place * durations + exponent`. The place is a point to step to, or the address of a
+ * breakpoint times `breakpointPoints`, plus its point. So a decision still holds when the shrinker removes the steps
+ * that found the address. Addresses have 47 bits, and none is this low.
+ */
+const minBreakpointPlace = 4096;
 
 /** Other threads may poll for a lock of a parked thread. After this many of their stops, it gets a processor again. */
 const maxStopsWhileParked = 512;
@@ -35,6 +47,8 @@ export class Preemptions {
   readonly #kernel: Kernel;
   readonly #budget: PreemptionBudget;
   readonly #released = new WaitQueue();
+  /** The address of each atomic instruction that steps have passed, once for each pass. */
+  readonly #atomics = new WeakMap<Process, number[]>();
   #stopsSinceParking = 0;
 
   constructor(kernel: Kernel) {
@@ -47,7 +61,7 @@ export class Preemptions {
    * `nthRun` counts from 1, since the thread last waited: a thread handles its input soon after it wakes up.
    * `hasRival`: another thread is runnable.
    */
-  attempt(thread: Thread, nthRun: number, hasRival: boolean): number | Wait | undefined {
+  attempt(thread: Thread, busyWaits: BusyWaits, nthRun: number, hasRival: boolean): number | Wait | undefined {
     const { machine, processes } = this.#kernel;
     this.#budget.onSystemCall();
     if (++this.#stopsSinceParking === maxStopsWhileParked) this.#released.wake();
@@ -55,17 +69,41 @@ export class Preemptions {
     if (isAlone || !machine.preemption.isUnderLoad()) return undefined;
     const rarity = hasRival ? 1 : rarityWithoutRival * nthRun;
     const value = machine.preemption.decide(thread.tid, (word) => this.#draw(word, thread, rarity));
-    return value === 0 ? undefined : this.#stepTo(thread, Math.floor(value / perPoint), value % perPoint);
+    if (value === 0) return undefined;
+    const durationMs = 1 << (value % durations);
+    const place = (value - (value % durations)) / durations;
+    if (place < minBreakpointPlace) return this.#stepTo(thread, place, durationMs);
+    return this.#runTo(thread, busyWaits, place, durationMs);
   }
 
   /** Only draws respect the budget, so that a failure file keeps its preemptions when the run shrinks. */
   #draw(word: number, thread: Thread, rarity: number): number {
-    if (!this.#budget.grants(word, rarity)) return 0;
-    this.#budget.spend(attemptSteps);
-    if (!sharesMemory(thread)) return 0;
     const below = (bound: number, nth: number) => uniformBelow(mix32(word + nth), bound);
-    const point = 1 + below(pointBounds[below(pointBounds.length, 1)]!, 2);
-    return point * perPoint + (1 << below(maxDurationExponent + 1, 3));
+    const valueAt = (place: number) => place * durations + below(durations, 3);
+    if (this.#budget.grants(word, rarity)) {
+      this.#budget.spend(attemptSteps);
+      return sharesMemory(thread) ? valueAt(1 + below(pointBounds[below(pointBounds.length, 1)]!, 2)) : 0;
+    }
+    const atomics = this.#atomics.get(thread.process);
+    if (atomics === undefined || !this.#budget.takeBreakpoint(mix32(word + 4))) return 0;
+    return valueAt(atomics[below(atomics.length, 1)]! * breakpointPoints + below(breakpointPoints, 2));
+  }
+
+  /** A system call, a fault or a wait in user space before that point ends the attempt. */
+  #runTo(thread: Thread, busyWaits: BusyWaits, place: number, durationMs: number): number | Wait | undefined {
+    const { tracee } = thread;
+    for (let pointsLeft = place % breakpointPoints; ; pointsLeft -= 2) {
+      tracee.target = Math.floor(place / breakpointPoints);
+      const stop = busyWaits.run();
+      tracee.target = undefined;
+      if (stop !== stops.target) return stop;
+      // The program may have replaced its code.
+      if (tracee.nextInstruction !== 'atomic') return undefined;
+      if (pointsLeft === 0) return this.#park(thread, durationMs, 'before');
+      const next = tracee.step();
+      if (next !== stops.step) return next;
+      if (pointsLeft === 1) return this.#park(thread, durationMs, 'after');
+    }
   }
 
   /** A system call or a fault before that point ends the attempt. */
@@ -73,6 +111,7 @@ export class Preemptions {
     const { tracee } = thread;
     for (let steps = 0, pointsLeft = point; steps < maxSteps; steps++) {
       const isAtomic = tracee.nextInstruction === 'atomic';
+      if (isAtomic) getOrCreate(this.#atomics, thread.process, () => []).push(tracee.get(registers.instruction));
       if (isAtomic && (--pointsLeft === 0 || steps >= maxSteps / 2)) return this.#park(thread, durationMs, 'before');
       this.#budget.spend(1);
       const stop = tracee.step();

@@ -94,7 +94,8 @@ export class Task {
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
-    const stop = preemptions.attempt(thread, ++this.#runsSinceWait, runnable.size > 1) ?? this.#busyWaits.run();
+    const busyWaits = this.#busyWaits;
+    const stop = preemptions.attempt(thread, busyWaits, ++this.#runsSinceWait, runnable.size > 1) ?? busyWaits.run();
     if (typeof stop !== 'number') this.#startWaiting(stop);
     else if (stop === stops.seccomp) this.handle();
     else this.#handleFault(stop);

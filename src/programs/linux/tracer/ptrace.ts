@@ -30,9 +30,11 @@ export const SIGSTOP = 19;
 
 /**
  * Reasons for a stop. `gone`: the thread has exited. `callExit`: a syscall-exit-stop. `step`: one instruction has run.
- * `tick`: the watchdog's timer has fired. Any other reason is the number of a signal.
+ * `tick`: the watchdog's timer has fired. `target`: the thread is at `Tracee.target`. Any other reason is the number of
+ * a signal.
  */
 export const stops = {
+  target: -4,
   breakpoint: -3,
   tick: -2,
   step: -1,

@@ -58,6 +58,8 @@ export class Tracee {
   callNumber = noCall;
   /** The instruction that the last `step` began with. */
   steppedInstruction: InstructionKind = 'other';
+  /** Before the instruction at this address, `run` and `step` return `stops.target`. */
+  target: number | undefined;
   readonly #context: TraceContext;
   readonly #registersAddress = addressOf(this.registers);
   /** Whether the real thread is still stopped at the entry of that call. */
@@ -124,12 +126,17 @@ export class Tracee {
 
   /**
    * Runs the program's code. Returns `stops.seccomp` at a system call, the signal of a fault, `stops.tick`, or
-   * `stops.breakpoint` before the instruction at that address.
+   * `stops.breakpoint` before the instruction at that address. A `target` takes the place of that breakpoint.
    */
   run(breakpoint?: number): number {
-    this.#setBreakpoint(breakpoint);
+    if (this.get(registers.instruction) === this.target) return stops.target;
+    this.#setBreakpoint(this.target ?? breakpoint);
     const stop = this.#runProgram(PTRACE.CONT);
-    return stop === SIGTRAP && i32.decode(this.siginfo, siginfoCodeOffset) === TRAP_HWBKPT ? stops.breakpoint : stop;
+    if (stop !== SIGTRAP || i32.decode(this.siginfo, siginfoCodeOffset) !== TRAP_HWBKPT) return stop;
+    if (this.target === undefined) return stops.breakpoint;
+    // The registers must not show whether a run or a step has reached the target.
+    this.set(registers.flags, this.get(registers.flags) & ~hardwareBreakpoint.resumeFlag);
+    return stops.target;
   }
 
   /**
@@ -138,6 +145,7 @@ export class Tracee {
    */
   step(): number {
     const address = this.get(registers.instruction);
+    if (address === this.target) return stops.target;
     const kind = this.nextInstruction;
     const wasInCall = this.#isInCall;
     this.#setBreakpoint(undefined);
@@ -273,6 +281,7 @@ export class Tracee {
   }
 
   #onExec(): number {
+    this.#breakpoint = undefined;
     this.memory.realTid = this.realPid;
     this.#loadRegisters();
     return 0;
