@@ -17,15 +17,18 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
   return groupBy(writes, (at) => entries[at]!.node).flatMap((ofNode) => {
     const { node } = entries[ofNode[0]!]!;
     const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
-    return firstAndLast(ofNode).flatMap((at) => {
-      const [write, ...fate] = copyLines(story, id, at);
-      const isLast = at === ofNode.at(-1);
-      const isHarmed = story.isMissing && isLast && fate.some(({ rank }) => rank === Rank.essential);
-      const fateRank = isHarmed
-        ? Rank.essential
-        : isAboutStorage
-          ? Rank.important + Number(!isLast)
-          : Rank.background + 1;
+    const copies = firstAndLast(ofNode).map((at) => copyLines(story, id, at));
+    const isHarmed = story.isMissing && copies.at(-1)!.some(({ rank }) => rank === Rank.essential);
+    // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
+    const decisive = copies.at(isHarmed ? -1 : 0);
+    return copies.flatMap((copy) => {
+      const [write, ...fate] = copy;
+      const fateRank =
+        isHarmed && copy === decisive
+          ? Rank.essential
+          : isAboutStorage
+            ? Rank.important + Number(copy !== decisive)
+            : Rank.background + 1;
       const decides = finding.kind === 'duplicated' || followed.length > 1;
       const writeRank = Math.min(fateRank, decides ? Rank.important : Rank.useful);
       return [{ ...write!, rank: writeRank + offPath }, ...fate.map((line) => ({ ...line, rank: fateRank + offPath }))];
