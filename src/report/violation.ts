@@ -79,7 +79,7 @@ export function counterexampleSection(failure: ShrunkFailure, colors: Colors): s
   return [
     ...section('shrunk', counterexampleLines(failure), colors.strong),
     ...section('cluster', cluster === undefined ? [] : [[...sizes].join(', found with ')], colors.strong),
-    ...section('found', found === undefined ? [] : [found.violation.description], colors.strong),
+    ...section('unshrunk', found === undefined ? [] : [found.violation.description], colors.strong),
   ];
 }
 
