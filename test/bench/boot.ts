@@ -65,14 +65,20 @@ function bootRow(boot: Boot, folder: string): Row {
   };
 }
 
-/** The scenario's first program alone. It ends as soon as its port is open, and a late fault keeps the run going. */
+/**
+ * The scenario's first program. It ends as soon as its port is open, and a late fault keeps the run going. As in the
+ * whole scenario, there is a client, so no thread is preempted during the boot.
+ */
 function prepareBoot({ port, user }: Boot, folder: string): PreparedScenario {
   const file = join(folder, 'tutti.yaml');
   const { programs } = parse(readFileSync(file, 'utf8'));
   const [name, server] = Object.entries<{ exec: string }>(programs)[0]!;
   const poll = `coproc sleep 600; until true 2>/dev/null </dev/tcp/127.0.0.1/${port}; do read -t 0.02 <&$COPROC || :; done`;
   const text = JSON.stringify({
-    programs: { [name]: { ...server, user, exec: `${server.exec} &\ntimeout 50 bash -c '${poll}'` } },
+    programs: {
+      [name]: { ...server, user, exec: `${server.exec} &\ntimeout 50 bash -c '${poll}'` },
+      user: { exec: 'sleep infinity', role: 'client' },
+    },
     workload: { broadcasts: 0 },
     faults: [{ at: '1m', crash: name, restart: 'never' }],
   });
