@@ -11,7 +11,7 @@ programs:
   client: { run: ./client.mjs, role: client, count: 3, after: [db], env: { LOCK: 'yes' } }
 topology: { rooms: [general] }
 network: { latency: wan }
-workload: { broadcasts: 40, every: 50ms }
+workload: { broadcasts: 60, every: 10ms }
 heal: { within: 15s }
 faults:
   - { at: 1500ms, power-loss: db, restart: 300ms }

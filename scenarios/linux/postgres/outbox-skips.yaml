@@ -13,6 +13,6 @@ programs:
   client: { run: ./client.mjs, role: client, count: 3, after: [db], env: { LOCK: 'no' } }
 topology: { rooms: [general] }
 network: { latency: wan }
-workload: { broadcasts: 40, every: 50ms }
+workload: { broadcasts: 60, every: 10ms }
 heal: { within: 15s }
 expect: not-delivered
