@@ -22,7 +22,8 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
     // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
     const decisive = copies.at(isHarmed ? -1 : 0);
     return copies.flatMap((copy) => {
-      const [write, ...fate] = copy;
+      const isReplaced = story.isMissing && !isHarmed;
+      const [write, ...fate] = copy.filter(({ rank }) => !isReplaced || rank !== Rank.essential);
       const fateRank =
         isHarmed && copy === decisive
           ? Rank.essential

@@ -79,7 +79,7 @@ describe('shrink()', () => {
     const printed = counterexampleText(replay(small), { file: 'failures/a b.json' });
     expect(printed).toMatch(/^violated {2}forgets {2}chat-server\+ack-before-sync\n\n {2}✗ lost /);
     expect(printed).toMatch(
-      /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}cluster {5}1 replica and .*\n {2}found {7}c2-3 .*\n {2}repeat {6}/,
+      /\n {2}shrunk {6}from \d+ elements to \d, .*\n(?: {14}.* \(without this: \w+\)\n)+ {2}cluster {5}1 replica and .*\n {2}unshrunk {4}c2-3 .*\n {2}repeat {6}/,
     );
     expect(printed).toMatch(/npx tutti replay 'failures\/a b.json'$/);
     expect(
