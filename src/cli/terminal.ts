@@ -1,3 +1,4 @@
+import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
 import chalk from 'chalk';
 import { Deadline } from '../failures/deadline.ts';
@@ -32,7 +33,7 @@ export function processTerminal(): Terminal {
     if (hasProgress) process.stderr.write('\r\u001b[K');
     hasProgress = false;
   };
-  return {
+  const terminal: Terminal = {
     colors: colorsAt(isEnabled('NO_COLOR') ? 0 : chalk.level),
     print(text) {
       clear();
@@ -54,6 +55,8 @@ export function processTerminal(): Terminal {
       hasProgress = true;
     },
   };
+  subscribe('tutti:progress', (text) => terminal.progress(String(text)));
+  return terminal;
 }
 
 /** How often progress is printed if there is no terminal to show it. */

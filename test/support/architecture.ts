@@ -91,6 +91,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
       'scenario/loader',
       'faults/kinds',
       'programs/linux/user-device.ts',
+      'programs/images/formats.ts',
       'checker/logs',
       'failures',
       'search',
@@ -104,6 +105,9 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['@swc', ['programs']],
   ['iced-x86', ['programs']],
   ['get-tsconfig', ['programs']],
+  ['tar', ['programs/images/unpacker.ts']],
+  ['minizlib', ['programs/images/unpacker.ts']],
+  ['fzstd', ['programs/images/unpacker.ts']],
   ['chalk', ['report', 'cli']],
   ['commander', ['cli']],
   [

@@ -5,11 +5,11 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { cacheFolder } from '../cache-folder.ts';
 import { realFiles } from '../machine/files/overlay.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
 import { kindBits, kindMask, orUndefined, type RealFiles } from '../machine/files/source-tree.ts';
@@ -70,18 +70,14 @@ function fingerprintOf({ processSpec }: Setup, access: Access, path: string): st
   return isSource ? `${mode} ${orUndefined(() => hashOf(readFileSync(path)))}` : `${mode} ${size} ${mtimeMs}`;
 }
 
-function cacheFolder(): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'tutti', 'setup');
-}
-
 /** The checksum of gzip rejects a damaged file. */
 function load(key: string): Entry | undefined {
-  return orUndefined(() => deserialize(gunzipSync(readFileSync(join(cacheFolder(), key)))));
+  return orUndefined(() => deserialize(gunzipSync(readFileSync(join(cacheFolder('setup'), key)))));
 }
 
 /** Writes atomically, because other processes may store the same entry concurrently. */
 function store(key: string, entry: Entry): void {
-  const folder = cacheFolder();
+  const folder = cacheFolder('setup');
   const part = join(folder, `${randomUUID()}.part`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeFileSync(part, gzipSync(serialize(entry), { level: 1 }));

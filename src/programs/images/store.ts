@@ -1,0 +1,97 @@
+/** From the source of an image to its files in the cache. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { addToCache, cachedImage, imagesFolder, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
+import { readDockerArchive, readOciLayout } from './formats.ts';
+import { DamagedImage, type Image, type ImageBuild, ImageError, type ImageSource } from './image.ts';
+import { builtImage, imageNamed } from './tools.ts';
+
+/** A source with absolute paths. */
+type Origin =
+  | { readonly kind: 'name'; readonly name: string }
+  | { readonly kind: 'oci' | 'docker-archive'; readonly path: string; readonly tag: string | undefined }
+  | ({ readonly kind: 'build' } & ImageBuild);
+
+/** Keeps a name from being read as an option of a tool, or as a transport such as `dir:/path`. */
+const namePattern = /^([a-z\d][\w.-]*(:\d+)?\/)?[a-z\d][\w./-]*(:\w[\w.-]*)?(@sha256:[\da-f]{64})?$/i;
+
+/**
+ * Pulls, builds and unpacks as needed. A source keeps its first image for the life of the thread and of the workers
+ * that it starts, so all runs of a search use one build.
+ *
+ * @throws ImageError
+ */
+export function imageOf(source: ImageSource, folder: string): Image {
+  const origin = originOf(source, folder);
+  const key = `tutti image ${JSON.stringify(origin)}`;
+  const label = labelOf(source);
+  try {
+    const digest = getEnvironmentData(key);
+    const image = (typeof digest === 'string' && cachedImage(digest)) || fetchImage(origin, label);
+    setEnvironmentData(key, image.digest);
+    return image;
+  } catch (error) {
+    const { message, remedy } = explained(error);
+    throw new ImageError(`cannot use the image ${label}: ${message}`, remedy);
+  }
+}
+
+function originOf(source: ImageSource, folder: string): Origin {
+  if (typeof source !== 'string') {
+    const { build, dockerfile, target, args } = source;
+    return { kind: 'build', build: resolve(folder, build), dockerfile, target, args };
+  }
+  const [, kind, path = '', tag] = /^(oci|docker-archive):([^:]+)(?::(.+))?$/.exec(source) ?? [];
+  if (kind === 'oci' || kind === 'docker-archive') return { kind, path: resolve(folder, path), tag };
+  return { kind: 'name', name: source };
+}
+
+function labelOf(source: ImageSource): string {
+  if (typeof source === 'string') return source;
+  const { build, dockerfile, target } = source;
+  return [`of ${build}`, dockerfile, target].filter((part) => part !== undefined).join(', ');
+}
+
+function fetchImage(origin: Origin, label: string): Image {
+  switch (origin.kind) {
+    case 'name':
+      if (namePattern.test(origin.name)) return imageNamed(origin.name);
+      throw new ImageError('this is no name of an image', 'write NAME:TAG, oci:FOLDER:TAG or docker-archive:FILE');
+    case 'build':
+      statusOf(origin.build, 'folder', 'give the folder of the Dockerfile');
+      return builtImage(origin, label);
+    case 'oci':
+      statusOf(origin.path, 'folder', 'create it: skopeo copy docker://NAME oci:FOLDER:TAG');
+      return addToCache(readOciLayout(origin.path, origin.tag), label);
+    case 'docker-archive': {
+      const { ino, size, ctimeMs } = statusOf(origin.path, 'file', 'create it: docker save --output FILE NAME');
+      const alias = JSON.stringify([origin, ino, size, ctimeMs]);
+      const read = (work: string) => addToCache(readDockerArchive(origin.path, origin.tag, work, label), label);
+      return imageWithAlias(alias) ?? setAlias(alias, inWorkFolder(read));
+    }
+  }
+}
+
+function statusOf(path: string, kind: 'file' | 'folder', remedy: string) {
+  const status = statSync(path, { throwIfNoEntry: false });
+  if (status !== undefined && (kind === 'file' ? status.isFile() : status.isDirectory())) return status;
+  throw new ImageError(`there is no ${kind} ${path}`, `paths are relative to the scenario file; ${remedy}`);
+}
+
+/** Rethrows a bug of tutti. */
+function explained(error: unknown): ImageError {
+  if (!(error instanceof Error)) throw error;
+  const elsewhere = 'or set XDG_CACHE_HOME to another folder';
+  if (error instanceof DamagedImage)
+    return new ImageError(error.message, 'the image is damaged or unsafe: pull, build or export it again');
+  // Tools report a full disk only in words.
+  if (/no space left on device|quota exceeded/i.test(error.message))
+    return new ImageError('the disk is full', `free some space, such as old images in ${imagesFolder()}, ${elsewhere}`);
+  if (error instanceof ImageError) return error;
+  if (!('syscall' in error)) throw error;
+  return new ImageError(
+    error.message,
+    `tutti must read the image and write ${imagesFolder()}; allow that, ${elsewhere}`,
+  );
+}

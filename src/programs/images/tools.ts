@@ -1,0 +1,144 @@
+/** Pulls, builds and exports images with the container tools of the host. tutti has no registry client. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { findBinary } from '../binaries.ts';
+import { addToCache, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
+import { platform, readDockerArchive, readSkopeoFolder } from './formats.ts';
+import { type Image, type ImageBuild, ImageError } from './image.ts';
+import { showProgress } from './progress.ts';
+
+/** A tool with a store of images. The fields are its arguments. */
+interface Engine {
+  readonly name: string;
+  /** Fails if the tool cannot work, as docker without its daemon. */
+  readonly check: readonly string[];
+  readonly printId: readonly string[];
+  readonly build: readonly string[];
+  save(id: string, file: string): readonly string[];
+}
+
+/** The OCI format has no health check. */
+const buildInDockerFormat = ['build', '--layers', '--format', 'docker'];
+const docker: Engine = {
+  name: 'docker',
+  check: ['version'],
+  printId: ['image', 'inspect', '--format', '{{.Id}}'],
+  build: ['build'],
+  save: (id, file) => ['save', '--output', file, id],
+};
+const podman: Engine = { ...docker, name: 'podman', check: ['info'], build: buildInDockerFormat };
+const buildah: Engine = {
+  name: 'buildah',
+  check: ['info'],
+  printId: ['inspect', '--type', 'image', '--format', '{{.FromImageID}}'],
+  build: buildInDockerFormat,
+  save: (id, file) => ['push', id, `docker-archive:${file}`],
+};
+const engines = [docker, podman, buildah];
+
+const queryTimeoutMs = 30_000;
+const quotedLines = 10;
+
+/** Its message has the last lines that the tool printed. */
+class ToolFailure extends ImageError {
+  constructor(message: string) {
+    super(message, 'correct the error that the tool reports');
+  }
+}
+
+/** Prefers an engine's image, which the user may just have built, then the cache, and only then the network. */
+export function imageNamed(name: string): Image {
+  for (const engine of engines) {
+    const id = query(engine, [...engine.printId, name]);
+    if (id) return setAlias(name, exported(engine, id, name));
+  }
+  return imageWithAlias(name) ?? setAlias(name, pulled(name));
+}
+
+/** Tries each tool, because each has its own logins. */
+function pulled(name: string): Image {
+  const [, host = ''] = /^([^/]*[.:][^/]*|localhost)\//.exec(name) ?? [];
+  // Only docker assumes Docker Hub, accepts a tag beside a digest, and speaks plain HTTP on loopback.
+  const reference = `${host ? '' : 'docker.io/'}${name.replace(/:[^:/]+@/, '@')}`;
+  const verifiesTls = !/^(localhost|127(\.\d+){3})(:\d+)?$/.test(host);
+  const pullWith = (engine: Engine, options: readonly string[]) => {
+    run(engine.name, ['pull', '--platform', platform, ...options, reference], `pulling ${name}`);
+    return exported(engine, run(engine.name, [...engine.printId, reference], `pulling ${name}`), name);
+  };
+  const copy = (work: string) => {
+    const options = verifiesTls ? [] : ['--src-tls-verify=false'];
+    run('skopeo', ['copy', ...options, `docker://${reference}`, `dir:${work}/image`], `pulling ${name}`);
+    return addToCache(readSkopeoFolder(join(work, 'image')), name);
+  };
+  const attempts = [
+    () => works(docker) && pullWith(docker, []),
+    () => works(podman) && pullWith(podman, verifiesTls ? [] : ['--tls-verify=false']),
+    () => findBinary('skopeo', '.') !== undefined && inWorkFolder(copy),
+  ];
+  const failures: string[] = [];
+  for (const attempt of attempts) {
+    try {
+      const image = attempt();
+      if (image) return image;
+    } catch (error) {
+      if (!(error instanceof ToolFailure)) throw error;
+      failures.push(error.message);
+    }
+  }
+  if (failures.length === 0) throw missingTool('pull', 'skopeo');
+  throw new ImageError(failures.join('\n'), 'check the name and the network, and log in if the registry is private');
+}
+
+/** Builds each time: only the engine knows whether its own cache is up to date. */
+export function builtImage({ build: context, dockerfile, target, args = {} }: ImageBuild, label: string): Image {
+  const engine = engines.find(works);
+  if (engine === undefined) throw missingTool('build', 'buildah');
+  const options = [
+    ...(dockerfile === undefined ? [] : [`--file=${resolve(context, dockerfile)}`]),
+    ...(target === undefined ? [] : [`--target=${target}`]),
+    ...Object.entries(args).map(([name, value]) => `--build-arg=${name}=${value}`),
+  ];
+  return inWorkFolder((work) => {
+    const idFile = join(work, 'id');
+    run(engine.name, [...engine.build, ...options, `--iidfile=${idFile}`, context], `building ${label}`);
+    return exported(engine, readFileSync(idFile, 'utf8').trim(), label);
+  });
+}
+
+/** An engine's ID may be the digest of a manifest, so it is only an alias. */
+function exported(engine: Engine, id: string, label: string): Image {
+  const alias = `${engine.name} ${id}`;
+  const save = (work: string) => {
+    const file = join(work, 'image.tar');
+    run(engine.name, engine.save(id.replace('sha256:', ''), file), `exporting ${label}`);
+    return addToCache(readDockerArchive(file, undefined, work, label), label);
+  };
+  return imageWithAlias(alias) ?? setAlias(alias, inWorkFolder(save));
+}
+
+function missingTool(verb: string, tool: string): ImageError {
+  return new ImageError(
+    `none of docker, podman and ${tool} is installed and working, so tutti cannot ${verb} it`,
+    `start Docker, or install ${tool}; on Debian and Ubuntu: sudo apt-get install ${tool}`,
+  );
+}
+
+function works(engine: Engine): boolean {
+  return query(engine, engine.check) !== undefined;
+}
+
+/** Undefined if the tool is missing or fails. */
+function query({ name }: Engine, args: readonly string[]): string | undefined {
+  const { status, stdout } = spawnSync(name, args, { encoding: 'utf8', timeout: queryTimeoutMs });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+function run(tool: string, args: readonly string[], activity: string): string {
+  showProgress(`${activity} with ${tool}`);
+  const { status, signal, stdout, stderr, error } = spawnSync(tool, args, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  if (status === 0) return stdout.trim();
+  if (signal !== null) throw new ImageError(`${tool} was ended by ${signal}`, 'run tutti again');
+  const lines = (error?.message ?? `${stdout}\n${stderr}`).split('\n').filter((line) => line.trim() !== '');
+  throw new ToolFailure([`\`${tool} ${args[0]}\` failed:`, ...lines.slice(-quotedLines)].join('\n  '));
+}
