@@ -1,6 +1,7 @@
 /**
  * `tutti/user`: how a program talks to the simulator. A client program plays a user: tutti asks it to send messages,
  * and it reports what the application shows. Outside tutti, every function does nothing.
+ * `scenarios/libraries` has `defineClient` for Python and Go; keep the three alike.
  */
 
 /** The requests that `user.on` can handle, each with the argument of its listener. */
@@ -27,6 +28,7 @@ interface Simulation {
   listen(kind: string, listener: (request: never) => unknown): void;
   report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
   assert(condition: unknown, description: string): void;
+  misused(description: string): void;
 }
 
 const simulationKey = Symbol.for('tutti.simulation');
@@ -64,6 +66,7 @@ function openDevice(): Simulation | undefined {
     assert(condition, description) {
       if (!condition) report({ type: 'unreachable', description });
     },
+    misused: (description) => report({ type: 'misused', description }),
   };
 }
 
@@ -189,4 +192,327 @@ export function sometimes(name: string): void {
  */
 export function unreachable(description: string): void {
   simulation()?.assert(false, description);
+}
+
+/** Thrown by a client's `send` if the service has refused the message permanently. Nobody may ever see the message. */
+export class Refused extends Error {
+  override readonly name = 'Refused';
+}
+
+export interface Login {
+  /** The client's name, such as `c1`. */
+  readonly name: string;
+  /** The client's rooms. After a join or a leave, the client connects again. */
+  readonly rooms: readonly string[];
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+  /** Reports that the connection has failed: `socket.on('error', lost).on('close', lost)`. */
+  lost(reason?: unknown): void;
+}
+
+export interface OutgoingMessage {
+  readonly room: string;
+  /** The first word of `text`. It is unique, and the same in each retry. */
+  readonly id: string;
+  readonly text: string;
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+}
+
+export interface IncomingMessage<Cursor> {
+  readonly text: string;
+  /** The next connection gets the latest cursor as `after`. */
+  readonly cursor?: Cursor | undefined;
+  /** As in `user.delivered`. */
+  readonly position?: number | bigint | string | undefined;
+}
+
+export interface Subscription<Cursor> {
+  readonly room: string;
+  /** The cursor of the latest delivery. If undefined, begin with the room's oldest message. */
+  readonly after: Cursor | undefined;
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+  /** Resolves when the connection is closed. */
+  readonly closed: Promise<void>;
+  /** Reports that the service has confirmed the subscription. */
+  subscribed(): void;
+  /** `yield` for callbacks. Await it before you acknowledge: it never resolves if the connection is abandoned. */
+  deliver(message: IncomingMessage<Cursor>): Promise<void>;
+}
+
+export interface ClientDefinition<Connection, Cursor> {
+  /** Logs in, and returns the connection. It is called again after each failure. */
+  connect?: ((login: Login) => Connection | Promise<Connection>) | undefined;
+  /** Resolving confirms the message, and `Refused` refuses it. Any other error leaves its outcome unknown. */
+  send?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
+  /** Runs once per room and connection. Its end counts as the loss of the connection. */
+  receive?:
+    | ((
+        connection: Connection,
+        subscription: Subscription<Cursor>,
+      ) => AsyncIterable<IncomingMessage<Cursor>> | PromiseLike<unknown>)
+    | undefined;
+  /** Default: `connection.close()`. */
+  close?: ((connection: Connection) => unknown) | undefined;
+  /** Whether to send a message again until it is confirmed or refused. Default: false. */
+  retry?: boolean | undefined;
+  /** The time limit of each `connect`, `send` and `close`. Default: 5000. */
+  timeoutMs?: number | undefined;
+}
+
+/**
+ * Runs a client. It sends one message at a time, and reports outcomes and deliveries. After an error or a timeout it
+ * closes the connection, and connects again. A producer needs no `receive`, and a consumer no `send`.
+ *
+ * @example
+ * defineClient({
+ *   connect: () => Chat.connect('server:3000'),
+ *   send: (chat, { room, text }) => chat.say(room, text),
+ *   async *receive(chat, { room, after }) {
+ *     for await (const { id, text } of chat.follow(room, after)) yield { text, cursor: id };
+ *   },
+ * });
+ */
+export function defineClient<Connection = undefined, Cursor = unknown>(
+  definition: ClientDefinition<Connection, Cursor>,
+): void {
+  if (simulation() === undefined) return;
+  const assignment = process.env.TUTTI_CLIENT;
+  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(definition);
+  if (mistake === undefined) void new Client(definition, JSON.parse(assignment!)).run();
+  else misused(`calls defineClient ${mistake}`);
+}
+
+const defaultTimeoutMs = 5000;
+const reconnectDelayMs = 200;
+
+const definitionTypes = new Map([
+  ['connect', 'function'],
+  ['send', 'function'],
+  ['receive', 'function'],
+  ['close', 'function'],
+  ['retry', 'boolean'],
+  ['timeoutMs', 'number'],
+]);
+
+function mistakeIn(definition: { send?: unknown; receive?: unknown } | undefined): string | undefined {
+  for (const [key, value] of Object.entries(definition ?? {})) {
+    const type = definitionTypes.get(key);
+    if (type === undefined) return `with the unknown key \`${key}\`; use ${[...definitionTypes.keys()].join(', ')}`;
+    if (value !== undefined && typeof value !== type) return `with a ${typeof value} as \`${key}\`; pass a ${type}`;
+  }
+  return definition?.send || definition?.receive ? undefined : 'without `send` and `receive`; define at least one';
+}
+
+function misused(description: string): void {
+  simulation()?.misused(description);
+}
+
+/** The report of a stuck run quotes these lines. */
+function logFailure(step: string, reason: unknown): void {
+  const { message, code, cause } = Object(reason);
+  const parts = [`${step} failed`, message || code || reason, cause?.message];
+  console.log(parts.filter((part) => typeof part === 'string').join(': '));
+}
+
+function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {
+  return typeof Object(value)[name] === 'function';
+}
+
+/** The value of `TUTTI_CLIENT`. */
+interface Assignment {
+  readonly name: string;
+  readonly rooms: readonly string[];
+  /** Subscriptions outlive their connections. */
+  readonly durable: boolean;
+}
+
+/**
+ * One connection. An `ending` session starts no send, but reports deliveries until it is `abandoned`, because the
+ * service may count them as done. Invariant: a session is abandoned before the next one reads the cursors.
+ */
+interface Session {
+  state: 'open' | 'ending' | 'abandoned';
+  readonly subscribedRooms: Set<string>;
+  readonly signal: AbortSignal;
+}
+
+class Client<Connection, Cursor> {
+  readonly #definition: ClientDefinition<Connection, Cursor>;
+  readonly #assignment: Assignment;
+  readonly #rooms: Set<string>;
+  readonly #cursors = new Map<string, Cursor>();
+  /** `wasTried`: an earlier attempt may have reached the service. */
+  readonly #outbox: { readonly room: string; readonly text: string; wasTried: boolean }[] = [];
+  #session: Session | undefined;
+  #isOnline = true;
+  #isListening = false;
+  #wake = () => {};
+
+  constructor(definition: ClientDefinition<Connection, Cursor>, assignment: Assignment) {
+    this.#definition = definition;
+    this.#assignment = assignment;
+    this.#rooms = new Set(assignment.rooms);
+  }
+
+  async run(): Promise<never> {
+    for (;;) {
+      while (!this.#isOnline) await this.#change();
+      const closing = new AbortController();
+      const session: Session = { state: 'open', subscribedRooms: new Set(), signal: closing.signal };
+      this.#session = session;
+      await this.#serve(session).catch((error) => this.#fail(session, 'connect', error));
+      closing.abort();
+      await new Promise((resolve) => setTimeout(resolve, reconnectDelayMs));
+      session.state = 'abandoned';
+    }
+  }
+
+  /** Connects, sends until the session ends, and closes. A send in progress may finish. */
+  async #serve(session: Session): Promise<void> {
+    const connection = await this.#connect(session);
+    this.#listen();
+    if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
+    while (session.state === 'open') await (this.#outbox.length > 0 ? this.#send(session, connection) : this.#change());
+    await this.#close(connection);
+  }
+
+  async #connect(session: Session): Promise<Connection> {
+    const lost = (reason?: unknown) => this.#fail(session, 'the connection', reason);
+    const login = { name: this.#assignment.name, rooms: [...this.#rooms], signal: session.signal, lost };
+    const connecting = Promise.resolve(this.#definition.connect?.(login) as Connection);
+    const connection = await this.#inTime(connecting).catch((error) => {
+      connecting.then((late) => this.#close(late)).catch(() => {});
+      throw error;
+    });
+    if (connection !== undefined && !this.#definition.close && !hasMethod(connection, 'close'))
+      misused('has a connection without a method `close`; add `close(connection)` to defineClient');
+    return connection;
+  }
+
+  /** The first listener shows tutti that the client has logged in. */
+  #listen(): void {
+    if (this.#isListening) return;
+    this.#isListening = true;
+    user.on('join', ({ room }) => {
+      this.#rooms.add(room);
+      this.#end(this.#session!);
+    });
+    user.on('leave', ({ room }) => {
+      this.#rooms.delete(room);
+      this.#end(this.#session!);
+    });
+    user.on('disconnect', () => {
+      this.#isOnline = false;
+      this.#end(this.#session!);
+    });
+    user.on('connect', () => {
+      this.#isOnline = true;
+      this.#wake();
+    });
+    if (this.#definition.send === undefined) return;
+    user.on('broadcast', ({ room, text }) => {
+      this.#outbox.push({ room, text, wasTried: false });
+      this.#wake();
+    });
+  }
+
+  /** An answer after the time limit is ignored. */
+  async #send(session: Session, connection: Connection): Promise<void> {
+    const message = this.#outbox[0]!;
+    const { room, text } = message;
+    try {
+      const id = text.split(' ', 1)[0]!;
+      const sending = this.#definition.send!(connection, { room, id, text, signal: session.signal });
+      if (!hasMethod(sending, 'then'))
+        misused('has a `send` that returns no promise; make it async, and await the confirmation');
+      await this.#inTime(sending);
+      user.accepted(text);
+    } catch (error) {
+      if (!(error instanceof Refused)) {
+        this.#fail(session, 'send', error);
+        message.wasTried = true;
+        if (this.#definition.retry) return;
+      }
+      if (message.wasTried) user.unknown(text);
+      else user.refused(text, (error as Refused).message);
+    }
+    this.#outbox.shift();
+  }
+
+  async #receive(session: Session, connection: Connection, room: string): Promise<void> {
+    if (this.#definition.receive === undefined) return;
+    const { signal } = session;
+    try {
+      const receiving = this.#definition.receive(connection, {
+        room,
+        after: this.#cursors.get(room),
+        signal,
+        closed: new Promise((resolve) => signal.addEventListener('abort', () => resolve())),
+        subscribed: () => {
+          if (session.state !== 'open' || session.subscribedRooms.has(room)) return;
+          session.subscribedRooms.add(room);
+          user.subscribed(room);
+        },
+        deliver: (message) => (this.#deliver(session, room, message) ? Promise.resolve() : new Promise(() => {})),
+      });
+      if (hasMethod(receiving, Symbol.asyncIterator)) {
+        for await (const message of receiving as AsyncIterable<IncomingMessage<Cursor>>)
+          if (!this.#deliver(session, room, message)) return;
+      } else if (hasMethod(receiving, 'then')) await receiving;
+      else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
+      this.#fail(session, 'receive', 'it has returned before the connection was closed');
+    } catch (error) {
+      this.#fail(session, 'receive', error);
+    }
+  }
+
+  /** Returns whether the message was reported, and so may be acknowledged. */
+  #deliver(session: Session, room: string, message: IncomingMessage<Cursor>): boolean {
+    if (session.state === 'abandoned') return false;
+    if (typeof message?.text !== 'string') {
+      misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
+      return false;
+    }
+    if (message.cursor !== undefined) this.#cursors.set(room, message.cursor);
+    user.delivered(room, message.text, message.position);
+    return true;
+  }
+
+  async #close(connection: Connection): Promise<void> {
+    try {
+      if (this.#definition.close) await this.#inTime(this.#definition.close(connection));
+      else if (hasMethod(connection, 'close')) await this.#inTime(connection.close());
+    } catch (error) {
+      logFailure('close', error);
+    }
+  }
+
+  #fail(session: Session, step: string, reason: unknown): void {
+    if (session.state === 'open') logFailure(step, reason);
+    this.#end(session);
+  }
+
+  #end(session: Session): void {
+    if (session.state !== 'open') return;
+    session.state = 'ending';
+    if (!this.#assignment.durable) for (const room of session.subscribedRooms) user.unsubscribed(room);
+    this.#wake();
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  #inTime<Result>(work: Result | PromiseLike<Result>): Promise<Result> {
+    const { timeoutMs = defaultTimeoutMs } = this.#definition;
+    let timer: ReturnType<typeof setTimeout>;
+    const timeout = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
+    });
+    return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
+  }
 }

@@ -1,7 +1,7 @@
 /** The programs of a scenario as a system under test: one machine for each copy (replica) of a program. */
 
 import { posix } from 'node:path';
-import type { NodeId } from '../contract/index.ts';
+import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
@@ -17,7 +17,7 @@ import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
-import { UserAdapter } from './machine/user-adapter.ts';
+import { type ClientAssignment, UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { locate, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
@@ -37,13 +37,18 @@ interface Copy {
   readonly isFinalReader: boolean;
   /** The files that the `setup` command has left. */
   readonly saved?: DiskImage['saved'];
+  readonly assignment?: ClientAssignment | undefined;
 }
 
 /** A run takes about a second, and `limits.events` could take days. */
 const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: true };
 
 /** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
-export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: string): SystemUnderTest {
+export function programSystem(
+  plans: readonly ProgramPlan[],
+  scenarioFolder: string,
+  to: Guarantees['to'] = 'members',
+): SystemUnderTest {
   const programs = plans.map((plan) => {
     const paths = locate(plan, scenarioFolder);
     return { ...plan, paths, packages: plan.exec && packageFilesOf(paths.binaries) };
@@ -66,7 +71,7 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
         : undefined,
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
-    layout({ clients }) {
+    layout({ clients, rooms }) {
       const copies = copiesOf(programs, clients);
       const names = copies.map(({ name }) => name);
       const hosts = new Hosts(names, programs);
@@ -79,7 +84,12 @@ export function programSystem(plans: readonly ProgramPlan[], scenarioFolder: str
       const preemptionBudget = new PreemptionBudget(finalReaders.length > 0);
       return {
         nodes: copies.map((copy, index) =>
-          nodeOf({ ...copy, saved: saved.get(copy.name) }, nodes[index]!.status, copies, { hosts, preemptionBudget }),
+          nodeOf(
+            { ...copy, saved: saved.get(copy.name), assignment: assignmentOf(copy, copies, rooms, to) },
+            nodes[index]!.status,
+            copies,
+            { hosts, preemptionBudget },
+          ),
         ),
         finalReaders,
         readBack: programReadBack(nodes, finalReaders),
@@ -102,6 +112,19 @@ function copiesOf(programs: readonly Program[], clientCount: number): readonly C
     isFinalReader: true,
   }));
   return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
+}
+
+/** A final reader reads every room. */
+function assignmentOf(
+  { id, name, program, isFinalReader }: Copy,
+  copies: readonly Copy[],
+  rooms: readonly RoomSpec[],
+  to: Guarantees['to'],
+): ClientAssignment | undefined {
+  if (program.role !== 'client') return undefined;
+  const number = id - copies.findIndex((copy) => copy.program.role === 'client');
+  const own = rooms.filter(({ members }) => isFinalReader || members.includes(number));
+  return { name, rooms: own.map((room) => room.name), durable: to === 'subscribed' };
 }
 
 function diskImageOf({ files, packages }: Program, processSpec: MachineOptions['processSpec']): DiskImage {
@@ -179,7 +202,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
 }
 
 function nodeOf(
-  { id, name, program, isFinalReader, saved }: Copy,
+  { id, name, program, isFinalReader, saved, assignment }: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
   shared: Pick<MachineOptions, 'hosts' | 'preemptionBudget'>,
@@ -191,7 +214,7 @@ function nodeOf(
     diskImage: { ...diskImage, saved },
     ...shared,
     diagnostics,
-    user: new UserAdapter(diagnostics, isFinalReader),
+    user: new UserAdapter(diagnostics, isFinalReader, assignment),
     restartUs,
     mayExit: isFinalReader,
     reportsExceptions: program.exec === undefined,

@@ -29,7 +29,7 @@ const reportSchema = z.discriminatedUnion('type', [
     length: optional(z.coerce.number()),
   }),
   z.strictObject({ type: z.literal('sometimes'), name: text }),
-  z.strictObject({ type: z.literal('unreachable'), description: text }),
+  z.strictObject({ type: z.enum(['unreachable', 'misused']), description: text }),
 ]);
 
 export class UserDevice implements Subsystem {
@@ -56,8 +56,8 @@ export class UserDevice implements Subsystem {
         'misused',
         `writes ${line.slice(0, maxQuotedCharacters)} to /dev/tutti, which is no report: ${report}`,
       );
-    } else if (report.type === 'unreachable') {
-      this.#reportViolation('asserted', report.description);
+    } else if ('description' in report) {
+      this.#reportViolation(report.type === 'misused' ? 'misused' : 'asserted', report.description);
     } else {
       if (report.type === 'listens') this.#listened.add(report.kind);
       this.#kernel.machine.process.report(report);

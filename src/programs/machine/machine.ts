@@ -108,7 +108,8 @@ export class ProgramMachine implements Machine<Packet> {
       bootUs: this.#bootUs,
       process: this.#processCalls(),
     };
-    const guest = createGuest({ ...processSpec, seed }, calls);
+    const env = { ...processSpec.env, ...this.#options.user.environment() };
+    const guest = createGuest({ ...processSpec, env, seed }, calls);
     if (this.#disconnection === 'offline') this.#network.setLink('up');
     this.#disconnection = undefined;
     this.#signals.clear();

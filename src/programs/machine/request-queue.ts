@@ -77,5 +77,5 @@ export class RequestQueue {
 
 function describeMissingListener(kind: string): string {
   const { purpose, alternative } = requiredListeners.get(kind)!;
-  return `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}`;
+  return `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}. defineClient listens only after \`connect\` has succeeded`;
 }

@@ -12,7 +12,17 @@ import type { UserReport, UserRequest } from './user-messages.ts';
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
+/** A client's process gets this as JSON in the variable `TUTTI_CLIENT`. */
+export interface ClientAssignment {
+  readonly name: string;
+  readonly rooms: readonly RoomId[];
+  /** Subscriptions outlive their connections. */
+  readonly durable: boolean;
+}
+
 export class UserAdapter {
+  /** Follows joins and leaves. Undefined for a server. */
+  #assignment: ClientAssignment | undefined;
   readonly #diagnostics: Diagnostics;
   readonly #roomOf = new Map<MessageId, RoomId>();
   /** Unanswered reads. */
@@ -22,9 +32,15 @@ export class UserAdapter {
   /** Set only for a final reader: its deliveries are the result of the final read. */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
 
-  constructor(diagnostics: Diagnostics, isFinalReader: boolean) {
+  constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment) {
+    this.#assignment = assignment;
     this.#diagnostics = diagnostics;
     this.#finalDeliveries = isFinalReader ? new Map() : undefined;
+  }
+
+  /** The variables for a process that starts now. */
+  environment(): Readonly<Record<string, string>> {
+    return this.#assignment === undefined ? {} : { TUTTI_CLIENT: JSON.stringify(this.#assignment) };
   }
 
   /** Returns the request for the program, unless the operation is already answered. */
@@ -45,8 +61,12 @@ export class UserAdapter {
         this.#reads.set(operation.read, operation);
         return operation;
       case 'join':
-      case 'leave':
-        return { kind: operation.kind, room: operation.room };
+      case 'leave': {
+        const { kind, room } = operation;
+        const others = this.#assignment?.rooms.filter((other) => other !== room) ?? [];
+        this.#assignment &&= { ...this.#assignment, rooms: kind === 'join' ? [...others, room] : others };
+        return { kind, room };
+      }
       default:
         return operation;
     }

@@ -137,7 +137,7 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
 }
 
 type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
-type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file'> &
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario'> &
   Pick<ScenarioInput, 'isUntrusted'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
@@ -159,7 +159,7 @@ function loadedPrograms(
   if (!source.isUntrusted) for (const program of programs) trustProgram(program, source.folder);
   try {
     return {
-      system: programSystem(programs, source.folder),
+      system: programSystem(programs, source.folder, source.scenario.guarantees.to),
       fingerprint: programsFingerprint(programs, source.folder),
       folder: source.folder,
       binaries: () => binaryBuilds(programs, source.folder),

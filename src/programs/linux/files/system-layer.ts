@@ -21,6 +21,10 @@ const standardParts = ['bin', 'sbin', 'lib', 'lib64', 'libexec', 'share', 'conf'
 const pamRules = 'auth required pam_rootok.so\naccount required pam_permit.so\nsession required pam_permit.so\n';
 const pamServices = ['su', 'su-l', 'runuser', 'runuser-l'];
 
+/** Clients have this folder in `PYTHONPATH`. */
+export const pythonFolder = '/node_modules/tutti';
+const pythonLibrary = new URL('../../../../scenarios/libraries/tutti.py', import.meta.url);
+
 const knownMounts = new Map<string, readonly string[]>();
 
 /** Host paths to mount at the same place for the program. Some are symbolic links. None lies within another. */
@@ -83,6 +87,7 @@ export function systemLayer(placement: Placement, packages: PackageFiles): Syste
       // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
       '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
       '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
+      [`${pythonFolder}/tutti.py`]: readFileSync(pythonLibrary, 'utf8'),
       '/proc/': '',
       '/root/': '',
       '/sys/': '',

@@ -2,6 +2,7 @@
 
 import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
+import { pythonFolder } from '../files/system-layer.ts';
 import { Futexes } from '../ipc/futexes.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { afterExec } from '../kernel/credentials.ts';
@@ -30,7 +31,7 @@ export function startProgram(call: Call): Result {
   const { file, args, env } = call.kernel.processSpec;
   // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
   // Python writes bytecode without a sync, and cannot start again if a power loss tears the file.
-  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...env }).map(
+  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...env, ...pythonPathOf(env) }).map(
     ([name, value]) => `${name}=${value}`,
   );
   const failure = (cause: string | undefined) =>
@@ -42,6 +43,12 @@ export function startProgram(call: Call): Result {
   } catch (error) {
     throw error instanceof CallFailure ? failure(error.errno) : error;
   }
+}
+
+/** Lets a client `import tutti`. */
+function pythonPathOf({ TUTTI_CLIENT, PYTHONPATH }: Readonly<Record<string, string>>): { PYTHONPATH?: string } {
+  if (TUTTI_CLIENT === undefined) return {};
+  return { PYTHONPATH: PYTHONPATH ? `${PYTHONPATH}:${pythonFolder}` : pythonFolder };
 }
 
 function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {

@@ -17,6 +17,9 @@ export function installUserApi(): void {
     assert(condition: unknown, description: string) {
       if (!condition) simulatorOneWay.process.reportViolation('asserted', description, errorOf(new Error(description)));
     },
+    misused(description: string) {
+      simulatorOneWay.process.reportViolation('misused', description, errorOf(new Error(description)));
+    },
   };
   Object.defineProperty(globalThis, Symbol.for('tutti.simulation'), { value: simulation });
   subscribe('request', ({ request: { kind, ...request } }) => {

@@ -1,0 +1,141 @@
+/** One suite for the client libraries of all languages: a correct server holds, and each broken twin is found. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { simulate } from '../../src/api/index.ts';
+import { outcomeOf } from '../support/fixture-chat.ts';
+import { describeLinux } from './compare.ts';
+
+const languages = [
+  { name: 'Node', binaries: [], command: { run: './client.mjs' } },
+  { name: 'Python', binaries: ['python3'], command: { exec: 'python3 -S client.py' } },
+  { name: 'Go', binaries: ['go'], command: { exec: './main' } },
+];
+
+let folder: string;
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'tutti-'));
+  cpSync('test/fixtures/clients', folder, { recursive: true });
+  cpSync('scenarios/libraries/tutti.go', join(folder, 'tutti/tutti.go'));
+  writeFileSync(join(folder, 'go.mod'), 'module client\ngo 1.18\n');
+  writeFileSync(join(folder, 'package.json'), '{}');
+});
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const clientOf = (command: object, traits: string) => ({
+  ...command,
+  role: 'client',
+  after: ['server'],
+  env: { TRAITS: traits },
+});
+
+function run(command: object, traits: string, keys: object = {}, clients?: object) {
+  const scenario = {
+    programs: {
+      server: { run: './server.mjs', env: { TRAITS: traits } },
+      ...(clients ?? { client: { ...clientOf(command, traits), count: 2 } }),
+    },
+    topology: { rooms: ['general'] },
+    workload: { broadcasts: 10, every: '50ms', senders: ['c1'] },
+    heal: { within: '8s' },
+    ...keys,
+  };
+  writeFileSync(join(folder, 'tutti.yaml'), JSON.stringify(scenario));
+  return simulate(join(folder, 'tutti.yaml'));
+}
+
+const logout = { at: '200ms', disconnect: 'c2', for: '600ms' };
+const lateCrash = { at: '2s', crash: 'server', restart: '100ms' };
+
+function suite(command: object): void {
+  it('gives up a hung connect and a hung send, closes their connections, and does not retry', () => {
+    const result = run(command, 'late-login late-answer');
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.outcomes.unknown).toBe(1);
+    expect(Object.fromEntries(result.sometimes)).toEqual({ 'closed-late': 2, closed: 1 });
+  });
+
+  it('resumes after crashes and logouts, follows joins and leaves, and serves the final read', () => {
+    const result = run(command, 'retry refuses', {
+      topology: { rooms: { general: {}, random: { members: ['c1'] }, third: { members: ['c1'] } } },
+      workload: { broadcasts: 30, every: '100ms' },
+      operations: [
+        { at: '1s', client: 'c2', join: 'random' },
+        { at: '1200ms', client: 'c2', leave: 'general' },
+      ],
+      faults: [logout, { at: '1600ms', crash: 'c2', restart: '100ms' }, lateCrash],
+    });
+    expect(outcomeOf(result)).toBe('held');
+    expect(result).toMatchObject({ persistence: 'tested', outcomes: { refused: 1, unknown: 0 } });
+  });
+
+  it('leaves the outcome unknown if only a retry is refused', () => {
+    const result = run(command, 'retry refuses-retry callback');
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.outcomes).toMatchObject({ refused: 0, unknown: 1 });
+  });
+
+  it.each([
+    ['connected', 'held'],
+    ['subscribed', 'not-delivered'],
+  ])('reports subscriptions, so a server without history and `to: %s` gives %s', (to, outcome) => {
+    expect(outcomeOf(run(command, 'live', { guarantees: { to }, faults: [logout] }))).toBe(outcome);
+  });
+
+  it.each([
+    ['retry late-answer no-dedupe', [], 'duplicated'],
+    ['skips', [logout], 'not-delivered'],
+    ['no-disk', [lateCrash], 'lost'],
+  ])('does not hide the bug of a server with the traits %s', (traits, faults, kind) => {
+    expect(run(command, traits, { faults }).violations[0]?.kind).toBe(kind);
+  });
+
+  it.each([
+    ['queue', 'held'],
+    ['queue no-requeue', 'lost'],
+  ])('acknowledges only the jobs that it has reported: %s gives %s', (traits, outcome) => {
+    const keys = {
+      guarantees: { to: 'one' },
+      workload: { broadcasts: 16, every: '100ms', senders: ['producer'] },
+      faults: [{ ...logout, disconnect: 'worker1' }],
+    };
+    const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
+    expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
+  });
+
+  it('says what to change after a wrong use', () => {
+    expect(() => run(command, 'no-send no-receive')).toThrow(/without `send` and `receive`/i);
+    expect(() => run(command, 'no-close')).toThrow(/without a method `close`/i);
+  });
+}
+
+for (const { name, binaries, command } of languages) {
+  describeLinux(`the client library for ${name}`, binaries, () => {
+    beforeAll(() => {
+      const env = { ...process.env, CGO_ENABLED: '0' };
+      if (name === 'Go') execFileSync('go', ['build', '-o', 'main', 'client.go'], { cwd: folder, env });
+    });
+    suite(command);
+  });
+}
+
+describeLinux('defineClient', ['node'], () => {
+  it('works under `exec`', () => {
+    expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [logout] }))).toBe('held');
+  });
+
+  it.each([
+    ['{ sned() {} }', 'unknown key `sned`'],
+    ['{ async send() {}, retry: 3 }', 'pass a boolean'],
+    ['{ send() {} }', 'make it async'],
+    ['{ receive() {} }', 'async *receive'],
+    ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
+  ])('says what to change in %s', (definition, remedy) => {
+    writeFileSync(join(folder, 'wrong.cjs'), `require('tutti/user').defineClient(${definition});`);
+    expect(() => run({ run: './wrong.cjs' }, '')).toThrow(remedy);
+  });
+});
