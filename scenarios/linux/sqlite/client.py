@@ -1,36 +1,23 @@
-"""Stands for one person. Requests of tutti and reports to tutti are lines of JSON on /dev/tutti."""
+"""Stands for one person."""
 import json
 import socket
-import threading
 import time
 
-
-def report(**fields):
-    with open("/dev/tutti", "w") as tutti:
-        print(json.dumps(fields), file=tutti)
+import tutti
 
 
 def call(**request):
-    while True:
-        try:
-            with socket.create_connection(("server", 3000), timeout=2) as server:
-                server.sendall(json.dumps(request).encode() + b"\n")
-                return json.load(server.makefile())
-        except (OSError, ValueError):
-            time.sleep(0.2)
+    with socket.create_connection(("server", 3000), timeout=2) as server:
+        server.sendall(json.dumps(request).encode() + b"\n")
+        return json.load(server.makefile())
 
 
-def poll():
-    latest = 0
+def receive(_connection, subscription):
+    latest = subscription.after or 0
     while True:
         for latest, text in call(after=latest):
-            report(type="delivered", room="general", text=text)
+            yield text, latest
         time.sleep(0.5)
 
 
-threading.Thread(target=poll).start()
-report(type="listens", kind="broadcast")
-for line in open("/dev/tutti"):
-    text = json.loads(line)["text"]
-    call(say=text)
-    report(type="accepted", text=text)
+tutti.run_client(send=lambda _connection, message: call(say=message.text), receive=receive, retry=True)
