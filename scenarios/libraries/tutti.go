@@ -210,7 +210,11 @@ func (r *runner[C]) closerOf(connection C) func() error {
 
 // listen shows tutti that the client has logged in.
 func (r *runner[C]) listen() {
-	kinds := []string{"join", "leave", "disconnect", "connect"}
+	kinds := []string{"join", "leave"}
+	// A client without a connection cannot log out, so its machine loses the network instead.
+	if r.Connect != nil {
+		kinds = append(kinds, "disconnect", "connect")
+	}
 	if r.Send != nil {
 		kinds = append(kinds, "broadcast")
 	}

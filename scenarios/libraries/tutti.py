@@ -103,8 +103,7 @@ class _Session:
 
 class _Client:
     def __init__(self, connect, send, receive, close, retry, timeout):
-        self._connect = connect or (lambda login: None)
-        self._send, self._receive, self._close = send, receive, close
+        self._connect, self._send, self._receive, self._close = connect, send, receive, close
         self._retry, self._timeout = retry, timeout
         self._device = os.open(_DEVICE, os.O_WRONLY)
         self._is_listening = False
@@ -140,7 +139,7 @@ class _Client:
 
     def _serve(self, session, login):
         """Connects, sends until the session ends, and closes. A send in progress may finish."""
-        connecting = _Call(self._connect, login)
+        connecting = _Call(self._connect or (lambda _login: None), login)
         try:
             connection = connecting.result(self._timeout)
         except Exception as error:
@@ -169,7 +168,9 @@ class _Client:
         if self._is_listening:
             return
         self._is_listening = True
-        kinds = ["join", "leave", "disconnect", "connect"] + (["broadcast"] if self._send else [])
+        kinds = ["join", "leave"] + (["broadcast"] if self._send else [])
+        # A client without a connection cannot log out, so its machine loses the network instead.
+        kinds += ["disconnect", "connect"] if self._connect else []
         os.write(self._device, "".join(json.dumps(dict(type="listens", kind=kind)) + "\n" for kind in kinds).encode())
         _start(self._read_requests)
 

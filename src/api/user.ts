@@ -403,17 +403,20 @@ class Client<Connection, Cursor> {
       this.#rooms.delete(room);
       this.#end(this.#session!);
     });
+    if (this.#definition.send !== undefined) {
+      user.on('broadcast', ({ room, text }) => {
+        this.#outbox.push({ room, text, wasTried: false });
+        this.#wake();
+      });
+    }
+    // A client without a connection cannot log out, so its machine loses the network instead.
+    if (this.#definition.connect === undefined) return;
     user.on('disconnect', () => {
       this.#isOnline = false;
       this.#end(this.#session!);
     });
     user.on('connect', () => {
       this.#isOnline = true;
-      this.#wake();
-    });
-    if (this.#definition.send === undefined) return;
-    user.on('broadcast', ({ room, text }) => {
-      this.#outbox.push({ room, text, wasTried: false });
       this.#wake();
     });
   }
