@@ -1,4 +1,4 @@
-/** Finds a program's binaries on the real machine: those of `exec:`, and of `setup:`. */
+/** Finds a program's binaries on the real machine: those of `exec`, `setup` and `ready`. */
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';
@@ -33,7 +33,7 @@ export function isInstalled(binary: string): boolean {
   return binary === process.execPath || binary.startsWith('/usr/') || folders.includes(dirname(binary));
 }
 
-/** Maps each command name in `exec` and `setup` to its installed binary. */
+/** Maps each command name in `exec`, `setup` and `ready` to its installed binary. */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
   const cwd = resolve(scenarioFolder, program.cwd ?? '.');
   return new Map(
@@ -74,8 +74,9 @@ function headOf(path: string): string {
   }
 }
 
-export function commandsOf({ exec, setup }: ProgramPlan): readonly (readonly string[])[] {
-  return [exec, setup].flatMap((command) => (command === undefined ? [] : simpleCommandsOf(command)));
+export function commandsOf({ exec, setup, ready }: ProgramPlan): readonly (readonly string[])[] {
+  const check = ready?.kind === 'command' ? ready.command : undefined;
+  return [exec, setup, check].flatMap((command) => (command === undefined ? [] : simpleCommandsOf(command)));
 }
 
 export function installationRemedy(name: string): string {

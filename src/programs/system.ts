@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
+import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
@@ -77,7 +78,8 @@ export function programSystem(
       const hosts = new Hosts(names, programs);
       const usages = new Map(programs.map((program) => [program, new Usage()]));
       const nodes = copies.map(({ id, name, program }) => {
-        const status = new Diagnostics(program.name, () => hosts.isListening(id), usages.get(program));
+        const check = program.ready && checkOnHost(program.ready, program.hostname ?? name);
+        const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
         return { id, name, isClient: program.role === 'client', status };
       });
       const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
@@ -138,7 +140,8 @@ function diskImageOf({ files, packages }: Program, processSpec: MachineOptions['
 }
 
 /** The file, arguments and environment with which a copy starts. */
-function processSpecOf(program: Program, hostName: string, id: NodeId): MachineOptions['processSpec'] {
+function processSpecOf(program: Program, node: string, id: NodeId): MachineOptions['processSpec'] {
+  const hostName = program.hostname ?? node;
   const { file, cwd, sourceRoot, mountPoint, binaries, needsRealPath, searchPath } = program.paths;
   const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
   const env: Record<string, string> = { HOME: defaultAccount.home, HOSTNAME: hostName, PATH: searchPath.join(':') };
@@ -196,6 +199,7 @@ function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
   };
   return cachedSetupResult({
     program: program.name,
+    node: name,
     ...withUser(program, processSpec),
     createGuest: guestOf(program),
   });
@@ -216,6 +220,7 @@ function nodeOf(
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader, assignment),
     restartUs,
+    stopSignal: program['stop-signal'],
     mayExit: isFinalReader,
     reportsExceptions: program.exec === undefined,
     createGuest: guestOf(program),
@@ -227,7 +232,8 @@ function nodeOf(
     // Exempt from `chaos` and from random disk faults.
     isReliable: program.isReliable,
     program: diagnostics,
-    after: isFinalReader ? [] : after.map(idsOf),
+    after: isFinalReader ? [] : after.map(({ name, condition }) => ({ copies: idsOf(name), condition })),
+    stop: { signal: program['stop-signal'], graceUs: program['stop-grace'] },
     handles: (kind) => diagnostics.handledRequests.has(kind),
     powerOn: (host) => new ProgramMachine(host, options),
   };

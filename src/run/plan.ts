@@ -103,7 +103,7 @@ export function planRun(
 /** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
 function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
   // A heal in the same microsecond would come first, and cancel a fault that takes no time.
-  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes.length));
+  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
   let endUs = operations.at(-1)?.atUs ?? 0;
   for (const rule of faults) {
     if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + lastsUs(rule));

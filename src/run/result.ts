@@ -125,7 +125,7 @@ export function failureReportOf(result: RunResult): FailureReport {
 
 export type StuckCause =
   | RootCause
-  | 'not-listening'
+  | 'not-ready'
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'

@@ -12,7 +12,7 @@ import { Probes, probeGapUs } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
 import { QuiescenceWatch } from './quiescence.ts';
 import type { RecoveryContext } from './recovery.ts';
-import { awaitStartup, waitingNodes } from './startup.ts';
+import { awaitStartup, hasStartup } from './startup.ts';
 import { explainStranded, explainStuck, type StuckReason, type Symptom } from './stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
@@ -44,7 +44,7 @@ export interface RunPhasesOptions extends RecoveryContext {
 
 /** A run goes through these in order. From `draining` on, each times out after `heal.within` without progress. */
 type Phase =
-  /** Programs wait for those that they start `after`. */
+  /** Programs start, and become ready. */
   | { readonly name: 'startup' }
   /** Operations and faults. */
   | { readonly name: 'chaos' }
@@ -92,7 +92,7 @@ export class RunPhases {
 
   start(): void {
     const { simulator } = this.#options;
-    if (waitingNodes(simulator).length === 0) {
+    if (!hasStartup(simulator)) {
       this.#startChaos();
       return;
     }

@@ -1,16 +1,29 @@
-/** Waits for the programs that start `after` others: before the workload, and again after all faults have ended. */
+/** Waits for programs to start and to become ready: before the workload, and again after all faults have ended. */
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, SimNode, Simulator } from '../simulator/index.ts';
 import type { Symptom } from './stuck.ts';
 
 const pollIntervalUs = 10_000;
 
+/** Whether a program starts `after` another, or has a check for its readiness. */
+export function hasStartup(simulator: Simulator): boolean {
+  return waitingNodes(simulator).length + uncheckedNodes(simulator).length > 0;
+}
+
 /** The nodes that cannot start yet. */
-export function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
+function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
   return participants.filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
 }
 
-/** Calls `done` when all waiting nodes have started, or with the reason (`symptom`) after `limitUs` or a crash loop. */
+/** The nodes whose own check has not passed. */
+function uncheckedNodes({ participants }: Simulator): readonly SimNode[] {
+  return participants.filter(({ retired, spec: { program } }) => !retired && program?.readyCheck && !program.isReady);
+}
+
+/**
+ * Calls `done` when all waiting nodes have started and all checks have passed, or with the reason (`symptom`) after
+ * `limitUs` or a crash loop.
+ */
 export function awaitStartup(
   simulator: Simulator,
   diagnosis: Diagnosis,
@@ -23,8 +36,9 @@ export function awaitStartup(
   diagnosis.onProgress();
   const poll = () => {
     const waitedUs = simulator.nowUs - startUs;
-    const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotListening(simulator, limitUs);
-    if (waiting.every(({ node, incarnation }) => node.incarnation > incarnation)) done();
+    const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
+    const haveStarted = waiting.every(({ node, incarnation }) => node.incarnation > incarnation);
+    if (haveStarted && uncheckedNodes(simulator).length === 0) done();
     else if (symptom !== undefined) done(symptom);
     else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
   };
@@ -32,15 +46,22 @@ export function awaitStartup(
 }
 
 /** Names the end of a chain of waiting programs. */
-function findNotListening(simulator: Simulator, limitUs: number): Symptom | undefined {
-  const { nodeControl } = simulator;
-  for (const { id, name } of waitingNodes(simulator)) {
-    const awaited = nodeControl
-      .unmetDependenciesOf(id)
-      .find((other) => nodeControl.unmetDependenciesOf(other).length === 0);
-    if (awaited === undefined) continue;
-    const reason = `${simulator.node(awaited).name} has no port open to other machines after ${formatDuration(limitUs)}, so ${name} cannot start (see \`after\`); a server must listen on 0.0.0.0, not on localhost`;
-    return { cause: 'not-listening', nodes: [awaited], reason };
-  }
-  return undefined;
+function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
+  const waiting = waitingNodes(simulator);
+  const awaited = [
+    ...waiting.flatMap(({ id, name }) =>
+      simulator.nodeControl
+        .unmetDependenciesOf(id)
+        .map((unmet) => ({ ...unmet, effect: `, so ${name} cannot start (see \`after\`)` })),
+    ),
+    ...uncheckedNodes(simulator).map((node) => ({ node, condition: 'ready', effect: '' })),
+  ].find(({ node }) => !waiting.includes(node));
+  if (awaited === undefined) return undefined;
+  const { node, condition, effect } = awaited;
+  const when = `after ${formatDuration(limitUs)}${effect}`;
+  const reason =
+    condition === 'ready'
+      ? `${node.name} is not ready ${when}: ${node.spec.program!.whyUnready}`
+      : `${node.name} has not ${condition} ${when}`;
+  return { cause: 'not-ready', nodes: [node.id], reason };
 }

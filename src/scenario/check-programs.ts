@@ -70,8 +70,9 @@ export function checkPrograms(
 /** A program's `after` must name servers, and must not form a cycle. */
 function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: SourceDocument): ScenarioError[] {
   const servers = programs.filter(({ role }) => role === 'server').map((program) => program.name);
-  return after.flatMap((other, index) => {
-    const location = source.locationOf(['programs', name, 'after', index]);
+  return after.flatMap(({ name: other }, index) => {
+    const path = ['programs', name, 'after'];
+    const location = source.locationOf([...path, source.keysAt(path).includes(other) ? other : index]);
     if (!servers.includes(other)) {
       const remedy = `after names programs that are not clients: ${joinShortened(servers)}`;
       return errorAt(location, `there is no server "${other}"${didYouMean(other, servers)}`, remedy);
@@ -89,7 +90,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
   if (seen.has(from)) return undefined;
   seen.add(from);
   for (const next of programs.find(({ name }) => name === from)?.after ?? []) {
-    const chain = dependencyPath(next, to, programs, seen);
+    const chain = dependencyPath(next.name, to, programs, seen);
     if (chain !== undefined) return [from, ...chain];
   }
   return undefined;

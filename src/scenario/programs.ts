@@ -5,6 +5,7 @@ import type { z } from 'zod';
 import type { FaultRule } from '../faults/kinds/index.ts';
 import { command } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
+import { dependencies, readyCheck } from './readiness.ts';
 import { mapTargets } from './rule-targets.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import {
@@ -19,6 +20,7 @@ import {
   scalar,
   sortedKeys,
   text,
+  textMatching,
 } from './values/fields.ts';
 import type { Target } from './values/targets.ts';
 import { duration } from './values/units.ts';
@@ -29,6 +31,10 @@ export const programsProtocol = 'programs';
 
 const maxCopies = 100;
 const maxCpus = 64;
+const maxHostNameLength = 64;
+const maxDnsNameLength = 253;
+
+const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH', 'SIGKILL'] as const;
 
 const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
 const userPattern = /^(\d{1,9}|[A-Za-z_][\w.-]*)(:(\d{1,9}|[A-Za-z_][\w.-]*))?$/;
@@ -40,6 +46,8 @@ const account = scalar<string>(
       : { problem: `expected a user such as root, 999 or redis:adm, found ${quoteValue(value)}` },
   { type: ['string', 'integer'] },
 );
+
+const hostName = (maxLength: number) => textMatching('a host name', new RegExp(`^\\w[\\w.-]{0,${maxLength - 1}}$`));
 
 const programSchema = mapping({
   run: text()
@@ -71,9 +79,22 @@ const programSchema = mapping({
     .describe(
       "Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run.",
     ),
-  after: list('names of programs', text())
+  after: dependencies()
     .prefault([])
-    .describe('The program starts once these programs listen, or have ended with exit code 0. The workload waits too.'),
+    .describe(
+      'The program starts once these programs are ready. As a mapping, each has its condition: started, ready or completed.',
+    ),
+  ready: readyCheck()
+    .optional()
+    .describe(
+      'A port, an http URL, or with exec a command, that shows when it is ready. Default: any port. Exit code 0 always counts.',
+    ),
+  hostname: hostName(maxHostNameLength)
+    .optional()
+    .describe('The name that the program sees for its machine, and one more alias. Default: the name of its node.'),
+  aliases: list('host names', hostName(maxDnsNameLength)).prefault([]).describe('More names for the program in DNS.'),
+  'stop-signal': keyword(stopSignals).optional().describe('The signal with which a deploy stops it. Default: SIGTERM.'),
+  'stop-grace': quantity(duration).optional().describe('Time from that signal to SIGKILL. Default: 10s.'),
   args: list('texts', text()).prefault([]).describe('Arguments of the command line.'),
   env: mapOf('texts', text()).prefault({}).describe('Environment variables. The program sees no others.'),
   files: mapOf('texts', text())
@@ -139,10 +160,13 @@ function commandProblem({
   exec,
   setup,
   user,
-}: Pick<ProgramPlan, 'run' | 'exec' | 'setup' | 'user'>): string | undefined {
+  ready,
+}: Pick<ProgramPlan, 'run' | 'exec' | 'setup' | 'user' | 'ready'>): string | undefined {
   if (run === undefined) return exec === undefined ? '"run" or "exec" is missing' : undefined;
   if (exec !== undefined) return 'a program has run or exec, and this one has both';
   if (user !== undefined) return `user needs exec; write exec: node ${run}`;
+  if (ready?.kind === 'command')
+    return `a command in ready needs exec; give a port or a URL, or write exec: node ${run}`;
   return setup === undefined ? undefined : `setup needs exec; write exec: node ${run}`;
 }
 

@@ -12,6 +12,7 @@ export type { FaultAction, FaultClass, FaultRule } from '../faults/kinds/index.t
 export type { LatencyPlan, LinkPlan, NetworkPlan, RolePair } from './environment.ts';
 export type { Expectation } from './expect.ts';
 export type { ProgramPlan } from './programs.ts';
+export type { Dependency, ReadyCheck } from './readiness.ts';
 export type { TopologyPlan } from './topology.ts';
 export type { ClientTarget, CutShape, EventPattern, Target } from './values/targets.ts';
 export type { Timing } from './values/timing.ts';

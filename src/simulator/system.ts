@@ -109,12 +109,16 @@ export type SimNodeSpec = (NodeSpec & Partial<Record<keyof MachineParts, undefin
 export type ProgramNodeSpec<Packet extends AnyPacket = AnyPacket> = Omit<NodeSpec, 'boot' | 'role'> &
   MachineParts<Packet> & { readonly role: 'server' | 'client' };
 
+export type StartCondition = 'started' | 'ready' | 'completed';
+
 interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
-  /** The copies of each program that must be ready before this one starts. */
-  readonly after: readonly (readonly NodeId[])[];
+  /** The programs that must meet a condition before this one starts. */
+  readonly after: readonly { readonly copies: readonly NodeId[]; readonly condition: StartCondition }[];
+  /** The program's own choices for a deploy. */
+  readonly stop?: { readonly signal: string | undefined; readonly graceUs: number | undefined };
   /** Whether the process listens for this kind of operation. Default: for all. */
   handles?(kind: OperationKind): boolean;
   powerOn(host: MachineHost<Packet>): Machine<Packet>;

@@ -25,6 +25,7 @@ export function simulatedProgram(
     nodes: ['server'],
     role: 'server' as const,
     after: [],
+    aliases: [],
     balance: 'sticky' as const,
     count: 1,
     args: [],

@@ -14,7 +14,7 @@ import type { Decisions } from '../../simulator/random/index.ts';
 export interface FaultTarget {
   readonly id: NodeId;
   readonly name: string;
-  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'program'>;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'program' | 'stop'>;
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;

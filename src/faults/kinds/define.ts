@@ -5,6 +5,7 @@ import type { CutShape, Target } from '../../scenario/values/targets.ts';
 import type { TimingInput } from '../../scenario/values/timing.ts';
 import { duration, type Issue } from '../../scenario/values/units.ts';
 import type { FaultContext } from './context.ts';
+import type { FaultTarget } from './control.ts';
 import type { FaultDecisions } from './decisions.ts';
 
 /** From mild to harsh. */
@@ -44,6 +45,8 @@ export interface Injection {
   onBegin(): void;
 }
 
+export type PlannedNode = Pick<FaultTarget['spec'], 'stop'> & { readonly name: string };
+
 export interface FaultKind<Action extends { readonly verb: string }> extends FaultDescription {
   readonly verb: Action['verb'];
   /** The value of the verb. Default: a target. */
@@ -57,7 +60,7 @@ export interface FaultKind<Action extends { readonly verb: string }> extends Fau
   /** A reason to refuse the rule, and the key to blame. */
   check?(action: Action, scenario: { readonly hasPrograms: boolean }): (Issue & { readonly key: string }) | undefined;
   /** The longest time until the fault has ended. Default: the largest value of its key `for`, or 0. */
-  longestUs?(action: Action, nodeCount: number): number;
+  longestUs?(action: Action, nodes: readonly PlannedNode[]): number;
   /** Begins the fault, counts it unless the simulator does, and schedules its end. False if no node fits its target. */
   inject(action: Action, injection: Injection): boolean;
 }

@@ -5,7 +5,7 @@ import { cutSchema, targetSchema } from '../../scenario/values/targets.ts';
 import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../../scenario/values/timing.ts';
 import { clientFaults } from './client.ts';
 import { clockFaults } from './clock.ts';
-import type { FaultKind } from './define.ts';
+import type { FaultKind, PlannedNode } from './define.ts';
 import { diskFaults } from './disk.ts';
 import { linkFaults } from './link.ts';
 import { nodeFaults } from './node.ts';
@@ -40,8 +40,8 @@ export function kindOf({ verb }: FaultAction): FaultKind<FaultAction> {
   return faultKinds.find((kind) => kind.verb === verb)!;
 }
 
-export function longestFaultUs(action: FaultAction, nodeCount: number): number {
-  return kindOf(action).longestUs?.(action, nodeCount) ?? ('for' in action ? action.for.max : 0);
+export function longestFaultUs(action: FaultAction, nodes: readonly PlannedNode[]): number {
+  return kindOf(action).longestUs?.(action, nodes) ?? ('for' in action ? action.for.max : 0);
 }
 
 function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAction>): z.ZodType<FaultRule> {

@@ -1,15 +1,18 @@
 /** Faults that apply only to programs: signals, and rolling deploys. */
-import { keyword } from '../../scenario/values/fields.ts';
+import { keyword, quantityRange } from '../../scenario/values/fields.ts';
 import type { Target } from '../../scenario/values/targets.ts';
+import { duration } from '../../scenario/values/units.ts';
 import type { FaultContext } from './context.ts';
 import { type FaultTarget, isRunning } from './control.ts';
 import { perNode } from './decisions.ts';
-import { defineFault, durationKey } from './define.ts';
+import { defineFault, durationKey, type PlannedNode } from './define.ts';
 
 const readinessPollUs = 10_000;
 
-/** The time that a deploy allows each new process until it listens. Heal ends a slower deploy. */
+/** The time that a deploy allows each new process until it is ready. Heal ends a slower deploy. */
 const deployStartupUs = 2_000_000;
+
+const defaultGraceUs = 10_000_000;
 
 export const programFaults = [
   defineFault({
@@ -37,19 +40,22 @@ export const programFaults = [
 
   defineFault({
     verb: 'deploy',
-    summary: 'Each copy of a program in turn gets SIGTERM and restarts. The next follows once it listens.',
+    summary: 'Each copy of a program in turn is stopped and restarts. The next follows once it is ready.',
     category: 'node',
     chaosClass: 'deploys',
     scenario: 'deploy-drains',
     keys: {
-      grace: durationKey('10s', 'Time from SIGTERM to SIGKILL.'),
+      grace: quantityRange(duration)
+        .optional()
+        .describe("Time from the stop signal to SIGKILL. Default: the program's stop-grace."),
       restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
     },
     decisions: ['grace', 'lasts'],
     check: checkHasPrograms,
-    longestUs({ target, grace, restart }, nodeCount) {
-      const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodeCount : 1;
-      return count * (grace.max + restart.max + deployStartupUs);
+    longestUs({ target, grace, restart }, nodes) {
+      const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
+      const targets = nodes.filter(({ name }) => !('names' in target) || target.names.includes(name));
+      return count * ((grace?.max ?? Math.max(0, ...targets.map(ownGraceUs))) + restart.max + deployStartupUs);
     },
     inject({ target, grace, restart }, { context, draw }) {
       const deploying = context.affectedBy('deploy');
@@ -58,18 +64,22 @@ export const programFaults = [
       const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
       if (nodes.length === 0) return false;
       context.simulator.counters.count('deploy');
-      const graceUs = draw.inRange('grace', grace);
+      const graceUs = grace && draw.inRange('grace', grace);
       const restartUs = draw.inRange('lasts', restart);
       for (const { id, incarnation } of nodes) deploying.set(id, incarnation);
       const roll = ([next, ...rest]: readonly FaultTarget[]) => {
         if (next === undefined) for (const { id } of nodes) deploying.delete(id);
-        else replaceProcess(next, graceUs, restartUs, context, () => roll(rest));
+        else replaceProcess(next, graceUs ?? ownGraceUs(next.spec), restartUs, context, () => roll(rest));
       };
       roll(nodes);
       return true;
     },
   }),
 ];
+
+function ownGraceUs({ stop }: Pick<PlannedNode, 'stop'>): number {
+  return stop?.graceUs ?? defaultGraceUs;
+}
 
 function checkHasPrograms({ verb }: { readonly verb: string }, { hasPrograms }: { readonly hasPrograms: boolean }) {
   if (hasPrograms) return undefined;
@@ -81,7 +91,7 @@ function hasProcess(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.program?.isRunning === true;
 }
 
-/** Calls `done` when a new process runs, and listens if the old one did. */
+/** Calls `done` when a new process runs, and is ready if the old one was. */
 function replaceProcess(
   node: FaultTarget,
   graceUs: number,

@@ -2,14 +2,23 @@
  * Runs a Linux program, with all its threads and child processes, on a simulated machine. A step handles one event of
  * the machine, and runs the threads until all wait or time must advance.
  */
-import { constants } from 'node:os';
 import { posix } from 'node:path';
-import type { ClockReadings, Guest, GuestState, MachineCalls, MachineEvent, ProcessSpec } from '../machine/guest.ts';
+import type {
+  ClockReadings,
+  CommandEvent,
+  Guest,
+  GuestState,
+  MachineCalls,
+  MachineEvent,
+  ProcessSpec,
+} from '../machine/guest.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
 import { ProgramViolation } from './kernel/errno.ts';
-import type { ExitStatus, Process, Thread } from './kernel/kernel.ts';
+import type { Process, Thread } from './kernel/kernel.ts';
 import { alignUp } from './kernel/struct.ts';
+import { Commands } from './processes/commands.ts';
 import { startProgram } from './processes/exec.ts';
+import { exitOf } from './processes/exit.ts';
 import { MachineKernel } from './processes/machine-kernel.ts';
 import { Preemptions } from './processes/preemptions.ts';
 import { ProcessTable } from './processes/process-table.ts';
@@ -27,7 +36,6 @@ const callTable = Object.assign({}, ...callTables);
 let filter: Buffer | undefined;
 
 const firstPid = 2;
-const signalExitBase = 128;
 
 /** Timers fire at multiples of this. Go's monitor thread would otherwise wake every 20 µs. */
 const timerSlackNs = 1e6;
@@ -70,6 +78,7 @@ export class LinuxGuest implements Guest {
     this.#kernel.clock.syncWith(clocks);
     try {
       if (event.type === 'start') this.#start();
+      if (event.type === 'command') this.#startCommand(event);
       this.#processes.hooks.each((hook) => hook.onEvent?.(event));
       return this.#run(clocks);
     } catch (error) {
@@ -81,7 +90,7 @@ export class LinuxGuest implements Guest {
       // `isReported` keeps the exit from counting as a second violation.
       const thrown = { name: 'Error', message: error.message, stack: '', isReported: true };
       this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
-      return { type: 'exited', code: signalExitBase + SIGKILL, signal: 'SIGKILL', error: thrown };
+      return { ...exitOf({ signal: SIGKILL }), error: thrown };
     } finally {
       // During a step, this thread (the tracer) is pinned to one CPU.
       unpinTracer();
@@ -111,6 +120,12 @@ export class LinuxGuest implements Guest {
     this.#scheduler.next()!.handle(startProgram);
   }
 
+  #startCommand(command: CommandEvent): void {
+    const { pid, tracee } = this.#sandbox.fork();
+    const thread = this.#processes.addProcess(pid, tracee);
+    this.#scheduler.taskOf(thread).handle((call) => this.#kernel.get(Commands).start(call, command));
+  }
+
   #run({ monotonicUs }: ClockReadings): GuestState {
     const { clock } = this.#kernel;
     for (let stops = 1; stops <= stopsPerStep; stops++) {
@@ -135,10 +150,4 @@ export class LinuxGuest implements Guest {
 function describeThread({ tid, tracee, process }: Thread): string {
   const { name } = tracee;
   return `(${posix.basename(process.executable)}, thread ${tid}${name === undefined ? '' : ` "${name}"`}) `;
-}
-
-function exitOf(status: ExitStatus): GuestState {
-  if ('code' in status) return { type: 'exited', code: status.code };
-  const name = Object.entries(constants.signals).find(([, number]) => number === status.signal)?.[0];
-  return { type: 'exited', code: signalExitBase + status.signal, signal: name ?? `signal ${status.signal}` };
 }

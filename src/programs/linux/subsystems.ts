@@ -9,6 +9,7 @@ import type { CallTable } from './kernel/call.ts';
 import type { Kernel, Subsystem } from './kernel/kernel.ts';
 import { capabilityCalls } from './processes/capability-calls.ts';
 import { cloneCalls } from './processes/clone.ts';
+import { Commands } from './processes/commands.ts';
 import { execCalls } from './processes/exec.ts';
 import { ForkBackoff } from './processes/fork-backoff.ts';
 import { identityCalls } from './processes/identity-calls.ts';
@@ -69,4 +70,5 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   TcpSockets,
   UdpSockets,
   ...fileSubsystems,
+  Commands, // after `Descriptors`, which prints the rest of a command's output
 ];

@@ -1,5 +1,7 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
+import { lineOf } from '../../scenario/command.ts';
+import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
@@ -29,6 +31,7 @@ export class Diagnostics implements ProgramStatus {
   readonly name: string;
   /** All copies of the program share it. */
   readonly usage: Usage;
+  readonly readyCheck: ReadyCheck | undefined;
   /** The kinds of requests that the program has added a listener for, such as `broadcast` or `join`. */
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */
@@ -56,23 +59,45 @@ export class Diagnostics implements ProgramStatus {
   finalExit: Crash | undefined;
   hasUsedNetwork = false;
   isRunning = false;
+  hasCompleted = false;
+  /** The URL or the command of `readyCheck` has succeeded for the current process. */
+  hasPassedCheck = false;
   connections: () => readonly OpenConnection[] = () => [];
-  readonly #isListening: () => boolean;
+  readonly #isListening: (port?: number) => boolean;
+  #checkFailure: string | undefined;
   #ioErrorUs: number | undefined;
   #hasSucceeded = false;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
 
-  constructor(name: string, isListening: () => boolean, usage = new Usage()) {
+  constructor(name: string, isListening: (port?: number) => boolean, usage = new Usage(), readyCheck?: ReadyCheck) {
+    this.readyCheck = readyCheck;
     this.name = name;
     this.usage = usage;
     this.#isListening = isListening;
   }
 
-  /** The program listens on a port, or has finished with exit code 0. */
   get isReady(): boolean {
-    return this.#hasSucceeded || this.#isListening();
+    const check = this.readyCheck;
+    if (this.#hasSucceeded || this.hasPassedCheck) return true;
+    return (check === undefined || check.kind === 'port') && this.#isListening(check?.port);
+  }
+
+  get whyUnready(): string {
+    const check = this.readyCheck;
+    if (check === undefined || check.kind === 'port') {
+      const closed = check === undefined ? 'no port is' : `port ${check.port} is not`;
+      return `${closed} open to other machines; a server must listen on 0.0.0.0, not on localhost`;
+    }
+    const subject = check.kind === 'url' ? check.url : `\`${lineOf(check.command)}\``;
+    return `its check ${subject} ${this.#checkFailure ?? 'has not ended yet'}`;
+  }
+
+  /** An attempt of the check has ended. Without a `failure`, it has succeeded. */
+  checked(failure: string | undefined): void {
+    this.hasPassedCheck = failure === undefined;
+    this.#checkFailure = failure;
   }
 
   /** The lines of its output that reports quote. */
@@ -122,6 +147,7 @@ export class Diagnostics implements ProgramStatus {
 
   exited({ code, signal, error }: Exit, isRestarted: boolean, atUs: number): void {
     this.#hasSucceeded = code === 0 && !isRestarted;
+    this.hasCompleted ||= code === 0;
     this.isRunning = false;
     this.exitCount++;
     // A missing module comes with a list of the modules that require it.

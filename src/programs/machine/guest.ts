@@ -69,11 +69,22 @@ export interface ProcessCalls {
   endAtLimit(description: string, stack?: string): never;
 }
 
+/** Starts a command beside the program. Only Linux guests get this event. The end of the program ends it silently. */
+export interface CommandEvent {
+  readonly type: 'command';
+  readonly words: readonly string[];
+  /** After this time, the command and its child processes are killed. */
+  readonly timeoutUs: number;
+  print(text: string): void;
+  onEnd(exit: Exit | 'timeout'): void;
+}
+
 export type MachineEvent =
   | { readonly type: 'start' }
   | { readonly type: 'deadline' }
   | { readonly type: 'signal'; readonly name: string }
   | { readonly type: 'request'; readonly request: UserRequest }
+  | CommandEvent
   | SocketEvent
   | FileEvent;
 

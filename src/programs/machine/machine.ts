@@ -24,6 +24,7 @@ import type {
 import { GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
+import { ReadyChecks } from './ready-checks.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
@@ -37,6 +38,8 @@ export interface MachineOptions {
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
+  /** A deploy stops the program with this signal. */
+  readonly stopSignal?: string | undefined;
   readonly mayExit: boolean;
   /** Whether an exit has the guest's uncaught exception. Otherwise only its output can show one. */
   readonly reportsExceptions: boolean;
@@ -54,6 +57,7 @@ export class ProgramMachine implements Machine<Packet> {
   readonly #requests: RequestQueue;
   readonly #bootUs: number;
   #process: GuestProcess | undefined;
+  #readyChecks: ReadyChecks | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
   /**
@@ -64,7 +68,9 @@ export class ProgramMachine implements Machine<Packet> {
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
-    const notify = (event: MachineEvent) => this.#process?.notify(event);
+    const notify = (event: MachineEvent) => {
+      if (!this.#readyChecks?.takeEvent(event)) this.#process?.notify(event);
+    };
     this.#host = host;
     this.#options = options;
     this.#bootUs = host.nowUs();
@@ -116,6 +122,20 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.started();
     this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
     this.#process.notify({ type: 'start' });
+    this.#startReadyChecks(this.#process);
+  }
+
+  #startReadyChecks(process: GuestProcess): void {
+    const { diagnostics, hosts } = this.#options;
+    const { readyCheck } = diagnostics;
+    if (readyCheck === undefined || readyCheck.kind === 'port') return;
+    this.#readyChecks = new ReadyChecks(readyCheck, {
+      host: this.#host,
+      sockets: this.#network.calls,
+      diagnostics,
+      isListening: () => hosts.isListening(this.#host.id),
+      notifyProcess: (event) => process.notify(event),
+    });
   }
 
   killProcess(): void {
@@ -127,6 +147,8 @@ export class ProgramMachine implements Machine<Packet> {
     if (this.#process === undefined) return;
     this.#process.kill();
     this.#process = undefined;
+    this.#readyChecks?.stop();
+    this.#options.diagnostics.hasPassedCheck = false;
     this.#network.processEnded();
     this.#files.processEnded();
   }
@@ -139,6 +161,7 @@ export class ProgramMachine implements Machine<Packet> {
   powerOff(): void {
     this.#process?.kill();
     this.#network.powerLost();
+    this.#options.diagnostics.hasPassedCheck = false;
     this.#options.diagnostics.connections = () => [];
   }
 
@@ -220,8 +243,8 @@ export class ProgramMachine implements Machine<Packet> {
 
   #onExit(exit: Exit): void {
     const host = this.#host;
-    const { diagnostics, mayExit } = this.#options;
-    const signal = [...this.#signals].find(([name]) => name === exit.signal || shutdownSignals.includes(name));
+    const { diagnostics, mayExit, stopSignal } = this.#options;
+    const signal = [...this.#signals].find(([name]) => [exit.signal, stopSignal, ...shutdownSignals].includes(name));
     const restartUs = signal?.[1] ?? this.#options.restartUs;
     this.#endProcess();
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());

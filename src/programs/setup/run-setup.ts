@@ -14,7 +14,10 @@ import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { PreemptionBudget } from '../machine/preemption-budget.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
 
-export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & { readonly program: string };
+export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & {
+  readonly program: string;
+  readonly node: string;
+};
 
 export class SetupFailure extends Error {
   readonly program: string;
@@ -41,7 +44,7 @@ const link = {
 };
 
 /** Returns the root of the file tree that the command leaves. @throws SetupFailure unless its exit code is 0. */
-export function runSetup({ program, processSpec, diskImage, createGuest }: Setup): SavedNode {
+export function runSetup({ program, node, processSpec, diskImage, createGuest }: Setup): SavedNode {
   const diagnostics = new Diagnostics(program, () => false);
   let machineCalls: MachineCalls | undefined;
   const violation = simulate({
@@ -59,7 +62,7 @@ export function runSetup({ program, processSpec, diskImage, createGuest }: Setup
     createGuest(_, calls) {
       machineCalls = calls;
       // The replicas of a program must not generate the same ids.
-      return createGuest({ ...processSpec, seed: hashText(processSpec.hostName) }, calls);
+      return createGuest({ ...processSpec, seed: hashText(node) }, calls);
     },
   });
   const { isReady, exitReason, output } = diagnostics;

@@ -30,7 +30,7 @@ let codeHash: string | undefined;
 /** The root of the file tree after the command has run. @throws SetupFailure */
 export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
-  const key = hashOf(JSON.stringify([codeHash, setup.processSpec, setup.diskImage]));
+  const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);

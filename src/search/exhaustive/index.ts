@@ -279,10 +279,11 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   };
 }
 
-/** Deviations have absolute times. A program that starts `after` another delays the workload, and so shifts them. */
+/** Deviations have absolute times. Waiting for a program delays the workload, and so shifts them. */
 function rejectStartOrder({ scenario, errorAt }: PreparedScenario): void {
-  const program = scenario.programs?.find(({ after }) => after.length > 0);
+  const program = scenario.programs?.find(({ after, ready }) => after.length > 0 || ready !== undefined);
   if (program === undefined) return;
-  const message = 'an exhaustive search does not support `after`';
-  throw new InputError([errorAt(['programs', program.name, 'after'], message, 'use tutti explore')]);
+  const key = program.ready === undefined ? 'after' : 'ready';
+  const message = `an exhaustive search does not support \`${key}\``;
+  throw new InputError([errorAt(['programs', program.name, key], message, 'use tutti explore')]);
 }

@@ -10,11 +10,17 @@ import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
 import type { ServiceQueues } from '../nodes/service-queues.ts';
 import { guard } from '../sandbox/guard.ts';
-import type { ProgramNodeSpec } from '../system.ts';
+import type { ProgramNodeSpec, StartCondition } from '../system.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 
 /** How often a program that waits for others checks whether they are ready. */
 const readinessPollUs = 10_000;
+
+const meets: Readonly<Record<StartCondition, (node: SimNode) => boolean | undefined>> = {
+  started: ({ incarnation }) => incarnation > 0,
+  ready: ({ spec }) => spec.program?.isReady,
+  completed: ({ spec }) => spec.program?.hasCompleted,
+};
 
 /**
  * Boots, crashes, pauses and slows down nodes, and records each change as an event. It also acts as the supervisor that
@@ -64,13 +70,13 @@ export class NodeControl {
   }
 
   /** The nodes that a program still waits for. Its first start needs all copies of a dependency, a restart only one. */
-  unmetDependenciesOf(id: NodeId): readonly NodeId[] {
+  unmetDependenciesOf(id: NodeId): readonly { readonly node: SimNode; readonly condition: StartCondition }[] {
     const { spec, state, retired, incarnation } = this.#node(id);
     if (state !== 'down' || retired) return [];
-    return (spec.after ?? []).flatMap((copies) => {
-      const remaining = copies.filter((copy) => !this.#node(copy).retired);
-      const unready = remaining.filter((copy) => !this.#node(copy).spec.program?.isReady);
-      return incarnation === 0 || unready.length === remaining.length ? unready : [];
+    return (spec.after ?? []).flatMap(({ copies, condition }) => {
+      const remaining = copies.map((copy) => this.#node(copy)).filter((node) => !node.retired);
+      const unmet = remaining.filter((node) => !meets[condition](node));
+      return incarnation === 0 || unmet.length === remaining.length ? unmet.map((node) => ({ node, condition })) : [];
     });
   }
 
@@ -143,13 +149,13 @@ export class NodeControl {
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
-  /** SIGTERM, then SIGKILL when the grace period ends or `heal` ends all faults, then a restart. */
+  /** The stop signal, then SIGKILL when the grace period ends or `heal` ends all faults, then a restart. */
   terminate(id: NodeId, graceUs: number, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;
     node.isTerminating = true;
     this.#log.observer.degraded(id);
-    this.signal(id, 'SIGTERM', restartUs);
+    this.signal(id, node.spec.stop?.signal ?? 'SIGTERM', restartUs);
     this.#stopAfter(node, graceUs, 'SIGKILL', restartUs);
   }
 

@@ -10,8 +10,14 @@ export interface ProgramStatus {
   readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
   /** False between an exit and the next start. */
   readonly isRunning: boolean;
-  /** It listens on a port, or it was a one-off job and has succeeded. */
+  /** Defined if the scenario says how to tell that the program is ready. */
+  readonly readyCheck: object | undefined;
+  /** Its check has passed, or without one it listens on a port. Or it was a one-off job and has succeeded. */
   readonly isReady: boolean;
+  /** For reports, while it is not ready. */
+  readonly whyUnready: string;
+  /** One of its processes has ended with exit code 0. */
+  readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */
   readonly timersUs: ReadonlySet<number>;
 }

@@ -89,7 +89,7 @@ describe('after', () => {
 
   it('names the program that never listens', () => {
     const result = run({ programs: { a: idleAfter('b'), b: idleAfter('c'), c: idleAfter() } });
-    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-listening', nodes: ['c'] } });
+    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['c'] } });
   });
 
   it('says that a port on localhost does not count', () => {

@@ -27,9 +27,9 @@ export class Descriptors implements Subsystem {
 
   /** Process 1 keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
   onProcessStart(process: Process): void {
-    const { parent, kernel } = process;
+    const { kernel } = process;
     const descriptors = descriptorsOf(process);
-    if (parent !== undefined) return;
+    if (this.#program !== undefined) return;
     this.#program = process;
     const print = (text: string) => kernel.machine.process.print(text);
     for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)]) {

@@ -32,7 +32,7 @@ export interface Kernel {
 /** The hooks of a subsystem. */
 export interface Subsystem {
   onEvent?(event: MachineEvent): void;
-  /** `process.parent` has forked, or the first process starts. */
+  /** `process.parent` has forked, or the first process or a command starts. */
   onProcessStart?(process: Process): void;
   /** Also for the first thread of a process. `creator` has called clone(2). */
   onThreadStart?(thread: Thread, creator: Thread | undefined): void;
@@ -64,7 +64,7 @@ export type ExitStatus = { readonly code: number } | { readonly signal: number }
 export class Process {
   readonly kernel: Kernel;
   readonly pid: number;
-  /** Undefined for the first process and for orphans. */
+  /** Undefined for the first process, for commands and for orphans. */
   parent: Process | undefined;
   /** The live threads, oldest first. */
   readonly threads = new Set<Thread>();

@@ -1,5 +1,6 @@
 /** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
 
+import type { ProcessSpec } from '../../machine/guest.ts';
 import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
 import { pythonFolder } from '../files/system-layer.ts';
@@ -28,16 +29,11 @@ export const execCalls: CallTable = {
 
 /** The first execve(2) of a machine's process. A failure ends the run with the violation `banned`. */
 export function startProgram(call: Call): Result {
-  const { file, args, env } = call.kernel.processSpec;
-  // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
-  // Python writes bytecode without a sync, and cannot start again if a power loss tears the file.
-  const variables = Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...env, ...pythonPathOf(env) }).map(
-    ([name, value]) => `${name}=${value}`,
-  );
+  const { file, args } = call.kernel.processSpec;
   const failure = (cause: string | undefined) =>
     new ProgramViolation('banned', `cannot start: execve of ${file} fails with ${cause}`);
   try {
-    const result = execute(call, file, [file, ...args], variables);
+    const result = execute(call, file, [file, ...args], environmentOf(call.kernel.processSpec));
     if (result < 0) throw failure(errorName(result));
     return result;
   } catch (error) {
@@ -51,7 +47,15 @@ function pythonPathOf({ TUTTI_CLIENT, PYTHONPATH }: Readonly<Record<string, stri
   return { PYTHONPATH: PYTHONPATH ? `${PYTHONPATH}:${pythonFolder}` : pythonFolder };
 }
 
-function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {
+export function environmentOf({ env }: ProcessSpec): readonly string[] {
+  // Without TZ, glibc looks for /etc/localtime at each conversion: half of all calls of initdb.
+  // Python writes bytecode without a sync, and cannot start again if a power loss tears the file.
+  return Object.entries({ TZ: 'UTC', PYTHONDONTWRITEBYTECODE: '1', ...env, ...pythonPathOf(env) }).map(
+    ([name, value]) => `${name}=${value}`,
+  );
+}
+
+export function execute(call: Call, path: string, givenArgs: ExecStrings, env: ExecStrings): Result {
   const { kernel, process, thread, memory } = call;
   const { file, firstArgs } = findExecutable(process, path);
   const args = firstArgs.length === 0 ? givenArgs : [...firstArgs, ...givenArgs.slice(1)];

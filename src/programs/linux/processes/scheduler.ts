@@ -37,6 +37,10 @@ export class Scheduler implements Subsystem {
     task.end();
   }
 
+  taskOf(thread: Thread): Task {
+    return this.#tasks.get(thread)!;
+  }
+
   get currentThread(): Thread | undefined {
     return this.#current?.thread;
   }

@@ -51,6 +51,7 @@ export class Sandbox {
   readonly pages = SharedPages.take();
   #group: TracedGroup | undefined;
   #initId: number | undefined;
+  #init: Tracee | undefined;
 
   get stopCount(): number {
     return this.#group?.stopCount ?? 0;
@@ -61,6 +62,7 @@ export class Sandbox {
     const group = this.#launch(options);
     const context = { group, pages: this.pages, onWatchdogTick: options.onWatchdogTick };
     const init = new Tracee(context, this.#initId!, this.#initId!);
+    this.#init = init;
     // Maps the shared pages, which injected calls need, and zeroes the bytes of `AT_RANDOM`.
     prepareProgram(init, Buffer.alloc(auxvRandomBytes));
     const call: Tracee['injectSyscall'] = (name, ...args) => {
@@ -73,11 +75,17 @@ export class Sandbox {
     call('personality', ADDR_NO_RANDOMIZE);
     call('prctl', PR_SET_TSC, PR_TSC_SIGSEGV);
     call('setrlimit', RLIMIT_STACK, encode(array(i64, 2), [stackBytes, stackBytes]));
-    call('clone', SIGCHLD, 0);
-    const first = init.takeChild(false);
+    const first = this.fork().tracee;
     // The real kernel then removes each process that ends.
     call('rt_sigaction', SIGCHLD, encode(array(i64, 4), [SIG_IGN]), 0, i64.size);
     return first;
+  }
+
+  /** One more child of process 1, ready for execve(2). */
+  fork(): { readonly pid: number; readonly tracee: Tracee } {
+    const pid = this.#init!.injectSyscall('clone', SIGCHLD, 0);
+    if (pid < 0) throw new SandboxError('namespaces', `clone fails with error ${-pid}`);
+    return { pid, tracee: this.#init!.takeChild(false) };
   }
 
   /** Returns when all processes are gone. */

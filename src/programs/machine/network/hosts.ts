@@ -14,6 +14,8 @@ interface Service {
   /** The names of its copies. */
   readonly nodes: readonly string[];
   readonly balance: 'sticky' | 'round-robin' | 'dns';
+  readonly aliases?: readonly string[];
+  readonly hostname?: string | undefined;
 }
 
 interface Route {
@@ -26,6 +28,8 @@ interface Route {
 
 export class Hosts {
   readonly #addresses = new Map<string, readonly string[]>();
+  /** In lower case. Copies may share one. */
+  readonly #ownNames = new Map<NodeId, string>();
   readonly #routes = new Map<string, Route>();
   readonly #openPorts = { tcp: new Map<NodeId, readonly number[]>(), udp: new Map<NodeId, readonly number[]>() };
   readonly #haveListened = new Set<NodeId>();
@@ -42,10 +46,17 @@ export class Hosts {
       if (balance === 'dns') this.#addresses.set(name, copies.map(addressOf));
       else this.#add(name, `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, copies, balance === 'sticky');
     }
+    for (const { name, nodes, aliases = [], hostname } of services) {
+      for (const alias of aliases) this.#addAlias(alias, name);
+      if (hostname === undefined) continue;
+      this.#addAlias(hostname, name);
+      for (const node of nodes) this.#ownNames.set(names.indexOf(node) + 1, hostname.toLowerCase());
+    }
   }
 
   /** The first address depends on the client's id, so clients that use only the first spread over the copies. */
   resolve(client: NodeId, name: string): readonly string[] | undefined {
+    if (name === this.#ownNames.get(client)) return [addressOf(client)];
     return this.#addresses.get(name)?.map((_, nth, all) => all[(client - 1 + nth) % all.length]!);
   }
 
@@ -88,8 +99,9 @@ export class Hosts {
     return this.#earlyTargets.get(client);
   }
 
-  isListening(node: NodeId): boolean {
-    return Object.values(this.#openPorts).some((ports) => (ports.get(node)?.length ?? 0) > 0);
+  /** Without a `port`, on any. */
+  isListening(node: NodeId, port?: number): boolean {
+    return Object.values(this.#openPorts).some((ports) => ports.get(node)?.some((open) => open === (port ?? open)));
   }
 
   /** Numbers a machine's connections or ephemeral ports, from 1. Each named counter survives a power loss. */
@@ -97,6 +109,13 @@ export class Hosts {
     const serial = (this.#serials.get(counter) ?? 0) + 1;
     this.#serials.set(counter, serial);
     return serial;
+  }
+
+  /** As in Docker, a name that several programs have resolves to all of them. */
+  #addAlias(alias: string, program: string): void {
+    const name = alias.toLowerCase().replace(/\.$/, '');
+    const addresses = [name, program].flatMap((each) => this.#addresses.get(each) ?? []);
+    if (addresses.length > 0) this.#addresses.set(name, [...new Set(addresses)]);
   }
 
   #add(name: string, address: string, copies: readonly NodeId[], isSticky: boolean): void {

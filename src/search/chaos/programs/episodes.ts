@@ -352,6 +352,9 @@ export class Episodes {
       clients: this.#clients,
       length: formatLength(durationUs),
       timerUs: this.#drawTimer(),
+      hasOwnGrace: this.#options.profile.nodes.some(
+        ({ name, stopGraceUs }) => names.includes(name) && stopGraceUs !== undefined,
+      ),
     });
   }
 

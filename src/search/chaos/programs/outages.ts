@@ -16,6 +16,8 @@ export interface Outage {
   readonly length: string;
   /** The duration of a timer that the programs set, such as a heartbeat or a timeout. One second if none fits. */
   readonly timerUs: number;
+  /** A target has `stop-grace`. */
+  readonly hasOwnGrace: boolean;
 }
 
 export interface OutageKind {
@@ -91,7 +93,11 @@ const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
       weight: 1,
       hits: 'server',
       restarts: true,
-      rule: ({ random, target, length }) => ({ deploy: target, grace: random.oneOf(['1s', '10s']), restart: length }),
+      rule: ({ random, target, length, hasOwnGrace }) => ({
+        deploy: target,
+        ...(!hasOwnGrace && { grace: random.oneOf(['1s', '10s']) }),
+        restart: length,
+      }),
     },
   ],
   crashes: [

@@ -27,6 +27,7 @@ export interface ProfiledNode {
   readonly writesMessages: boolean;
   /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
   readonly handledRequests: ReadonlySet<string>;
+  readonly stopGraceUs?: number | undefined;
 }
 
 export interface ProgramProfile {
@@ -82,7 +83,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const workers = isWorkQueue ? workersAmong(programs) : [];
   const isServer = (id: number) => simulator.node(id).spec.role !== 'client' || workers.includes(id);
   return {
-    nodes: programs.flatMap(({ id, name, spec: { role, program, isReliable = false } }) => {
+    nodes: programs.flatMap(({ id, name, spec: { role, program, stop, isReliable = false } }) => {
       const { handledRequests, name: programName } = program!;
       if ((oneShots ?? finishedOneShots(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
@@ -98,6 +99,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
           usesDisk,
           writesMessages: profiling.writesMessages(id),
           handledRequests,
+          stopGraceUs: stop?.graceUs,
         },
       ];
     }),

@@ -1,0 +1,81 @@
+/**
+ * Runs a command beside the program, as `docker exec` does. Its process has the program's user, environment and working
+ * directory, no parent, its own session and its own standard streams.
+ */
+import { posix } from 'node:path';
+import type { CommandEvent, ProcessSpec } from '../../machine/guest.ts';
+import { StandardInput, StandardOutput } from '../descriptors/standard-streams.ts';
+import { descriptorsOf } from '../descriptors/table.ts';
+import type { Call, Result } from '../kernel/call.ts';
+import { CallFailure, errorName } from '../kernel/errno.ts';
+import type { ExitStatus, Kernel, Process, Subsystem } from '../kernel/kernel.ts';
+import { SIGKILL } from '../tracer/ptrace.ts';
+import { environmentOf, execute } from './exec.ts';
+import { exitOf } from './exit.ts';
+import { ProcessTree } from './process-tree.ts';
+
+/** As in a shell. */
+const cannotStartCode = 127;
+
+export class Commands implements Subsystem {
+  readonly #kernel: Kernel;
+  readonly #running = new Map<Process, (status: ExitStatus) => void>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  /** The first call of a new process. */
+  start(call: Call, { words, timeoutUs, print, onEnd }: CommandEvent): Result {
+    const { process } = call;
+    const { clock } = this.#kernel;
+    Object.assign(this.#kernel.get(ProcessTree).of(process), { groupId: process.pid, sessionId: process.pid });
+    for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)])
+      descriptorsOf(process).add(stream);
+    let hasTimedOut = false;
+    const timer = clock.at(clock.nowNs + timeoutUs * 1_000, () => {
+      hasTimedOut = true;
+      this.#killSession(process.pid);
+    });
+    this.#running.set(process, (status) => {
+      clock.cancel(timer);
+      onEnd(hasTimedOut ? 'timeout' : exitOf(status));
+    });
+    const error = executeFromPath(call, words);
+    if (error === undefined) return 0;
+    print(`execve of ${words[0]} fails with ${error}`);
+    this.#kernel.terminate(process, { code: cannotStartCode });
+    return 0;
+  }
+
+  onProcessExit(process: Process): void {
+    this.#running.get(process)?.(process.status!);
+    this.#running.delete(process);
+  }
+
+  #killSession(sessionId: number): void {
+    const tree = this.#kernel.get(ProcessTree);
+    for (const process of this.#kernel.processes.values())
+      if (tree.of(process).sessionId === sessionId) this.#kernel.terminate(process, { signal: SIGKILL });
+  }
+}
+
+/** As execvp(3). Returns the name of the error, if any. */
+function executeFromPath(call: Call, words: readonly string[]): string | undefined {
+  const { processSpec } = call.kernel;
+  let error: string | undefined = 'ENOENT';
+  for (const path of candidatesFor(words[0]!, processSpec)) {
+    try {
+      const result = execute(call, path, words, environmentOf(processSpec));
+      return result < 0 ? errorName(result) : undefined;
+    } catch (failure) {
+      if (!(failure instanceof CallFailure)) throw failure;
+      if (failure.errno !== 'ENOENT') error = failure.errno;
+    }
+  }
+  return error;
+}
+
+function candidatesFor(name: string, { env }: ProcessSpec): readonly string[] {
+  return name.includes('/') ? [name] : (env.PATH ?? '').split(':').map((folder) => posix.join(folder, name));
+}
