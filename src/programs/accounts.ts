@@ -6,6 +6,8 @@ type Files = readonly (readonly [path: string, text: string])[];
 /** The user `app`. */
 export const defaultAccount: Account = { uid: 1000, gid: 1000, groups: [], home: '/home/app' };
 
+export const accountFiles = ['/etc/passwd', '/etc/group'];
+
 export class Accounts {
   /** The lines of each file, split into fields. */
   readonly #tables: ReadonlyMap<string, string[][]>;
@@ -13,7 +15,7 @@ export class Accounts {
 
   /** Of several files with one path, the last counts. */
   constructor(files: Files) {
-    const tables = files.filter(([path]) => path === '/etc/passwd' || path === '/etc/group');
+    const tables = files.filter(([path]) => accountFiles.includes(path));
     this.#tables = new Map(tables.map(([path, text]) => [path, recordsOf(text)]));
   }
 
@@ -28,6 +30,11 @@ export class Accounts {
       .filter(([, , , members]) => members?.split(',').includes(name!));
     const groups = memberships.map(([, , id]) => Number(id)).sort((a, b) => a - b);
     return { uid: Number(uid), gid: Number(gid), groups, home };
+  }
+
+  /** Whether `resolve` has added a name. */
+  get hasAdded(): boolean {
+    return this.#changed.size > 0;
   }
 
   /** The same files, with the names that `resolve` has added. */

@@ -35,7 +35,7 @@ export function isInstalled(binary: string): boolean {
 
 /** Maps each command name in `exec`, `setup` and `ready` to its installed binary. */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
-  const cwd = resolve(scenarioFolder, program.cwd ?? '.');
+  const cwd = hostDirectoryOf(program, scenarioFolder);
   return new Map(
     commandsOf(program).flatMap(([name = '']) => {
       const path = findBinary(name, cwd);
@@ -74,7 +74,14 @@ function headOf(path: string): string {
   }
 }
 
-export function commandsOf({ exec, setup, ready }: ProgramPlan): readonly (readonly string[])[] {
+/** The real folder in which the paths of `commandsOf` start. */
+export function hostDirectoryOf({ image, cwd = '.' }: ProgramPlan, scenarioFolder: string): string {
+  return resolve(scenarioFolder, image === undefined ? cwd : '.');
+}
+
+/** The commands that name files of the host. */
+export function commandsOf({ image, exec, setup, ready }: ProgramPlan): readonly (readonly string[])[] {
+  if (image !== undefined) return [];
   const check = ready?.kind === 'command' ? ready.command : undefined;
   return [exec, setup, check].flatMap((command) => (command === undefined ? [] : simpleCommandsOf(command)));
 }

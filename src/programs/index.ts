@@ -1,5 +1,6 @@
-export { binariesOf, commandsOf, findBinary, installationRemedy, isInstalled } from './binaries.ts';
+export { binariesOf, commandsOf, findBinary, hostDirectoryOf, installationRemedy, isInstalled } from './binaries.ts';
+export { imageOfProgram } from './container.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
-export { isInProjectOf, locate } from './project.ts';
-export { SetupFailure } from './setup/run-setup.ts';
+export { ProgramError } from './program-error.ts';
+export { isInProjectOf, locate, mountsOf } from './project.ts';
 export { programSystem } from './system.ts';

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import type { ProgramPlan } from '../scenario/types.ts';
-import { basePythonOf, binariesOf, commandsOf, withInterpreters } from './binaries.ts';
+import { basePythonOf, binariesOf, commandsOf, hostDirectoryOf, withInterpreters } from './binaries.ts';
 import type { ProcessSpec } from './machine/guest.ts';
 
 /** Fixed, so that a run does not depend on the folder of the project. */
@@ -27,7 +27,15 @@ export interface ProgramPaths
 
 export function locate(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const folder = realpathSync(scenarioFolder);
-  return program.exec === undefined ? locateModule(program, folder) : locateCommands(program, folder);
+  return program.run === undefined ? locateCommands(program, folder) : locateModule(program, folder);
+}
+
+/** The paths in the machine, with their real paths. */
+export function mountsOf({ mounts }: ProgramPlan, scenarioFolder: string): readonly (readonly [string, string])[] {
+  return Object.entries(mounts).map(([path, stated]) => {
+    const source = resolve(scenarioFolder, stated);
+    return [posix.resolve(path), existsSync(source) ? realpathSync(source) : source];
+  });
 }
 
 /** For a program with `run`, a Node module. */
@@ -47,9 +55,9 @@ function locateModule(program: ProgramPlan, scenarioFolder: string): ProgramPath
   };
 }
 
-/** For a program with `exec`, a Linux command. */
+/** For a Linux program. One with an image has no commands on the host, so only its project counts. */
 function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
-  const cwd = realpathSync(resolve(scenarioFolder, program.cwd ?? '.'));
+  const cwd = realpathSync(hostDirectoryOf(program, scenarioFolder));
   const pathsAboveCwd = commandsOf(program)
     .flat()
     .filter((word) => word.startsWith('../'))
@@ -63,7 +71,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
   const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
   const ownFolders = binaryFolders.filter((folder) => !systemPath.includes(folder));
   return {
-    file: fileOf(program.exec![0]),
+    file: fileOf(program.exec?.[0] ?? ''),
     setupFile: program.setup && fileOf(program.setup[0]),
     cwd: mounted(cwd, sourceRoot),
     sourceRoot,

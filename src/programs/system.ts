@@ -7,27 +7,33 @@ import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
+import { containerAccount, containerProcess, imageOfProgram } from './container.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
+import type { Image } from './images/image.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
-import { systemLayer } from './linux/files/system-layer.ts';
+import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { canTrapCpuid } from './linux/tracer/cpuid-traps.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
+import { type SystemLayer, sharedMemoryDirectory } from './machine/files/source-tree.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
 import { type ClientAssignment, UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
-import { locate, type ProgramPaths } from './project.ts';
+import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import { setupNodeId } from './setup/run-setup.ts';
 import { cachedSetupResult } from './setup/setup-cache.ts';
 
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
-  /** Only for a program with `exec`. */
+  readonly unpacked: Image | undefined;
+  /** `mounts` and `tmpfs`. */
+  readonly volumes: NonNullable<SystemLayer['volumes']>;
+  /** Only for a program with `exec` and without an image. */
   readonly packages: PackageFiles | undefined;
 }
 
@@ -44,16 +50,13 @@ interface Copy {
 /** A run takes about a second, and `limits.events` could take days. */
 const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: true };
 
-/** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws SetupFailure */
+/** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */
 export function programSystem(
   plans: readonly ProgramPlan[],
   scenarioFolder: string,
   to: Guarantees['to'] = 'members',
 ): SystemUnderTest {
-  const programs = plans.map((plan) => {
-    const paths = locate(plan, scenarioFolder);
-    return { ...plan, paths, packages: plan.exec && packageFilesOf(paths.binaries) };
-  });
+  const programs = plans.map((plan) => programOf(plan, scenarioFolder));
   const saved = new Map(copiesOf(programs, Infinity).map((copy) => [copy.name, filesAfterSetup(copy)]));
   const system: SystemUnderTest = {
     name: 'programs',
@@ -67,7 +70,7 @@ export function programSystem(
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
     explainDivergence: () =>
-      programs.some(({ exec }) => exec !== undefined) && !canTrapCpuid()
+      programs.some(({ run }) => run === undefined) && !canTrapCpuid()
         ? 'hardware randomness (rdrand or rdseed), because this machine cannot trap cpuid'
         : undefined,
     // Each process has its own thread, so none shares a variable.
@@ -102,6 +105,20 @@ export function programSystem(
   return system;
 }
 
+function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
+  const paths = locate(plan, scenarioFolder);
+  const unpacked = imageOfProgram(plan, scenarioFolder);
+  const packages = unpacked === undefined ? plan.exec && packageFilesOf(paths.binaries) : undefined;
+  const tmpfs = [...plan.tmpfs, ...(unpacked ? [sharedMemoryDirectory] : [])].map(
+    (path) => [posix.resolve(path)] as const,
+  );
+  const volumes = [...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
+  const program = { ...plan, paths, unpacked, volumes, packages };
+  // A wrong command or user must be an error of the scenario, and not of each run.
+  if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, setupNodeId));
+  return program;
+}
+
 /** The servers, the first `clientCount` clients, and one final reader per client program. */
 function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
   const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
@@ -129,29 +146,35 @@ function assignmentOf(
   return { name, rooms: own.map((room) => room.name), durable: to === 'subscribed' };
 }
 
-function diskImageOf({ files, packages }: Program, processSpec: MachineOptions['processSpec']): DiskImage {
+function diskImageOf(program: Program, processSpec: MachineOptions['processSpec']): DiskImage {
+  const { files, unpacked, volumes, packages } = program;
   const { sourceRoot, mountPoint, cwd } = processSpec;
+  const directories = unpacked === undefined ? [] : [cwd, ...unpacked.config.volumes];
   // `join` keeps the final slash of a directory.
-  const initialFiles = files.map(
+  const initialFiles = [...directories.map((path) => [`${path}/`, ''] as const), ...files].map(
     ([path, text]) => [posix.join(posix.isAbsolute(path) ? '/' : cwd, path), text] as const,
   );
-  // Only `exec` programs get the files of an operating system, such as /etc/passwd.
-  return { sourceRoot, mountPoint, initialFiles, system: packages && systemLayer(processSpec, packages) };
+  // Only Linux programs get the files of an operating system, such as /etc/passwd.
+  const system = unpacked ? imageLayer(processSpec, unpacked) : packages && systemLayer(processSpec, packages);
+  return { sourceRoot, mountPoint, initialFiles, system: system && { ...system, volumes } };
 }
 
 /** The file, arguments and environment with which a copy starts. */
 function processSpecOf(program: Program, node: string, id: NodeId): MachineOptions['processSpec'] {
   const hostName = program.hostname ?? node;
   const { file, cwd, sourceRoot, mountPoint, binaries, needsRealPath, searchPath } = program.paths;
-  const args = [...(program.exec?.slice(1) ?? []), ...program.args].map((word) => withHostName(word, hostName));
-  const env: Record<string, string> = { HOME: defaultAccount.home, HOSTNAME: hostName, PATH: searchPath.join(':') };
-  for (const [name, value] of Object.entries(program.env)) env[name] = withHostName(value, hostName);
+  const expand = (word: string) => withHostName(word, hostName);
+  const [exec, args] = [program.exec?.map(expand), program.args.map(expand)];
+  const start =
+    program.unpacked === undefined
+      ? { file, args: [...(exec?.slice(1) ?? []), ...args], env: { PATH: searchPath.join(':') }, cwd }
+      : containerProcess({ ...program, exec, args }, program.unpacked);
+  const env: Record<string, string> = { HOME: defaultAccount.home, HOSTNAME: hostName, ...start.env };
+  for (const [name, value] of Object.entries(program.env)) env[name] = expand(value);
   return {
-    file,
-    fileForErrorHint: program.cwd === undefined ? program.run : posix.relative(cwd, file),
-    args,
+    ...start,
+    fileForErrorHint: program.run && (program.cwd === undefined ? program.run : posix.relative(cwd, file)),
     env,
-    cwd,
     account: defaultAccount,
     sourceRoot,
     mountPoint,
@@ -169,12 +192,15 @@ function withUser(
   program: Program,
   processSpec: MachineOptions['processSpec'],
 ): Pick<MachineOptions, 'processSpec' | 'diskImage'> {
+  const { user, unpacked } = program;
   const diskImage = diskImageOf(program, processSpec);
   const { system, initialFiles } = diskImage;
   if (system === undefined) return { processSpec, diskImage };
   const accounts = new Accounts([...system.files, ...initialFiles]);
-  const account = program.user === undefined ? defaultAccount : accounts.resolve(program.user);
-  const env = 'HOME' in program.env ? processSpec.env : { ...processSpec.env, HOME: account.home };
+  const onHost = () => (user === undefined ? defaultAccount : accounts.resolve(user));
+  const account = unpacked === undefined ? onHost() : containerAccount(program, unpacked, diskImage);
+  const env = { ...processSpec.env };
+  if (!('HOME' in program.env)) env.HOME = unpacked?.config.env.HOME ?? account.home;
   return {
     processSpec: { ...processSpec, account, env },
     diskImage: {
@@ -186,17 +212,15 @@ function withUser(
   };
 }
 
-function guestOf({ exec }: Program): MachineOptions['createGuest'] {
-  return (processSpec, calls) => new (exec === undefined ? NodeGuest : LinuxGuest)(processSpec, calls);
+function guestOf({ run }: Program): MachineOptions['createGuest'] {
+  return (processSpec, calls) => new (run === undefined ? LinuxGuest : NodeGuest)(processSpec, calls);
 }
 
 function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
   const { setup, paths } = program;
   if (setup === undefined) return undefined;
-  const processSpec = {
-    ...processSpecOf({ ...program, exec: setup, args: [] }, name, setupNodeId),
-    file: paths.setupFile!,
-  };
+  const asCommand = { ...program, exec: setup, args: [], paths: { ...paths, file: paths.setupFile! } };
+  const processSpec = processSpecOf(asCommand, name, setupNodeId);
   return cachedSetupResult({
     program: program.name,
     node: name,
@@ -222,7 +246,7 @@ function nodeOf(
     restartUs,
     stopSignal: program['stop-signal'],
     mayExit: isFinalReader,
-    reportsExceptions: program.exec === undefined,
+    reportsExceptions: program.run !== undefined,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);

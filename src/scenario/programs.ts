@@ -12,10 +12,12 @@ import {
   addIssue,
   count,
   flag,
+  isMapping,
   keyword,
   list,
   mapOf,
   mapping,
+  oneOf,
   quantity,
   scalar,
   sortedKeys,
@@ -37,6 +39,7 @@ const maxDnsNameLength = 253;
 const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH', 'SIGKILL'] as const;
 
 const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
+const absolutePath = /^\/.*[^/]/;
 const userPattern = /^(\d{1,9}|[A-Za-z_][\w.-]*)(:(\d{1,9}|[A-Za-z_][\w.-]*))?$/;
 
 const account = scalar<string>(
@@ -49,6 +52,17 @@ const account = scalar<string>(
 
 const hostName = (maxLength: number) => textMatching('a host name', new RegExp(`^\\w[\\w.-]{0,${maxLength - 1}}$`));
 
+const imageName = text();
+const imageBuild = mapping({
+  build: text().describe('The context of the build, relative to the folder of this scenario.'),
+  dockerfile: text().optional().describe('Relative to the context. Default: Dockerfile.'),
+  target: text().optional().describe('The stage to build. Default: the last.'),
+  args: mapOf('texts', text()).optional().describe('Build arguments.'),
+});
+const imageSource = oneOf<string | z.output<typeof imageBuild>>([imageName, imageBuild], (value) =>
+  isMapping(value) ? imageBuild : imageName,
+);
+
 const programSchema = mapping({
   run: text()
     .optional()
@@ -56,12 +70,19 @@ const programSchema = mapping({
   exec: command()
     .optional()
     .describe('In place of run: the command of any Linux program. $HOSTNAME is the name of its node.'),
+  image: imageSource
+    .optional()
+    .describe(
+      'In place of run: a container image, as a name, oci:FOLDER:TAG, docker-archive:FILE or { build: FOLDER }. exec replaces its entrypoint and command, and args its command.',
+    ),
   setup: command()
     .optional()
-    .describe('With exec: a command that prepares the disk, without network. Its result is cached.'),
+    .describe('With exec or image: a command that prepares the disk, without network. Its result is cached.'),
   user: account
     .optional()
-    .describe('With exec: the user of exec and setup, as USER or USER:GROUP, by name or number. Default: app, 1000.'),
+    .describe(
+      "With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's.",
+    ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
   count: count(1, maxCopies).prefault(1).describe('Number of copies, each on a node of its own.'),
   balance: keyword(['sticky', 'round-robin', 'dns'])
@@ -77,7 +98,7 @@ const programSchema = mapping({
   cwd: text()
     .optional()
     .describe(
-      "Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run.",
+      "Working directory, relative to the folder of this scenario. Default: this folder with exec, the root of the file's package with run. With image, a path in the image.",
     ),
   after: dependencies()
     .prefault([])
@@ -100,6 +121,14 @@ const programSchema = mapping({
   files: mapOf('texts', text())
     .prefault({})
     .describe('Files on its disk at the start, by path from cwd. A path that ends with / is an empty folder.'),
+  mounts: mapOf('paths', text())
+    .prefault({})
+    .describe(
+      'With exec or image: files and folders of the project, as { /path/in/machine: ./path }. Writes go to the simulated disk.',
+    ),
+  tmpfs: list('paths', textMatching('an absolute path such as /data', absolutePath))
+    .prefault([])
+    .describe('With exec or image: folders in memory. They have no disk faults, and are empty after each restart.'),
   restart: quantity(duration)
     .optional()
     .describe('Delay before a supervisor restarts the program after it has exited by itself. Default: never.'),
@@ -113,7 +142,7 @@ const programSchema = mapping({
 
 type StatedProgram = z.output<typeof programSchema>;
 
-/** A program that runs on one node, or on several. It has either `run` or `exec`. */
+/** A program that runs on one node, or on several. It has `run`, or else `exec`, `image` or both. */
 export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'files' | 'restart' | 'reliable'>> {
   /** Its host name. */
   readonly name: string;
@@ -155,19 +184,20 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
     });
   });
 
-function commandProblem({
-  run,
-  exec,
-  setup,
-  user,
-  ready,
-}: Pick<ProgramPlan, 'run' | 'exec' | 'setup' | 'user' | 'ready'>): string | undefined {
-  if (run === undefined) return exec === undefined ? '"run" or "exec" is missing' : undefined;
-  if (exec !== undefined) return 'a program has run or exec, and this one has both';
-  if (user !== undefined) return `user needs exec; write exec: node ${run}`;
-  if (ready?.kind === 'command')
+function commandProblem(
+  program: Omit<StatedProgram, 'count' | 'env' | 'files' | 'role' | 'reliable'>,
+): string | undefined {
+  const { run, exec, image, mounts, tmpfs } = program;
+  const badPath = sortedKeys(mounts).find((path) => !absolutePath.test(path));
+  if (badPath !== undefined) return `mounts: expected an absolute path such as /data, found "${badPath}"`;
+  if (run === undefined) return (exec ?? image) === undefined ? '"run", "exec" or "image" is missing' : undefined;
+  const other = (['exec', 'image'] as const).find((key) => program[key] !== undefined);
+  if (other !== undefined) return `a program has run or ${other}, and this one has both`;
+  if (program.ready?.kind === 'command')
     return `a command in ready needs exec; give a port or a URL, or write exec: node ${run}`;
-  return setup === undefined ? undefined : `setup needs exec; write exec: node ${run}`;
+  const linuxKeys = { user: program.user, setup: program.setup, mounts: sortedKeys(mounts)[0], tmpfs: tmpfs[0] };
+  const key = (['user', 'setup', 'mounts', 'tmpfs'] as const).find((each) => linuxKeys[each] !== undefined);
+  return key && `${key} needs exec; write exec: node ${run}`;
 }
 
 function nameProblem(name: string, hostNames: readonly string[], taken: ReadonlySet<string>): string | undefined {

@@ -10,7 +10,7 @@ import { parse } from 'yaml';
 import { Accounts } from '../../src/programs/accounts.ts';
 import { packageFilesOf } from '../../src/programs/linux/files/debian-packages.ts';
 import { systemLayer } from '../../src/programs/linux/files/system-layer.ts';
-import { systemMountOptions } from '../../src/programs/linux/tracer/mounts.ts';
+import { sandboxMounts } from '../../src/programs/linux/tracer/mounts.ts';
 import { locate } from '../../src/programs/project.ts';
 import { run } from '../../src/run/index.ts';
 import { InputError } from '../../src/scenario/errors.ts';
@@ -127,8 +127,8 @@ function prepareSandbox(program: ProgramPlan, folder: string, root: string): rea
   return [
     ...`--unshare-all --die-with-parent --clearenv --uid ${uid} --gid ${gid} --hostname ${hostName}`.split(' '),
     ...['--bind', root, '/', '--proc', '/proc', '--dev', '/dev', '--ro-bind', '/sys', '/sys'],
-    ...systemMountOptions(paths.binaries),
-    ...['--ro-bind', paths.sourceRoot, paths.mountPoint, '--chdir', paths.cwd],
+    ...sandboxMounts(paths),
+    ...['--chdir', paths.cwd],
     ...Object.entries(env).flatMap((pair) => ['--setenv', ...pair]),
   ];
 }

@@ -31,6 +31,8 @@ export function simulatedProgram(
     args: [],
     env: {},
     files: [],
+    mounts: {},
+    tmpfs: [],
     addons: [],
     cpus: 2,
     isReliable: false,

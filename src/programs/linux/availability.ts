@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { CallFailure } from './kernel/errno.ts';
 import { libc } from './tracer/libc.ts';
-import { systemMountOptions } from './tracer/mounts.ts';
 import { Sandbox, SandboxError, stackBytes } from './tracer/sandbox.ts';
 import { compileFilter } from './tracer/seccomp.ts';
 
@@ -55,7 +54,7 @@ function findObstacle(): Obstacle | undefined {
   if (hasTightLimits()) return obstacles.limits;
   const sandbox = new Sandbox();
   try {
-    sandbox.start({ mounts: systemMountOptions([]), filter: compileFilter({}), onWatchdogTick: () => undefined });
+    sandbox.start({ mounts: [], filter: compileFilter({}), onWatchdogTick: () => undefined });
     return undefined;
   } catch (error) {
     // The real machine forbids process_vm_readv(2).

@@ -118,7 +118,7 @@ export interface Account {
 
 /** The environment of a process. Paths are as the guest sees them. */
 export interface ProcessSpec {
-  /** The main module, or the binary. Absolute. */
+  /** The absolute path of the main module, or the binary as for execvp(3). */
   readonly file: string;
   /** The path of the main module as an `exec:` line would give it. Error messages suggest such a line. */
   readonly fileForErrorHint?: string | undefined;
@@ -138,6 +138,8 @@ export interface ProcessSpec {
   readonly mountPoint: string;
   /** Binaries outside of the project, whose installed files a Linux guest sees at the same paths as on the host. */
   readonly binaries: readonly string[];
+  /** The real folder with the files of the guest's image. The guest then sees neither the project nor `binaries`. */
+  readonly imageRoot?: string | undefined;
   /** The project also appears at `sourceRoot`, because installed scripts name that path. */
   readonly needsRealPath?: boolean | undefined;
   /** Seeds all randomness in the process. */

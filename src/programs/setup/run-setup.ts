@@ -13,20 +13,12 @@ import { type MachineOptions, ProgramMachine } from '../machine/machine.ts';
 import { codec, Hosts, type Packet } from '../machine/network/index.ts';
 import { PreemptionBudget } from '../machine/preemption-budget.ts';
 import { UserAdapter } from '../machine/user-adapter.ts';
+import { ProgramError } from '../program-error.ts';
 
 export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & {
   readonly program: string;
   readonly node: string;
 };
-
-export class SetupFailure extends Error {
-  readonly program: string;
-
-  constructor(program: string, cause: string, output: readonly string[]) {
-    super(`the setup of ${program} ${cause}${output.length === 0 ? '' : ` after it printed "${output.join(' / ')}"`}`);
-    this.program = program;
-  }
-}
 
 export const setupNodeId = 1;
 
@@ -43,7 +35,7 @@ const link = {
   bandwidth: undefined,
 };
 
-/** Returns the root of the file tree that the command leaves. @throws SetupFailure unless its exit code is 0. */
+/** Returns the root of the file tree that the command leaves. @throws ProgramError unless its exit code is 0. */
 export function runSetup({ program, node, processSpec, diskImage, createGuest }: Setup): SavedNode {
   const diagnostics = new Diagnostics(program, () => false);
   let machineCalls: MachineCalls | undefined;
@@ -70,7 +62,10 @@ export function runSetup({ program, node, processSpec, diskImage, createGuest }:
   if (isReady && violation === undefined) return machineCalls!.inodes.save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
-  throw new SetupFailure(program, violation === undefined ? end : `fails: ${violation}`, output);
+  const cause = violation === undefined ? end : `fails: ${violation}`;
+  const printed = output.length === 0 ? '' : ` after it printed "${output.join(' / ')}"`;
+  const remedy = 'the command runs alone on its machine, and must end with exit code 0';
+  throw new ProgramError(program, 'setup', `the setup of ${program} ${cause}${printed}`, remedy);
 }
 
 /** Runs until the program exits, or until a contract violation or a limit, which it then describes. */

@@ -27,7 +27,7 @@ const maxEntries = 32;
 const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
-/** The root of the file tree after the command has run. @throws SetupFailure */
+/** The root of the file tree after the command has run. @throws ProgramError */
 export function cachedSetupResult(setup: Setup): SavedNode {
   codeHash ??= hashOfCode();
   const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage]));

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { binariesOf, commandsOf } from '../../programs/index.ts';
+import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../../programs/index.ts';
 import { kindOf } from '../files/read.ts';
 import type { ProgramPlan } from '../index.ts';
 
@@ -41,23 +41,28 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
 }
 
 /**
- * By name: a hash of each binary that a command names, and the version of Node if a program is a Node module (`run`).
- * Libraries are left out.
+ * By name: a hash of each binary that a command names, the digest of each image, and the version of Node if a program
+ * is a Node module (`run`). Libraries are left out.
  */
 export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
   const binaries = new Map(programs.flatMap((program) => [...binariesOf(program, folder)]));
   const hashOf = (path: string) => createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16);
   const builds = new Map([...binaries].map(([name, path]) => [name, hashOf(path)]));
+  for (const program of programs) {
+    const image = imageOfProgram(program, folder);
+    if (image !== undefined) builds.set(`the image of ${program.name}`, image.digest);
+  }
   if (programs.some(({ run }) => run !== undefined)) builds.set('Node.js', process.version);
   return builds;
 }
 
-/** The main module, or the scripts and configuration files among the arguments of the commands. */
+/** The main module, or the scripts and configuration files among the mounts and the arguments of the commands. */
 export function entryFilesOf(program: ProgramPlan, folder: string): readonly string[] {
   if (program.run !== undefined) return [resolve(folder, program.run)];
   const words = commandsOf(program).flatMap((command) => command.slice(1));
   const paths = words.filter((word) => !isAbsolute(word)).map((word) => resolve(folder, program.cwd ?? '.', word));
-  return paths.filter((path) => existsSync(path) && kindOf(path) === 'file');
+  const mounted = mountsOf(program, folder).map(([, path]) => path);
+  return [...paths, ...mounted].filter((path) => existsSync(path) && kindOf(path) === 'file');
 }
 
 const relativeImport = /\b(?:from|import|require)\b\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import type { ContractViolation, FindingKind, Protocol } from '../../contract/index.ts';
-import { programSystem, SetupFailure } from '../../programs/index.ts';
+import { ProgramError, programSystem } from '../../programs/index.ts';
 import { type Trace, TraceRecorder, timelineOf } from '../../report/timeline/causes.ts';
 import {
   type Execution,
@@ -165,9 +165,8 @@ function loadedPrograms(
       binaries: () => binaryBuilds(programs, source.folder),
     };
   } catch (error) {
-    if (!(error instanceof SetupFailure)) throw error;
-    const remedy = 'the command runs alone on its machine, and must end with exit code 0';
-    return { errors: [source.errorAt(['programs', error.program, 'setup'], error.message, remedy)] };
+    if (!(error instanceof ProgramError)) throw error;
+    return { errors: [source.errorAt(['programs', error.program, error.key], error.message, error.remedy)] };
   }
 }
 

@@ -1,6 +1,6 @@
 /** Checks that the files and binaries of a program exist. */
 import { basename, dirname, resolve } from 'node:path';
-import { findBinary, installationRemedy, whyLinuxIsUnavailable } from '../../programs/index.ts';
+import { findBinary, hostDirectoryOf, installationRemedy, whyLinuxIsUnavailable } from '../../programs/index.ts';
 import { kindOf, readFolder } from '../files/read.ts';
 import type { ProgramPlan } from '../index.ts';
 import { didYouMean } from '../values/wording.ts';
@@ -12,17 +12,21 @@ interface MissingPart {
 }
 
 /** The first folder, file or binary of the program that is missing. `setup` may build the binary of `exec`. */
-export function missingPartOf({ run, exec, setup, cwd = '.' }: ProgramPlan, folder: string): MissingPart | undefined {
+export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
+  const { run, exec, image, setup, cwd, mounts } = program;
   const remedy = `paths start in the folder of the scenario, ${folder}`;
-  const directory = resolve(folder, cwd);
+  const directory = hostDirectoryOf(program, folder);
   if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
-  if (run !== undefined && kindOf(resolve(folder, run)) !== 'file') {
-    return { key: 'run', message: noSuchFile(run, folder), remedy };
-  }
-  if (exec === undefined) return undefined;
+  if (run !== undefined)
+    return kindOf(resolve(folder, run)) === 'file'
+      ? undefined
+      : { key: 'run', message: noSuchFile(run, folder), remedy };
+  const source = Object.values(mounts).find((path) => !['file', 'folder'].includes(`${kindOf(resolve(folder, path))}`));
+  if (source !== undefined) return { key: 'mounts', message: noSuchFile(source, folder), remedy };
   // The reason why this machine cannot run Linux binaries in the simulator, if any.
   const obstacle = whyLinuxIsUnavailable();
-  if (obstacle !== undefined) return { key: 'exec', ...obstacle };
+  if (obstacle !== undefined) return { key: image === undefined ? 'exec' : 'image', ...obstacle };
+  if (image !== undefined || exec === undefined) return undefined;
   const mayBeBuiltBySetup = setup !== undefined && exec[0].startsWith('./');
   const missing = mayBeBuiltBySetup ? undefined : missingBinary('exec', exec[0], directory);
   return missing ?? (setup && missingBinary('setup', setup[0], directory));

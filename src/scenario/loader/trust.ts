@@ -4,14 +4,14 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { binariesOf, isInProjectOf, isInstalled, locate } from '../../programs/index.ts';
+import { binariesOf, isInProjectOf, isInstalled, locate, mountsOf } from '../../programs/index.ts';
 import type { ProgramPlan } from '../index.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { scenariosIn } from './scenarios-in.ts';
 
 interface Access {
   /** `path`: a real folder or file that a program sees, or that tutti loads. */
-  readonly kind: 'path' | 'binary' | 'addon';
+  readonly kind: 'path' | 'binary' | 'addon' | 'image';
   readonly name: string;
 }
 
@@ -32,10 +32,17 @@ const protocolAccess = (file: string): Access => ({
 function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
   const { sourceRoot } = locate(program, folder);
   const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
+  return [...paths.map((name): Access => ({ kind: 'path', name })), ...namedBy(program, folder)];
+}
+
+/** The links and interpreters of binaries need no check: the user's files name these. */
+function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
+  const binaries = [...binariesOf(program, realpathSync(folder)).values()];
   return [
-    ...paths.map((name): Access => ({ kind: 'path', name })),
-    ...binariesIn(program, folder).map((name): Access => ({ kind: 'binary', name })),
+    ...mountsOf(program, folder).map(([, name]): Access => ({ kind: 'path', name })),
+    ...binaries.map((name): Access => ({ kind: 'binary', name })),
     ...program.addons.map((name): Access => ({ kind: 'addon', name })),
+    ...(program.image === undefined ? [] : [{ kind: 'image', name: JSON.stringify(program.image) } as const]),
   ];
 }
 
@@ -64,22 +71,17 @@ function isAllowed(access: Access): boolean {
   if (granted.has(keyOf(access))) return true;
   // tutti's own installation has the examples.
   const isInProject = ['.', import.meta.dirname].some((folder) => isInProjectOf(folder, name));
-  return kind !== 'addon' && (isInProject || (kind === 'binary' && isInstalled(name)));
+  return kind === 'path' ? isInProject : kind === 'binary' && (isInProject || isInstalled(name));
 }
 
 /**
- * Whether a scenario file in the folder names the binary or addon. It also gives access to its own project, because
+ * Whether a scenario file in the folder names the access. It also gives access to its own project, because
  * the user may have run it from another folder.
  */
-function isNamedIn(folder: string, { kind, name }: Access): boolean {
+function isNamedIn(folder: string, access: Access): boolean {
   const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
-  if (kind === 'path') return programs.length > 0 && isInProjectOf(folder, name);
-  return programs.some((program) => (kind === 'addon' ? program.addons : binariesIn(program, folder)).includes(name));
-}
-
-/** Their links and interpreters need no check: the user's files name these. */
-function binariesIn(program: ProgramPlan, folder: string): readonly string[] {
-  return [...binariesOf(program, realpathSync(folder)).values()];
+  if (access.kind === 'path' && programs.length > 0 && isInProjectOf(folder, access.name)) return true;
+  return programs.some((program) => namedBy(program, folder).map(keyOf).includes(keyOf(access)));
 }
 
 function refusalOf({ kind, name }: Access): Refusal {
@@ -93,6 +95,7 @@ function refusalOf({ kind, name }: Access): Refusal {
       "add the binary's folder to the PATH, or name the binary in your scenario file",
     ],
     addon: [`the native addon of ${name}`, 'list the package under `addons` in your scenario file'],
+    image: [`the image ${name}`, 'name the image in your scenario file'],
   }[kind];
   return { message: `a failure file may not use ${reason}`, remedy: `if you trust the file, ${remedy}` };
 }

@@ -98,6 +98,8 @@ describe.skipIf(whyLinuxIsUnavailable() !== undefined)('a failure file with exec
     { exec: 'true', cwd: '..' },
     { exec: 'cat ../private/main.cjs' },
     { exec: 'true', setup: 'true; ../private/bin/tool' },
+    { exec: 'true', mounts: { '/loot': 'link' } },
+    { image: { build: '../private' } },
   ])('gains no access through %j', async (main) => {
     expect(await home().open(failureWith(main))).toMatchObject(refused);
   });

@@ -1,5 +1,6 @@
 /** Finds the file of execve(2) in the simulated file system, and hands it to the real kernel. */
 import { writeFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { Inode } from '../../machine/files/inode.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process, Thread } from '../kernel/kernel.ts';
@@ -30,6 +31,17 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   const command = interpreterExecutable.firstArgs.length > 0 ? interpreterExecutable.firstArgs : [interpreter!];
   const firstArgs = [...command, ...(argument === undefined ? [] : [argument]), path];
   return { file: interpreterExecutable.file, firstArgs };
+}
+
+/** execvp(3): a name without a slash is the first executable file of that name in the folders of `searchPath`. */
+export function findOnPath(process: Process, name: string, searchPath = ''): string {
+  if (name.includes('/')) return name;
+  const candidates = searchPath.split(':').map((folder) => posix.join(folder, name));
+  const canRun = (path: string) => {
+    const file = process.kernel.machine.inodes.find(absolutePath(process, path), true);
+    return file instanceof Inode && file.kind === 'file' && isExecutable(file.status);
+  };
+  return candidates.find(canRun) ?? fail('ENOENT');
 }
 
 /** Copies the binary into a memfd of the real process. Returns the real descriptor, which execveat(2) closes. */

@@ -91,7 +91,7 @@ export class PageCache implements Subsystem {
 export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;
   const isInProject = source.realPaths[0] === processSpec.sourceRoot + source.path.slice(processSpec.mountPoint.length);
-  return source.isSystem || isInProject ? source.path : undefined;
+  return source.origin === 'system' || (source.origin === 'project' && isInProject) ? source.path : undefined;
 }
 
 /** mmap(2) */

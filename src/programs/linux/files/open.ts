@@ -15,7 +15,7 @@ import { TuttiDeviceDescription } from '../user-device.ts';
 import { InodeDescription, O_PATH, SyntheticDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
 import { openFifo } from './fifos.ts';
-import { asDirectory, confined, lookUp, pathArgument, pathAt, pathContextOf } from './paths.ts';
+import { asDirectory, confined, lookUp, pathArgument, pathAt, pathContextOf, syntheticTargetOf } from './paths.ts';
 import { isSynthetic } from './synthetic.ts';
 
 const { O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
@@ -43,7 +43,10 @@ function* open(call: Call, path: string, flags: number, mode: number): Blocking<
   const target = confined(process, path, !(flags & (O_EXCL | O_NOFOLLOW)) || path.endsWith('/'));
   const owner = ownerOf(call.thread.credentials);
   const answer = kernel.machine.files.open(target, flags, mode & ~pathContextOf(process).umask, owner);
-  if (isFailure(answer)) return failedWith(answer);
+  if (isFailure(answer)) {
+    const synthetic = answer.errno === 'ENOENT' ? syntheticTargetOf(process, path) : undefined;
+    return synthetic === undefined ? failedWith(answer) : add(openExisting(call, synthetic, flags));
+  }
   const file = yield* awaitDisk(call, answer);
   const { node } = kernel.machine.inodes.opened(file);
   kernel.machine.files.close(file);

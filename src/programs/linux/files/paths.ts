@@ -1,6 +1,7 @@
 /** The root, working directory and umask of each process, and the meaning of a path: path_resolution(7). */
 
 import { posix } from 'node:path';
+import { isFailure } from '../../machine/failure.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { childPath } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
@@ -102,8 +103,11 @@ export function targetAt(call: Call, flags: number): ResolvedFile {
 
 /** `path` is absolute. */
 export function lookUp(process: Process, path: string, follows = true): ResolvedFile {
-  if (!isSynthetic(path))
-    return orFail(process.kernel.machine.inodes.find(confined(process, path, follows || path.endsWith('/')), follows));
+  if (!isSynthetic(path)) {
+    const node = process.kernel.machine.inodes.find(confined(process, path, follows || path.endsWith('/')), follows);
+    const target = follows && isFailure(node) ? syntheticTargetOf(process, path) : undefined;
+    return target === undefined ? orFail(node) : lookUp(process, target);
+  }
   const normal = posix.resolve(path).replace(/^\/dev\/fd\b/, '/proc/self/fd');
   if (!isSynthetic(normal)) return lookUp(process, normal, follows);
   const found =
@@ -113,6 +117,18 @@ export function lookUp(process: Process, path: string, follows = true): Resolved
     fail('ENOENT');
   if (!(follows && found instanceof SyntheticNode && found.kind === 'symlink')) return found;
   return lookUp(process, posix.resolve(posix.dirname(normal), found.target));
+}
+
+/**
+ * The machine's file system cannot follow a symbolic link to a synthetic file, such as /etc/mtab, or a log that an image
+ * links to /proc/self/fd/1. Undefined if `path` is no such link.
+ */
+export function syntheticTargetOf(process: Process, path: string): string | undefined {
+  const link = process.kernel.machine.inodes.find(path, false);
+  if (isFailure(link) || link.kind !== 'symlink') return undefined;
+  const target = posix.resolve(link.parent.path, link.target);
+  // A longer path could lead back to the link.
+  return isSynthetic(target) && !/\/(cwd|root|fd\/\d+)\//.test(target) ? target : undefined;
 }
 
 /** The magic links of proc(5), which lead to an open file even if it is unlinked. */

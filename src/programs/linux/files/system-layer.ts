@@ -1,12 +1,14 @@
 /**
- * The files of the operating system that a Linux program sees. It gets only those parts of the real /etc that libraries
- * need, and the configuration of its own packages, because the rest may hold secrets and differs between real machines.
+ * The files of the operating system that a Linux program sees: those of its image, or else the host's. It gets only
+ * those parts of the real /etc that libraries need, and the configuration of its own packages, because the rest may
+ * hold secrets and differs between real machines.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../contract/maps.ts';
+import type { Image } from '../../images/image.ts';
 import type { SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
@@ -61,7 +63,7 @@ function contains(folder: string, path: string): boolean {
 type Placement = Pick<ProcessSpec, 'binaries' | 'hostName' | 'address' | 'sourceRoot' | 'mountPoint' | 'needsRealPath'>;
 
 export function systemLayer(placement: Placement, packages: PackageFiles): SystemLayer {
-  const { binaries, hostName, address, sourceRoot, mountPoint, needsRealPath } = placement;
+  const { binaries, sourceRoot, mountPoint, needsRealPath } = placement;
   const mounts = systemMounts(binaries);
   const isUnmounted = ([path]: readonly [string, unknown]) => !mounts.some((mount) => isWithin(path, mount));
   const hasAlias = needsRealPath && !isWithin(sourceRoot, mountPoint) && isUnmounted([sourceRoot, mountPoint]);
@@ -78,22 +80,39 @@ export function systemLayer(placement: Placement, packages: PackageFiles): Syste
       ...Object.fromEntries(packages.files.filter(isUnmounted)),
       '/etc/passwd': `root:x:0:0::/root:/bin/sh\napp:x:1000:1000::/home/app:/bin/sh\n${lines(packages.users)}`,
       '/etc/group': `root:x:0:\napp:x:1000:\n${lines(packages.groups)}`,
-      '/etc/hostname': `${hostName}\n`,
-      '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
+      ...machineFiles(placement),
       '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
       ...Object.fromEntries(pamServices.map((name) => [`/etc/pam.d/${name}`, pamRules])),
-      '/etc/resolv.conf': `nameserver ${nameServerAddress}\n`,
       '/etc/timezone': 'Etc/UTC\n',
-      // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
-      '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
-      '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
-      [`${pythonFolder}/tutti.py`]: readFileSync(pythonLibrary, 'utf8'),
-      '/proc/': '',
       '/root/': '',
-      '/sys/': '',
       // Debian's Postgres puts its socket here, also if a script starts it and no command names it.
       '/run/postgresql/': '',
     }),
+  };
+}
+
+/** The top level of an image, without the file systems that a container engine mounts over it. */
+export function imageMounts(root: string): readonly string[] {
+  return readdirSync(root).flatMap((name) => (['dev', 'proc', 'sys'].includes(name) ? [] : `/${name}`));
+}
+
+export function imageLayer(placement: Placement, { root, files }: Image): SystemLayer {
+  const generated = Object.entries(machineFiles(placement));
+  return { image: { root, files }, mounts: imageMounts(root), directories: [], links: [], files: generated };
+}
+
+/** The files that every machine gets, also on top of an image. */
+function machineFiles({ hostName, address }: Placement): Readonly<Record<string, string>> {
+  return {
+    '/etc/hostname': `${hostName}\n`,
+    '/etc/hosts': `127.0.0.1 localhost\n${address} ${hostName}\n`,
+    '/etc/resolv.conf': `nameserver ${nameServerAddress}\n`,
+    // Node looks here last, so the client API `tutti/user` loads even if the project has not installed tutti.
+    '/node_modules/tutti/package.json': JSON.stringify({ type: 'module', exports: { './user': './user.js' } }),
+    '/node_modules/tutti/user.js': readFileSync(createRequire(import.meta.url).resolve('tutti/user'), 'utf8'),
+    [`${pythonFolder}/tutti.py`]: readFileSync(pythonLibrary, 'utf8'),
+    '/proc/': '',
+    '/sys/': '',
   };
 }
 

@@ -1,7 +1,7 @@
 /** execve(2). The simulator finds the file and follows `#!` lines; the real kernel loads the binary. */
 
 import type { ProcessSpec } from '../../machine/guest.ts';
-import { copyIntoMemfd, findExecutable } from '../files/executable.ts';
+import { copyIntoMemfd, findExecutable, findOnPath } from '../files/executable.ts';
 import { sandboxPathOf } from '../files/mappings.ts';
 import { pythonFolder } from '../files/system-layer.ts';
 import { Futexes } from '../ipc/futexes.ts';
@@ -33,7 +33,8 @@ export function startProgram(call: Call): Result {
   const failure = (cause: string | undefined) =>
     new ProgramViolation('banned', `cannot start: execve of ${file} fails with ${cause}`);
   try {
-    const result = execute(call, file, [file, ...args], environmentOf(call.kernel.processSpec));
+    const path = findOnPath(call.process, file, call.kernel.processSpec.env.PATH);
+    const result = execute(call, path, [file, ...args], environmentOf(call.kernel.processSpec));
     if (result < 0) throw failure(errorName(result));
     return result;
   } catch (error) {

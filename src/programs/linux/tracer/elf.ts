@@ -1,5 +1,5 @@
 /** Reads the sections of a binary (elf(5)), and the bounds of its functions from its unwind tables. */
-import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
+import { array, chars, encode, i64, struct, u16, u32 } from '../kernel/struct.ts';
 
 /** Returns fewer bytes at the end of the file. */
 export type ReadFile = (offset: number, length: number) => Buffer;
@@ -23,6 +23,53 @@ const section = struct({
 });
 const elf64Magic = '\x7fELF\x02';
 const SHF_EXECINSTR = 4;
+
+const programHeaders = struct({
+  identification: chars(16),
+  type: u16,
+  machine: u16,
+  version: u32,
+  entry: i64,
+  segmentsOffset: i64,
+  sectionsOffset: i64,
+  flags: u32,
+  headerBytes: u16,
+  segmentBytes: u16,
+  segmentCount: u16,
+  sections: chars(6),
+  segment: struct({
+    type: u32,
+    flags: u32,
+    offset: i64,
+    address: i64,
+    physical: i64,
+    fileSize: i64,
+    size: i64,
+    align: i64,
+  }),
+});
+const [ET_EXEC, EM_X86_64, PT_LOAD, PF_R_X] = [2, 62, 1, 5];
+const loadAddress = 0x400000;
+
+/** A static binary that the kernel loads without any other file. Its only bytes are its headers, so it must not run. */
+export const emptyProgram = encode(programHeaders, {
+  identification: `${elf64Magic}\x01\x01`,
+  type: ET_EXEC,
+  machine: EM_X86_64,
+  version: 1,
+  entry: loadAddress,
+  segmentsOffset: header.size,
+  headerBytes: header.size,
+  segmentBytes: programHeaders.size - header.size,
+  segmentCount: 1,
+  segment: {
+    type: PT_LOAD,
+    flags: PF_R_X,
+    address: loadAddress,
+    fileSize: programHeaders.size,
+    size: programHeaders.size,
+  },
+});
 
 export function sectionsOf(read: ReadFile) {
   if (read(0, elf64Magic.length).toString('latin1') !== elf64Magic) return [];

@@ -3,17 +3,25 @@
  * only to map and execute files.
  */
 import { lstatSync, readlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ProcessSpec } from '../../machine/guest.ts';
-import { systemMounts } from '../files/system-layer.ts';
+import { imageMounts, systemMounts } from '../files/system-layer.ts';
 
-/** As options of bwrap(1). */
-export function systemMountOptions(binaries: readonly string[]): readonly string[] {
-  return systemMounts(binaries).flatMap((path) =>
-    lstatSync(path).isSymbolicLink() ? ['--symlink', readlinkSync(path), path] : ['--ro-bind', path, path],
-  );
+/** As options of bwrap(1): the image, or the system's folders and the user's project. */
+export function sandboxMounts(
+  spec: Pick<ProcessSpec, 'binaries' | 'sourceRoot' | 'mountPoint' | 'imageRoot'>,
+): readonly string[] {
+  const { binaries, sourceRoot, mountPoint, imageRoot } = spec;
+  if (imageRoot !== undefined) return mountOptions(imageRoot, imageMounts(imageRoot));
+  return [...mountOptions('/', systemMounts(binaries)), '--ro-bind', sourceRoot, mountPoint];
 }
 
-/** Adds the user's project (`sourceRoot`) to the system's folders. */
-export function sandboxMounts({ binaries, sourceRoot, mountPoint }: ProcessSpec): readonly string[] {
-  return [...systemMountOptions(binaries), '--ro-bind', sourceRoot, mountPoint];
+/** A symbolic link is copied, so that it resolves within the sandbox. */
+function mountOptions(root: string, paths: readonly string[]): readonly string[] {
+  return paths.flatMap((path) => {
+    const realPath = join(root, path);
+    return lstatSync(realPath).isSymbolicLink()
+      ? ['--symlink', readlinkSync(realPath), path]
+      : ['--ro-bind', realPath, path];
+  });
 }

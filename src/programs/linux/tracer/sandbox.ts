@@ -6,6 +6,7 @@
 import { readFileSync, writeSync } from 'node:fs';
 import { array, encode, i64 } from '../kernel/struct.ts';
 import { unpinTracer } from './affinity.ts';
+import { emptyProgram } from './elf.ts';
 import { checked, libc, memoryFile } from './libc.ts';
 import { auxvRandomBytes, prepareProgram } from './new-program.ts';
 import { PTRACE, request, SIGCHLD, SIGKILL, stops, TracedGroup, traceOptions } from './ptrace.ts';
@@ -31,10 +32,12 @@ interface SandboxOptions {
   onWatchdogTick(): void;
 }
 
-const stub = '/usr/bin/env';
+/** No mount lies at this path. */
+const stub = '/dev/init';
 /** bubblewrap inherits these after `sharedDescriptor`, the file behind `Sandbox.pages`. */
 const filterDescriptor = sharedDescriptor + 1;
 const optionsDescriptor = sharedDescriptor + 2;
+const stubDescriptor = sharedDescriptor + 3;
 const isolation = '--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --as-pid-1 --die-with-parent';
 
 const O_CLOEXEC = 0o2000000;
@@ -103,17 +106,21 @@ export class Sandbox {
   #launch({ mounts, filter }: SandboxOptions): TracedGroup {
     const pipe = new Int32Array(2);
     checked('pipe2', libc().pipe2(pipe, O_CLOEXEC));
-    const [log, filterFile] = [memoryFile(), memoryFile()];
-    const opened = [log, filterFile, ...pipe];
+    const [log, filterFile, stubFile] = [memoryFile(), memoryFile(), memoryFile()];
+    const opened = [log, filterFile, stubFile, ...pipe];
     try {
       writeSync(filterFile, filter, 0, filter.length, 0);
+      writeSync(stubFile, emptyProgram, 0, emptyProgram.length, 0);
       const command = ['bwrap', '--args', `${optionsDescriptor}`, stub];
-      const group = new TracedGroup(spawn(command, [log, log, log, this.pages.descriptor, filterFile, pipe[0]!]));
+      const group = new TracedGroup(
+        spawn(command, [log, log, log, this.pages.descriptor, filterFile, pipe[0]!, stubFile]),
+      );
       this.#group = group;
       if (libc().ptrace(PTRACE.SEIZE, group.id, 0, traceOptions) < 0) throw new SandboxError('ptrace', '');
       const words = [
         ...isolation.split(' '),
         ...mounts,
+        ...['--perms', '0555', '--file', stubDescriptor, stub],
         '--remount-ro',
         '/',
         '--chdir',

@@ -24,7 +24,7 @@ import { type DiskImage, Overlay } from './overlay.ts';
 import { DiskDispatcher, DiskWork, type Plan, replanAtCompletion } from './requests.ts';
 import { find, locate } from './resolve-path.ts';
 import { saveTree } from './saved-tree.ts';
-import { tmpfsDirectory } from './source-tree.ts';
+import { sharedMemoryDirectory } from './source-tree.ts';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = openFlags;
 
@@ -126,6 +126,7 @@ export class FileSystem {
     this.#dispatcher.abandon();
     for (const file of this.#files.keys()) this.#close(file);
     this.#changes.unwatchAll();
+    this.#overlay.emptyTmpfsVolumes();
   }
 
   /** For calls that take a path. The path is resolved again when the disk completes the call. */
@@ -182,7 +183,7 @@ export class FileSystem {
 
   #createAnonymous(name: string, owner: Owner): Inode {
     const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs, owner);
-    this.#withNode({ path: tmpfsDirectory, follows: true }, (directory) => (node.parent = directory));
+    this.#withNode({ path: sharedMemoryDirectory, follows: true }, (directory) => (node.parent = directory));
     node.name = name;
     return node;
   }

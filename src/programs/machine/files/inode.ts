@@ -2,7 +2,7 @@
 
 import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { FileKind, FileStatus } from './calls.ts';
-import { childPath, isTmpfsPath, type SourceNode } from './source-tree.ts';
+import { childPath, type SourceNode } from './source-tree.ts';
 
 export class Inode {
   readonly kind: FileKind;
@@ -37,7 +37,7 @@ export class Inode {
   }
 
   get isOnTmpfs(): boolean {
-    return isTmpfsPath(this.path);
+    return this.source?.isTmpfs === true || (this.parent !== this && this.parent.isOnTmpfs);
   }
 
   get status(): FileStatus {

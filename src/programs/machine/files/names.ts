@@ -131,7 +131,8 @@ export class DirectoryCalls {
     return at.hasFinalSlash ? { errno: 'ENOENT' } : at;
   }
 
-  #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): DiskWork<0> {
+  #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): Plan<0> {
+    if (edits.some(({ directory, name }) => directory.entries.get(name)?.source?.isTmpfs)) return { errno: 'EBUSY' };
     return new DiskWork<0>(kind, edits.map(pathOf), (operationId) => this.#edit(operationId, edits));
   }
 

@@ -23,17 +23,9 @@ import type { DirectoryEntry, FileKind, Owner } from './calls.ts';
 import { Ext4Journal } from './ext4.ts';
 import { applyEdit, type EntryEdit, Inode } from './inode.ts';
 import { Mappings } from './mappings.ts';
-import { locate } from './resolve-path.ts';
+import { find, locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
-import {
-  blockBytes,
-  childPath,
-  isTmpfsPath,
-  orUndefined,
-  type RealFiles,
-  SourceTree,
-  type SystemLayer,
-} from './source-tree.ts';
+import { blockBytes, childPath, orUndefined, type RealFiles, SourceTree, type SystemLayer } from './source-tree.ts';
 import { WriteBack } from './write-back.ts';
 
 export interface DiskImage {
@@ -88,7 +80,10 @@ export class Overlay implements Volume {
     this.mappings = new Mappings(device, this.writeBack);
     this.#source = new SourceTree(real, sourceRoot, mountPoint, system);
     this.#mountPoint = mountPoint;
-    this.root = new Inode({ ...this.#source.root.status, ...this.#owner }, this.#source.root);
+    this.root = new Inode(
+      { ...this.#source.root.status, ...(this.#source.root.owner ?? this.#owner) },
+      this.#source.root,
+    );
     if (saved !== undefined) restoreTree(this, saved);
     else for (const [path, text] of initialFiles) this.#install(path, path.endsWith('/') ? undefined : text);
     this.journal.commit(this.journal.lastSequence);
@@ -180,6 +175,20 @@ export class Overlay implements Volume {
     return linksBelow(this.root, 'entries').map(({ node }) => node);
   }
 
+  isTmpfsPath(path: string): boolean {
+    return this.#source.tmpfsRoots.some(
+      (root) => path.startsWith(root.path) && (path[root.path.length] ?? '/') === '/',
+    );
+  }
+
+  /** As in a container, each process gets new ones. The machine's own tmpfs, the first, lasts until a power loss. */
+  emptyTmpfsVolumes(): void {
+    for (const { path } of this.#source.tmpfsRoots.slice(1)) {
+      const root = find(this, path, true);
+      if (root instanceof Inode) root.entries = new Map(root.durableEntries);
+    }
+  }
+
   isFullFor(node: Inode): boolean {
     return this.device.isFull && !node.isOnTmpfs;
   }
@@ -230,7 +239,7 @@ export class Overlay implements Volume {
   }
 
   #contents(view: 'entries' | 'durableEntries'): ReadonlyMap<string, FileContent> {
-    const links = linksBelow(this.root, view).filter(({ path }) => !isTmpfsPath(path));
+    const links = linksBelow(this.root, view).filter(({ path }) => !this.isTmpfsPath(path));
     return new Map(links.flatMap(({ path, node }) => (node.content ? [[this.nameOf(path), node.content]] : [])));
   }
 

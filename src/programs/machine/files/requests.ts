@@ -6,7 +6,6 @@ import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
 import { type Overlay, offDiskOperation } from './overlay.ts';
-import { isTmpfsPath } from './source-tree.ts';
 
 /** The part of a system call that needs the disk. */
 export class DiskWork<Value> {
@@ -57,7 +56,7 @@ export class DiskDispatcher {
   /** The result, or a `pending` id if the call must wait for the disk. An event with that id brings the result. */
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
-    if (plan.paths.every(isTmpfsPath)) return plan.effect(offDiskOperation);
+    if (plan.paths.every((path) => this.#overlay.isTmpfsPath(path))) return plan.effect(offDiskOperation);
     const pending = ++this.#count;
     this.#start(pending, plan);
     return { pending };

@@ -2,13 +2,14 @@
  * The read-only files that every machine starts with, like the lower layer of OverlayFS: a few standard directories,
  * and the project at its mount point. `/node_modules` merges the `node_modules` above the project, so that packages
  * resolve as they really do. A symbolic link that leaves the project appears as its target, like a bind mount. Nothing
- * else of the real disk is visible, and neither are its times, owners and inode numbers, nor tutti's own output. A Linux program also gets a
- * `SystemLayer`, whose files keep their real mtime.
+ * else of the real disk is visible, and neither are its times, owners and inode numbers, nor tutti's own output. A
+ * Linux program also gets a `SystemLayer`, whose files keep their mtime. An image takes the place of the project.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { markerName, tempName, wholeFolder } from '../../../scenario/files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus, Owner } from './calls.ts';
+import { locate } from './resolve-path.ts';
 
 /** Access to the real disk. The methods may throw. */
 export interface RealFiles {
@@ -22,12 +23,19 @@ export interface RealFiles {
 
 /** The operating system's files. */
 export interface SystemLayer {
-  /** Real files, directories and symbolic links that appear unchanged at their own paths. */
+  /** If undefined, `mounts` are those of the host. */
+  readonly image?: {
+    readonly root: string;
+    readonly files: ReadonlyMap<string, Owner & { readonly mode: number; readonly mtimeMs: number }>;
+  };
+  /** Files, directories and symbolic links that appear unchanged at their own paths. */
   readonly mounts: readonly string[];
   readonly directories: readonly (readonly [path: string, owner: Owner])[];
   /** Paths with their text. A path that ends with a slash is a directory. */
   readonly files: readonly (readonly [path: string, text: string])[];
   readonly links: readonly (readonly [path: string, target: string])[];
+  /** They hide all other files at their paths. Without a real path, the volume is a tmpfs. Parents come first. */
+  readonly volumes?: readonly (readonly [path: string, realPath?: string])[];
 }
 
 /** The bits of inode(7). */
@@ -49,15 +57,12 @@ export const blockBytes = 4_096;
 /** The timestamp of everything but system files: 2020-01-01. */
 const sourceTimeUs = 1_577_836_800_000_000;
 
-/** A tmpfs: its files never reach the disk, get no disk faults, and are gone after a power loss. */
-export const tmpfsDirectory = '/dev/shm';
+/** Every machine has this tmpfs. */
+export const sharedMemoryDirectory = '/dev/shm';
 
-export function isTmpfsPath(path: string): boolean {
-  return path.startsWith(tmpfsDirectory) && (path[tmpfsDirectory.length] ?? '/') === '/';
-}
-
-const sharedDirectories = [tmpfsDirectory, '/tmp', '/var/tmp'];
-const standardDirectories = [tmpfsDirectory, '/etc', '/home/app', '/run', '/tmp', '/var/lib', '/var/log', '/var/tmp'];
+const stickyMode = 0o1777;
+const stickyDirectories = ['/tmp', '/var/tmp'];
+const standardDirectories = ['/etc', '/home/app', '/run', '/var/lib', '/var/log'];
 /** Client programs talk to the simulator through `/dev/tutti`. */
 const devices = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr', 'tutti'];
 
@@ -73,9 +78,11 @@ export class SourceNode {
   /** Of a symbolic link. */
   target = '';
   size = 0;
-  isExecutable = false;
-  /** Whether it lies in one of the `mounts` of the `SystemLayer`. */
-  isSystem = false;
+  mode: number;
+  /** `system`: it lies in one of the `mounts` of the `SystemLayer`. `volume`: in one of its `volumes`. */
+  origin: 'project' | 'system' | 'volume' = 'project';
+  /** The files below a tmpfs never reach the disk, get no disk faults, and are gone after a power loss. */
+  isTmpfs = false;
   /** If undefined, the owner of the disk image. */
   owner: Owner | undefined;
   mtimeUs = sourceTimeUs;
@@ -89,6 +96,7 @@ export class SourceNode {
   constructor(parent: SourceNode | undefined, name: string, kind: FileKind) {
     this.name = name;
     this.kind = kind;
+    this.mode = defaultModes[kind];
     this.parent = parent ?? this;
     this.path = parent === undefined ? '/' : childPath(parent.path, name);
   }
@@ -99,7 +107,7 @@ export class SourceNode {
     return {
       kind,
       ino: inodeNumberOf(this.path),
-      mode: this.isExecutable ? 0o755 : sharedDirectories.includes(this.path) ? 0o1777 : defaultModes[kind],
+      mode: this.mode,
       nlink: 1,
       uid: 0,
       gid: 0,
@@ -115,27 +123,34 @@ export class SourceNode {
 
 export class SourceTree {
   readonly root = new SourceNode(undefined, '', 'directory');
+  /** Their paths have no symbolic links. */
+  readonly tmpfsRoots: SourceNode[] = [];
   readonly #real: RealFiles;
-  readonly #mounts: readonly string[];
-  readonly #isLinux: boolean;
-  readonly #project: SourceNode;
-  readonly #packages: SourceNode;
+  readonly #system: SystemLayer | undefined;
+  /** The project and its packages. */
+  readonly #projectRoots: SourceNode[] = [];
 
   constructor(real: RealFiles, sourceRoot: string, mountPoint: string, system?: SystemLayer) {
     this.#real = real;
-    this.#mounts = system?.mounts ?? [];
-    this.#isLinux = system !== undefined;
-    for (const path of standardDirectories) this.#add(path, 'directory');
-    for (const name of this.#isLinux ? [...devices, 'ptmx', 'tty'] : devices) this.#add(`/dev/${name}`, 'device');
-    for (const path of this.#mounts) this.#mount(path);
-    for (const [path, owner] of system?.directories ?? []) this.#add(path, 'directory').owner = owner;
+    this.#system = system;
+    const image = system?.image;
+    if (image === undefined) {
+      for (const path of standardDirectories) this.#directory(path);
+      for (const path of stickyDirectories) this.#directory(path).mode = stickyMode;
+    }
+    this.#applyImage(this.root);
+    for (const name of system ? [...devices, 'ptmx', 'tty'] : devices) this.#add(`/dev/${name}`, 'device');
+    this.#addTmpfs(sharedMemoryDirectory);
+    for (const path of system?.mounts ?? []) this.#mount(path, join(image?.root ?? '/', path), 'system');
+    for (const [path, owner] of system?.directories ?? []) this.#directory(path).owner = owner;
     for (const [path, text] of system?.files ?? []) this.#addText(path, text);
-    for (const [path, target] of system?.links ?? []) this.#addLink(path, target);
-    const realRoot = real.realpath(sourceRoot);
-    this.#project = this.#add(mountPoint, 'directory');
-    this.#project.realPaths = [realRoot];
-    this.#packages = this.#add('/node_modules', 'directory');
-    this.#packages.realPaths = this.#packageDirectories(dirname(realRoot));
+    for (const [path, target] of system?.links ?? [])
+      attach(linkTo(target, this.#directory(posix.dirname(path)), posix.basename(path)));
+    if (image === undefined) this.#addProject(real.realpath(sourceRoot), mountPoint);
+    for (const [path, realPath] of system?.volumes ?? []) {
+      if (realPath === undefined) this.#addTmpfs(this.#resolve(path));
+      else this.#mount(this.#resolve(path), realPath, 'volume');
+    }
   }
 
   child(directory: SourceNode, name: string): SourceNode | undefined {
@@ -158,31 +173,63 @@ export class SourceTree {
     return file.bytes ?? orUndefined(() => this.#real.read(file.realPaths[0]!));
   }
 
+  /** Follows symbolic links within this tree, also to names that do not exist. */
+  #resolve(path: string): string {
+    const placeholders = {
+      root: this.root,
+      child: (directory: SourceNode, name: string) => {
+        const node = this.child(directory, name);
+        return node?.kind === 'symlink' || node?.kind === 'directory'
+          ? node
+          : new SourceNode(directory, name, 'directory');
+      },
+    };
+    const location = locate(placeholders, path, true);
+    return 'errno' in location ? path : location.node!.path;
+  }
+
+  /** The directory at a path. It is created if there is none. */
+  #directory(path: string): SourceNode {
+    let directory = this.root;
+    for (const name of this.#resolve(path).match(/[^/]+/g) ?? []) {
+      const node = this.child(directory, name);
+      directory = node?.kind === 'directory' ? node : this.#create(directory, name, 'directory');
+    }
+    return directory;
+  }
+
+  /** Replaces any node of that name. */
   #add(path: string, kind: FileKind): SourceNode {
-    if (path === '/') return this.root;
-    const parent = this.#add(posix.dirname(path), 'directory');
-    const name = posix.basename(path);
-    const node = parent.children.get(name) ?? new SourceNode(parent, name, kind);
-    parent.children.set(name, node);
-    return node;
+    return this.#create(this.#directory(posix.dirname(path)), posix.basename(path), kind);
+  }
+
+  #create(directory: SourceNode, name: string, kind: FileKind): SourceNode {
+    const node = new SourceNode(directory, name, kind);
+    if (this.#system?.image !== undefined) node.owner = rootOwner;
+    return attach(node);
   }
 
   #addText(path: string, text: string): void {
-    const node = this.#add(path, path.endsWith('/') ? 'directory' : 'file');
+    const node = path.endsWith('/') ? this.#directory(path) : this.#add(path, 'file');
     node.bytes = new TextEncoder().encode(text);
     node.size = node.bytes.length;
   }
 
-  #addLink(path: string, target: string): void {
-    const directory = this.#add(posix.dirname(path), 'directory');
-    const link = linkTo(target, directory, posix.basename(path));
-    directory.children.set(link.name, link);
+  #addTmpfs(path: string): void {
+    this.tmpfsRoots.push(Object.assign(this.#add(path, 'directory'), { mode: stickyMode, isTmpfs: true }));
   }
 
-  #mount(path: string): void {
-    const directory = this.#add(posix.dirname(path), 'directory');
+  #addProject(realRoot: string, mountPoint: string): void {
+    const [project, packages] = [this.#directory(mountPoint), this.#directory('/node_modules')];
+    project.realPaths = [realRoot];
+    packages.realPaths = this.#packageDirectories(dirname(realRoot));
+    this.#projectRoots.push(project, packages);
+  }
+
+  #mount(path: string, realPath: string, origin: SourceNode['origin']): void {
+    const directory = this.#directory(posix.dirname(path));
     const name = posix.basename(path);
-    directory.children.set(name, this.#nodeOfRealPath(directory, name, path, true));
+    directory.children.set(name, this.#nodeOfRealPath(directory, name, realPath, origin));
   }
 
   #load(directory: SourceNode, name: string): SourceNode | undefined {
@@ -192,14 +239,15 @@ export class SourceTree {
       return node === undefined || this.#isOutput(node, path) ? [] : node;
     });
     const [first] = found;
-    if (first?.kind === 'file' && !first.isSystem && this.#isLinux) this.#keepBytecodeValid(first);
+    if (first?.kind === 'file' && first.origin !== 'system' && this.#system !== undefined)
+      this.#keepBytecodeValid(first);
     // The packages of one scope may lie in several `node_modules`.
     if (first?.kind === 'directory' && name.startsWith('@')) first.realPaths = found.flatMap((each) => each.realPaths);
     return first;
   }
 
-  #isOutput({ name, kind, path, isSystem }: SourceNode, realDirectory: string): boolean {
-    if (isSystem || path.includes('/node_modules/')) return false;
+  #isOutput({ name, kind, path, origin }: SourceNode, realDirectory: string): boolean {
+    if (origin === 'system' || path.includes('/node_modules/')) return false;
     if (name === markerName || tempName.test(name) || this.#outputIn(realDirectory).includes(name)) return true;
     return kind === 'directory' && this.#outputIn(join(realDirectory, name)).includes(wholeFolder);
   }
@@ -224,22 +272,36 @@ export class SourceTree {
     directory: SourceNode,
     name: string,
     realPath: string,
-    isSystem = directory.isSystem,
+    origin = directory.origin,
   ): SourceNode | undefined {
     const { mode = 0, size = 0, mtimeMs = 0 } = orUndefined(() => this.#real.lstat(realPath)) ?? {};
     const bits = mode & kindMask;
-    if (bits === kindBits.symlink && isSystem) return linkTo(this.#real.readlink!(realPath), directory, name);
-    if (bits === kindBits.symlink) return this.#nodeOfRealLink(directory, name, realPath);
-    if (bits !== kindBits.file && bits !== kindBits.directory) return undefined;
-    const node = new SourceNode(directory, name, bits === kindBits.file ? 'file' : 'directory');
-    node.realPaths = [realPath];
-    node.size = size;
-    node.isExecutable = (mode & 0o100) !== 0;
-    node.isSystem = isSystem;
-    if (isSystem) node.owner = rootOwner;
+    let node: SourceNode;
+    if (bits === kindBits.symlink) {
+      if (origin === 'project') return this.#nodeOfRealLink(directory, name, realPath);
+      node = linkTo(this.#real.readlink!(realPath), directory, name);
+    } else if (bits === kindBits.file || bits === kindBits.directory) {
+      node = new SourceNode(directory, name, bits === kindBits.file ? 'file' : 'directory');
+      node.realPaths = [realPath];
+      node.size = size;
+      if (mode & 0o100) node.mode = 0o755;
+    } else return undefined;
+    node.origin = origin;
+    if (origin !== 'system') return node;
+    if (node.kind !== 'symlink') node.owner = rootOwner;
     // Python and Java compare these times with those in their compiled files. OS packages have equal times everywhere.
-    if (isSystem && node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
+    if (node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;
+    this.#applyImage(node);
     return node;
+  }
+
+  /** The real files of an image do not have its owners, modes and times. */
+  #applyImage(node: SourceNode): void {
+    const attributes = this.#system?.image?.files.get(node.path);
+    if (attributes === undefined) return;
+    node.owner = { uid: attributes.uid, gid: attributes.gid };
+    if (node.kind !== 'symlink') node.mode = attributes.mode;
+    node.mtimeUs = Math.floor(attributes.mtimeMs) * 1_000;
   }
 
   #nodeOfRealLink(directory: SourceNode, name: string, realPath: string): SourceNode | undefined {
@@ -253,7 +315,7 @@ export class SourceTree {
   }
 
   #isMounted(realPath: string): boolean {
-    return this.#mounts.some((mount) => realPath.startsWith(`${mount}/`));
+    return (this.#system?.mounts ?? []).some((mount) => realPath.startsWith(`${mount}/`));
   }
 
   /** A linked package also needs the `node_modules` above its real directory. */
@@ -268,7 +330,7 @@ export class SourceTree {
 
   /** The program's path for a real one that lies in the project, in its packages, or in a directory above `from`. */
   #visiblePath(realPath: string, from: SourceNode): string | undefined {
-    const mounts = [this.#project, this.#packages];
+    const mounts = [...this.#projectRoots];
     for (let node = from; node !== this.root; node = node.parent) mounts.push(node);
     for (const mount of mounts) {
       for (const realMount of mount.realPaths) {
@@ -285,6 +347,11 @@ export class SourceTree {
     const above = dirname(directory) === directory ? [] : this.#packageDirectories(dirname(directory));
     return own === undefined ? above : [own, ...above];
   }
+}
+
+function attach(node: SourceNode): SourceNode {
+  node.parent.children.set(node.name, node);
+  return node;
 }
 
 function linkTo(target: string, directory: SourceNode, name: string): SourceNode {

@@ -1,0 +1,153 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { chmodSync, copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { findBinary } from '../../src/programs/binaries.ts';
+import { type LoneOptions, runAlone } from '../support/single-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { describeLinux } from './compare.ts';
+
+/** Packs a folder as the only layer of an image. Its files belong to 70:71. */
+function imageOf(root: string, config: object): string {
+  const layer = execFileSync('tar', ['-c', '--owner=70', '--group=71', '--mtime=@1000000000', '-C', root, '.'], {
+    maxBuffer: 2 ** 26,
+  });
+  const rootfs = { type: 'layers', diff_ids: [`sha256:${createHash('sha256').update(layer).digest('hex')}`] };
+  const folder = temporaryFolder({
+    'config.json': JSON.stringify({ os: 'linux', architecture: 'amd64', config, rootfs }),
+    'manifest.json': JSON.stringify([{ Config: 'config.json', Layers: ['layer.tar'] }]),
+  });
+  writeFileSync(join(folder, 'layer.tar'), layer);
+  execFileSync('tar', ['-cf', 'image.tar', 'manifest.json', 'config.json', 'layer.tar'], { cwd: folder });
+  return `docker-archive:${join(folder, 'image.tar')}`;
+}
+
+function busyboxImage(config: object = {}): string {
+  const root = temporaryFolder({
+    'app/own': 'of the image\n',
+    'etc/passwd': 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n',
+    'etc/group': 'db:x:71:\nlog:x:4:db\n',
+    'run/old': '',
+    'usr/bin/start': '#!/bin/sh\necho "$@"',
+    'var/secret': '',
+  });
+  chmodSync(join(root, 'usr/bin/start'), 0o755);
+  chmodSync(join(root, 'var/secret'), 0o640);
+  copyFileSync(findBinary('busybox', '.')!, join(root, 'usr/bin/busybox'));
+  const links = {
+    bin: '/usr/bin',
+    'etc/resolv.conf': '/nowhere',
+    'var/run': '/run',
+    'var/log': '/proc/self/fd/1',
+    'var/users': '/etc/passwd',
+    ...Object.fromEntries(['sh', 'cat', 'id', 'stat', 'sync', 'sleep'].map((name) => [`usr/bin/${name}`, 'busybox'])),
+  };
+  for (const [path, target] of Object.entries(links)) symlinkSync(target, join(root, path));
+  return imageOf(root, config);
+}
+
+function runProgram(main: object, folder = temporaryFolder({ real: '' }), options: LoneOptions = {}) {
+  return runAlone(folder, '', { ...options, scenario: { programs: { main } } });
+}
+
+describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
+  beforeEach(() => void vi.stubEnv('XDG_CACHE_HOME', temporaryFolder()));
+  afterEach(() => void vi.unstubAllEnvs());
+
+  it('sees the files of the image, and those that an engine generates', () => {
+    const exec = `echo /app/* /usr/* /tm[p]; stat -c '%u:%g %a %Y' /var/secret; cat /etc/hostname /var/users
+      echo logged > /var/log; cat /etc/resolv.conf`;
+    expect(runProgram({ image: busyboxImage(), exec }).lines).toEqual([
+      '/app/own /usr/bin /tm[p]',
+      '70:71 640 1000000000',
+      'main',
+      'root:x:0:0::/root:/bin/sh',
+      'db:x:70:71::/var/db:/bin/sh',
+      'logged',
+      expect.stringMatching(/^nameserver /),
+    ]);
+  });
+
+  it.each([
+    [{}, 'entry command'],
+    [{ args: ['$HOSTNAME'] }, 'entry main'],
+    [{ exec: 'start own' }, 'own'],
+    [{ exec: 'start own', args: ['more'] }, 'own more'],
+  ])('with %j runs "%s"', (keys, line) => {
+    const image = busyboxImage({ Entrypoint: ['start', 'entry'], Cmd: ['command'] });
+    expect(runProgram({ image, ...keys }).lines).toEqual([line]);
+  });
+
+  it.each([
+    [{}, {}, '0 0 /root / '],
+    [{ User: 'db', WorkingDir: '/new', Env: ['A=image'] }, {}, '70 71 4 /var/db /new image'],
+    [
+      { User: 'db', WorkingDir: '/new', Env: ['A=image'] },
+      { user: '5:6', cwd: '/app', env: { A: 'a' } },
+      '5 6 / /app a',
+    ],
+  ])('starts as %j and %j say', (config, keys, line) => {
+    const exec = 'echo $(id -u) $(id -G) $HOME $PWD "$A"';
+    expect(runProgram({ image: busyboxImage(config), exec, ...keys }).lines).toEqual([line]);
+  });
+
+  it.each([
+    [{}, 'has no command'],
+    [{ exec: 'id', user: 'nobody' }, 'no user nobody'],
+    [{ exec: 'id', mounts: { '/a': './rael' } }, 'no file ./rael'],
+    [{ image: 'oci:absent' }, 'absent'],
+  ])('with %j is an error of the scenario', (keys, message) => {
+    expect(() => runProgram({ image: busyboxImage(), ...keys })).toThrow(message);
+  });
+
+  it.each([
+    ['musl-gcc', []],
+    ['gcc', []],
+    ['musl-gcc', ['-static']],
+  ])('runs a binary of %s %j without a shell', (compiler, flags) => {
+    const root = temporaryFolder({ 'main.c': '#include <stdio.h>\nint main() { puts("hello"); }', 'store/.keep': '' });
+    execFileSync(compiler, ['main.c', '-o', 'main', ...flags], { cwd: root });
+    const main = readFileSync(join(root, 'main'), 'latin1');
+    const linker = /\/lib[\w/]*\/ld-[\w.-]+/.exec(main)?.[0];
+    // Only the image has the targets of these links.
+    const script = 'for f; do mkdir -p .$(dirname $f); cp $f store; ln -s /store/$(basename $f) .$f; done';
+    const libc = compiler === 'gcc' ? ['/lib/x86_64-linux-gnu/libc.so.6'] : [];
+    execFileSync('sh', ['-ec', script, 'sh', ...(linker === undefined ? [] : [linker]), ...libc], { cwd: root });
+    expect(runProgram({ image: imageOf(root, { Cmd: ['/main'] }) }).lines).toEqual(['hello']);
+  });
+
+  it.each([true, false])('reads and writes its mounts, but not the real files (image: %s)', (hasImage) => {
+    const folder = temporaryFolder({ 'conf/a': 'a\n', b: 'b\n' });
+    copyFileSync(findBinary('busybox', '.')!, join(folder, 'conf/echo'));
+    symlinkSync('/etc/hostname', join(folder, 'conf/link'));
+    const mounts = { '/app': './conf', '/var/run/secrets/b': './b' };
+    const exec = 'echo c >> /app/a; /app/echo /app/*; cat /app/a /app/link /run/secrets/b';
+    const { lines } = runProgram({ ...(hasImage && { image: busyboxImage() }), exec, mounts }, folder);
+    expect(lines).toEqual(['/app/a /app/echo /app/link', 'a', 'c', 'main', 'b']);
+    expect(readFileSync(join(folder, 'conf/a'), 'utf8')).toBe('a\n');
+  });
+
+  it.each(['crash', 'power-loss'])('keeps its disk and the result of setup through a %s, but no tmpfs', (fault) => {
+    const exec = 'echo /data/* /run/*; echo > /data/new; echo > /run/new; sync; sleep 1000';
+    const main = {
+      image: busyboxImage({ Volumes: { '/data': {} } }),
+      setup: 'echo > /data/set',
+      exec,
+      tmpfs: ['/var/run'],
+    };
+    const { lines } = runProgram(main, undefined, { faults: [{ at: '1s', [fault]: 'main', restart: '1s' }] });
+    expect(lines).toEqual(['/data/set /run/*', '/data/new /data/set /run/*']);
+  });
+
+  it('has the same digest with another cache', () => {
+    const exec = 'cat /proc/self/maps; stat /bin/ /bin/sh; echo /*';
+    const [first, second] = ['a', 'a/longer/path'].map((path) => {
+      vi.stubEnv('XDG_CACHE_HOME', join(temporaryFolder(), path));
+      const { lines, result } = runProgram({ image: busyboxImage(), exec });
+      return { lines, digest: result.digest };
+    });
+    expect(first?.lines).toContainEqual(expect.stringContaining('/usr/bin/busybox'));
+    expect(second).toEqual(first);
+  });
+});
