@@ -3,6 +3,8 @@ import { MongoClient } from 'mongodb';
 
 const client = new MongoClient('mongodb://db/?directConnection=true');
 const admin = client.db('admin');
-await admin.command({ replSetInitiate: { _id: 'chat', members: [{ _id: 0, host: 'db' }] } });
+const writeConcernMajorityJournalDefault = process.env.JOURNAL !== 'no';
+const members = [{ _id: 0, host: 'db' }];
+await admin.command({ replSetInitiate: { _id: 'chat', members, writeConcernMajorityJournalDefault } });
 while (!(await admin.command({ hello: 1 })).isWritablePrimary) await sleep(100);
 await client.close();
