@@ -158,5 +158,6 @@ export function failureToDraw(failure: Failure, options: RunOptions, command: st
 
 /** The files that the user has written for a run, as far as the scenario names them. */
 export function inputFilesOf({ file, folder = '.', scenario, protocolSpecifier }: PreparedScenario) {
-  return [file, protocolSpecifier, ...(scenario.programs ?? []).map(({ run }) => run && resolve(folder, run))];
+  const paths = [...[scenario.compose].flat(), ...(scenario.programs ?? []).map(({ run }) => run)];
+  return [file, protocolSpecifier, ...paths.map((path) => path && resolve(folder, path))];
 }

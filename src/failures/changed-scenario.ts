@@ -16,7 +16,7 @@ export interface ChangedScenario {
 }
 
 /** These describe the system and its claims. `chaos` adds to the other sections, so those differ for each seed. */
-const comparedSections = ['programs', 'guarantees', 'deadlines', 'heal'];
+const comparedSections = ['compose', 'programs', 'guarantees', 'deadlines', 'heal'];
 
 /** `folder` is that of the programs. Undefined if it has no scenario of the failure's name, or an unchanged one. */
 export function changedScenarioOf(failure: Failure, folder: string | undefined): ChangedScenario | undefined {

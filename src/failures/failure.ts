@@ -51,6 +51,8 @@ export interface Failure {
   readonly fingerprint: string;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
+  /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
+  readonly secretFiles?: readonly string[];
   /** The seed, or the explicit faults, operations and random values of the run. */
   readonly schedule: Schedule;
   readonly violation: FailureViolation;
@@ -120,7 +122,7 @@ export function failureOfRun(
 ): Failure | undefined {
   const violation = violationOf(result, execution.simulator);
   if (violation === undefined) return undefined;
-  const { protocolSpecifier, mutant, fingerprint, data, folder } = prepared;
+  const { protocolSpecifier, mutant, fingerprint, data, folder, services } = prepared;
   const binaries = prepared.binaries();
   const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
   const isTimeout = endsAtRealLimit(violation.signature);
@@ -133,6 +135,7 @@ export function failureOfRun(
     ...(mutant !== undefined && { mutant }),
     fingerprint,
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
+    ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation,
     ...(otherKinds.length > 0 && { otherKinds }),

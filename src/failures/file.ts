@@ -114,6 +114,10 @@ export const failureSchema = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('hash or version of each binary of the programs, by name'),
+  secretFiles: z
+    .array(z.string())
+    .optional()
+    .describe('paths of the secrets and environment files that a replay reads'),
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: violationSchema,
   otherKinds: otherKindsSchema.optional(),
@@ -421,8 +425,9 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
 export function findProgramsFolder({ folder, scenario }: Failure, file: string): string | undefined {
   if (folder === undefined) return undefined;
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
-  const run = programs.find((program) => program?.run !== undefined && !isAbsolute(program.run))?.run ?? '';
-  return join(findBaseFolder(file, join(folder, run)) ?? '.', folder);
+  const paths = [...programs.map((program) => program?.run), scenario.compose].flat();
+  const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path)) ?? '';
+  return join(findBaseFolder(file, join(folder, known)) ?? '.', folder);
 }
 
 /** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */

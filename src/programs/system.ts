@@ -16,7 +16,7 @@ import { LinuxGuest } from './linux/linux-guest.ts';
 import { canTrapCpuid } from './linux/tracer/cpuid-traps.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import type { DiskImage } from './machine/files/overlay.ts';
-import { type SystemLayer, sharedMemoryDirectory } from './machine/files/source-tree.ts';
+import { fromImage, type SystemLayer, sharedMemoryDirectory } from './machine/files/source-tree.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
@@ -31,8 +31,8 @@ import { cachedSetupResult } from './setup/setup-cache.ts';
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
   readonly unpacked: Image | undefined;
-  /** `mounts` and `tmpfs`. */
-  readonly volumes: NonNullable<SystemLayer['volumes']>;
+  /** `volumes`, `mounts` and `tmpfs`. */
+  readonly mountTable: NonNullable<SystemLayer['volumes']>;
   /** Only for a program with `exec` and without an image. */
   readonly packages: PackageFiles | undefined;
 }
@@ -112,8 +112,9 @@ function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
   const tmpfs = [...plan.tmpfs, ...(unpacked ? [sharedMemoryDirectory] : [])].map(
     (path) => [posix.resolve(path)] as const,
   );
-  const volumes = [...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
-  const program = { ...plan, paths, unpacked, volumes, packages };
+  const kept = plan.volumes.map((path) => [posix.resolve(path), fromImage] as const);
+  const mountTable = [...kept, ...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
+  const program = { ...plan, paths, unpacked, mountTable, packages };
   // A wrong command or user must be an error of the scenario, and not of each run.
   if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, setupNodeId));
   return program;
@@ -147,7 +148,7 @@ function assignmentOf(
 }
 
 function diskImageOf(program: Program, processSpec: MachineOptions['processSpec']): DiskImage {
-  const { files, unpacked, volumes, packages } = program;
+  const { files, unpacked, mountTable, packages } = program;
   const { sourceRoot, mountPoint, cwd } = processSpec;
   const directories = unpacked === undefined ? [] : [cwd, ...unpacked.config.volumes];
   // `join` keeps the final slash of a directory.
@@ -156,7 +157,7 @@ function diskImageOf(program: Program, processSpec: MachineOptions['processSpec'
   );
   // Only Linux programs get the files of an operating system, such as /etc/passwd.
   const system = unpacked ? imageLayer(processSpec, unpacked) : packages && systemLayer(processSpec, packages);
-  return { sourceRoot, mountPoint, initialFiles, system: system && { ...system, volumes } };
+  return { sourceRoot, mountPoint, initialFiles, system: system && { ...system, volumes: mountTable } };
 }
 
 /** The file, arguments and environment with which a copy starts. */
@@ -244,6 +245,7 @@ function nodeOf(
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader, assignment),
     restartUs,
+    restartsOnlyOnFailure: program['restart-on'] === 'failure',
     stopSignal: program['stop-signal'],
     mayExit: isFinalReader,
     reportsExceptions: program.run !== undefined,

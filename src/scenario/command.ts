@@ -29,22 +29,13 @@ function splitLine(line: string): Command {
   return [name, ...args];
 }
 
-/** For messages. */
-export function lineOf(words: Command): string {
-  return (isShellLine(words) ? words.slice(shell.length) : words).join(' ');
-}
-
-function isShellLine(words: Command): boolean {
-  return shell.every((word, index) => words[index] === word);
-}
-
 export function withHostName(word: string, hostName: string): string {
   return word.replace(hostNameVariable, hostName);
 }
 
 /** The words of each command in a shell line, roughly: enough to find binaries and scripts. */
 export function simpleCommandsOf(words: Command): readonly (readonly string[])[] {
-  if (!isShellLine(words)) return [words];
+  if (!shell.every((word, index) => words[index] === word)) return [words];
   const parts = (words[shell.length] ?? '').replace(literalInQuotes, '').split(/[|&;()\n]/);
   return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=\S*)*/, '').split(/\s+/))];
 }

@@ -5,6 +5,8 @@ import { faultSchema } from '../faults/kinds/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';
+import { addServices, type ComposeReader } from './compose/merge.ts';
+import type { Translation } from './compose/translate.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
 import { applyOverrides } from './overrides.ts';
 import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTargets } from './programs.ts';
@@ -18,8 +20,12 @@ import { completeWorkload, operationSchema, resolveSenders } from './workload.ts
 /** A valid scenario, with the source location of each value. */
 export interface ParsedScenario {
   readonly scenario: Scenario;
-  /** The file as plain data, with the overrides of the command line. Written as JSON it is an equal scenario. */
+  /**
+   * The file as plain data, with the overrides of the command line. Written as JSON it is an equal scenario. Failure
+   * files store it, so it has only the path of a compose file, and none of its values.
+   */
   readonly data: Readonly<Record<string, unknown>>;
+  readonly services: Translation | undefined;
   /** Parts of the file that the protocol of `--protocol` does not support. */
   readonly ignored: readonly string[];
   /**
@@ -39,7 +45,7 @@ export function parseScenario(
   text: string,
   file: string,
   names: KnownNames,
-  options: ParseOptions = {},
+  options: ParseOptions & { readonly readCompose?: ComposeReader } = {},
 ): ParsedScenario | InvalidScenario {
   const source = readSource(text, file);
   if (!(source instanceof SourceDocument)) return { errors: sortErrors(source) };
@@ -47,6 +53,8 @@ export function parseScenario(
   if (overrideErrors.length > 0) return { errors: overrideErrors };
   keepSeedText(source);
   removeEmptySections(source);
+  const composed = applyCompose(source, options.readCompose);
+  if ('errors' in composed) return { errors: sortErrors(composed.errors) };
   completePrograms(source);
   completeWorkload(source);
   const plainData = toPlainData(source);
@@ -93,10 +101,32 @@ export function parseScenario(
       settings,
       sometimes,
     },
-    data: { name, ...(data as Readonly<Record<string, unknown>>) },
+    data: { name, ...(data as Readonly<Record<string, unknown>>), ...composed.stated },
+    services: composed.services,
     ignored,
     errorAt: (path, message, remedy) => errorAt(source.locationOf(path), message, remedy),
   };
+}
+
+/** Adds the services of `compose:` to the programs. `stated` has the programs without them. */
+function applyCompose(
+  source: SourceDocument,
+  readCompose: ComposeReader = () => ({ problem: 'a compose file cannot be read here' }),
+): { readonly services?: Translation; readonly stated?: { readonly programs: unknown } } | InvalidScenario {
+  if (!source.has(['compose'])) return {};
+  const plain = toPlainData(source);
+  if (!('data' in plain)) return { errors: plain };
+  source.inlineAliases();
+  const { compose, programs = {} } = plain.data as Readonly<Record<string, unknown>>;
+  const paths = sections.compose.safeParse(compose).data;
+  const isLeftOut = (name: string) => source.document.getIn(['programs', name, 'count']) === 0;
+  const services = paths?.length
+    ? readCompose({ compose: paths, leftOut: source.keysAt(['programs']).filter(isLeftOut) })
+    : { problem: 'expected the path of a compose file, or a list of paths' };
+  if ('problem' in services)
+    return { errors: [errorAt(source.locationOf(['compose']), services.problem, services.remedy)] };
+  const errors = [...services.errors, ...addServices(source, services)];
+  return errors.length > 0 ? { errors } : { services, stated: { programs } };
 }
 
 /** Every section and entry that is valid by itself. */

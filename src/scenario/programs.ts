@@ -84,7 +84,9 @@ const programSchema = mapping({
       "With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's.",
     ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
-  count: count(1, maxCopies).prefault(1).describe('Number of copies, each on a node of its own.'),
+  count: count(0, maxCopies)
+    .prefault(1)
+    .describe('Number of copies, each on a node of its own. 0 leaves the program out.'),
   balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')
     .describe(
@@ -126,12 +128,18 @@ const programSchema = mapping({
     .describe(
       'With exec or image: files and folders of the project, as { /path/in/machine: ./path }. Writes go to the simulated disk.',
     ),
+  volumes: list('paths', textMatching('an absolute path such as /data', absolutePath))
+    .prefault([])
+    .describe("With image: folders that exist at the start, and keep the image's files also inside one of the mounts."),
   tmpfs: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
     .describe('With exec or image: folders in memory. They have no disk faults, and are empty after each restart.'),
   restart: quantity(duration)
     .optional()
     .describe('Delay before a supervisor restarts the program after it has exited by itself. Default: never.'),
+  'restart-on': keyword(['exit', 'failure'])
+    .optional()
+    .describe('With restart. failure: exit code 0 ends the program. Default: exit.'),
   reliable: flag()
     .prefault(false)
     .describe('true: chaos draws no faults for this program, and its disk has no errors.'),
@@ -157,10 +165,14 @@ export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'fil
 }
 
 export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs', programSchema)
-  .refine((programs) => Object.keys(programs).length > 0, 'expected at least one program, found none')
+  .refine(
+    (programs) => sortedKeys(programs).some((name) => programs[name]!.count !== 0),
+    'expected at least one program, found none',
+  )
   .transform((programs, context) => {
     const taken = new Set<string>();
-    return sortedKeys(programs).map((name): ProgramPlan => {
+    const names = sortedKeys(programs).filter((name) => programs[name]!.count > 0);
+    return names.map((name): ProgramPlan => {
       const { restart, env, files, role, count, reliable, ...program } = programs[name]!;
       const isClient = role === 'client';
       const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
@@ -190,6 +202,7 @@ function commandProblem(
   const { run, exec, image, mounts, tmpfs } = program;
   const badPath = sortedKeys(mounts).find((path) => !absolutePath.test(path));
   if (badPath !== undefined) return `mounts: expected an absolute path such as /data, found "${badPath}"`;
+  if (image === undefined && program.volumes.length > 0) return 'volumes needs image; files makes an empty folder';
   if (run === undefined) return (exec ?? image) === undefined ? '"run", "exec" or "image" is missing' : undefined;
   const other = (['exec', 'image'] as const).find((key) => program[key] !== undefined);
   if (other !== undefined) return `a program has run or ${other}, and this one has both`;

@@ -19,6 +19,7 @@ import {
   list,
   mapOf,
   mapping,
+  oneOf,
   quantity,
   text,
   textMatching,
@@ -63,6 +64,9 @@ const healSchema = mapping({
     ),
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
+const composeFile = text();
+const composeFiles = list('paths', composeFile);
+
 /** The sections of a file. A missing section counts as empty. */
 export const sections = {
   name: textMatching('a name of the form [a-z0-9-]+', /^[a-z0-9-]{1,64}$/)
@@ -76,6 +80,13 @@ export const sections = {
   large: flag()
     .optional()
     .describe('true: a long scenario, which runs only if its file is named, not with its folder.'),
+  compose: oneOf<string | readonly string[]>([composeFile, composeFiles], (value) =>
+    Array.isArray(value) ? composeFiles : composeFile,
+  )
+    .optional()
+    .describe(
+      'A compose file or a list of them, relative to the folder of this scenario. Each service is a program, and programs adds keys to it.',
+    ),
   programs: programsSchema.optional().describe('Services that run as they are. Their names are host names.'),
   protocol: text()
     .optional()

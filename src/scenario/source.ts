@@ -76,6 +76,11 @@ export class SourceDocument {
     this.#cliOptions.set(node, option);
   }
 
+  /** Replaces each alias by its node, so that a node with an anchor can be replaced. The aliases must be valid. */
+  inlineAliases(): void {
+    visit(this.document, { Alias: (_, alias) => this.#resolveAlias(alias) });
+  }
+
   /** The location of a value. For a missing value, that of its nearest parent. */
   locationOf(path: Path): SourceLocation {
     return this.#locate(path, false);

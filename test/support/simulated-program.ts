@@ -32,6 +32,7 @@ export function simulatedProgram(
     env: {},
     files: [],
     mounts: {},
+    volumes: [],
     tmpfs: [],
     addons: [],
     cpus: 2,

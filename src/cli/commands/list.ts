@@ -1,6 +1,8 @@
 /**
  * `tutti list` prints scenario files, built-in protocols, properties, kinds of faults, or the keys of a scenario file.
  */
+
+import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { builtInProperties } from '../../checker/index.ts';
 import { commandName, type Protocol } from '../../contract/index.ts';
@@ -9,6 +11,7 @@ import { type Colors, columnWidths, formatRow } from '../../report/index.ts';
 import { knownNamesOf } from '../../run/index.ts';
 import { readText } from '../../scenario/files/read.ts';
 import { type KeyDescription, parseScenario, scenarioKeys } from '../../scenario/index.ts';
+import { readCompose } from '../../scenario/loader/compose.ts';
 import { registry } from '../../scenario/loader/registry.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -110,7 +113,10 @@ function scenarioItems(folders: readonly string[]): readonly Item[] {
   if (errors.length > 0) throw new InputError(errors);
   const namesAllowedInScenario = knownNamesOf(registry.values());
   return files.map((file) => {
-    const parsed = parseScenario(readText(file), file, namesAllowedInScenario, { allowUnknownProtocol: true });
+    const parsed = parseScenario(readText(file), file, namesAllowedInScenario, {
+      allowUnknownProtocol: true,
+      readCompose: (request) => readCompose(request, dirname(file)),
+    });
     if ('errors' in parsed) throw new InputError(parsed.errors);
     const { name, protocol, mutant, expect, summary, sometimes, seed } = parsed.scenario;
     const verdict = expect.kind === 'violated' ? `violated: ${expect.names.join(', ')}` : expect.kind;

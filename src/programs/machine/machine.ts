@@ -38,6 +38,7 @@ export interface MachineOptions {
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
   readonly restartUs: number | undefined;
+  readonly restartsOnlyOnFailure?: boolean;
   /** A deploy stops the program with this signal. */
   readonly stopSignal?: string | undefined;
   readonly mayExit: boolean;
@@ -245,7 +246,8 @@ export class ProgramMachine implements Machine<Packet> {
     const host = this.#host;
     const { diagnostics, mayExit, stopSignal } = this.#options;
     const signal = [...this.#signals].find(([name]) => [exit.signal, stopSignal, ...shutdownSignals].includes(name));
-    const restartUs = signal?.[1] ?? this.#options.restartUs;
+    const isDone = exit.code === 0 && this.#options.restartsOnlyOnFailure;
+    const restartUs = signal?.[1] ?? (isDone ? undefined : this.#options.restartUs);
     this.#endProcess();
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     host.reportExitReason(`${diagnostics.exitReason}`);

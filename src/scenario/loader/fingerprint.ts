@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../../programs/index.ts';
+import type { Translation } from '../compose/translate.ts';
 import { kindOf } from '../files/read.ts';
 import type { ProgramPlan } from '../index.ts';
 
@@ -24,8 +25,8 @@ export function builtInProtocolFingerprint(name: string): string {
   return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
 }
 
-/** For programs: a hash of their files and of everything that these import by a relative path. */
-export function programsFingerprint(programs: readonly ProgramPlan[], folder: string): string {
+/** For programs: a hash of their files and of everything that these import by a relative path, and of the services. */
+export function programsFingerprint(programs: readonly ProgramPlan[], folder: string, services?: Translation): string {
   const sources = new Map<string, string>();
   const add = (path: string) => {
     if (sources.has(path)) return;
@@ -37,6 +38,7 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
     }
   };
   for (const file of programs.flatMap((program) => entryFilesOf(program, folder))) add(file);
+  if (services !== undefined) sources.set(folder, JSON.stringify(services.programs));
   return fingerprintOf([...sources].map(([file, text]) => [relative(folder, file), text]));
 }
 

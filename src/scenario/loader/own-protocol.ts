@@ -38,7 +38,7 @@ export function scenarioTextOf(file: string, content: string): string {
 
 export function hasPrograms({ file, text }: ScenarioInput): boolean {
   const source = readSource(text, file);
-  return source instanceof SourceDocument && source.has(['programs']);
+  return source instanceof SourceDocument && (source.has(['programs']) || source.has(['compose']));
 }
 
 /** Loads the protocol file that the scenario names, if any. @throws InputError if it cannot be loaded. */

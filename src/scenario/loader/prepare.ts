@@ -20,6 +20,7 @@ import {
 import { drawScenario } from '../../search/chaos/index.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
 import { type Schedule, seedOf } from '../../simulator/random/index.ts';
+import type { ComposeReader } from '../compose/merge.ts';
 import { errorAt, InputError } from '../errors.ts';
 import {
   type InvalidScenario,
@@ -29,11 +30,12 @@ import {
   type ScenarioError,
 } from '../index.ts';
 import { didYouMean } from '../values/wording.ts';
+import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
 import { loadProtocol } from './load.ts';
 import { missingPartOf } from './program-files.ts';
 import { registry } from './registry.ts';
-import { refusalOfProgram, trustProgram, trustProtocol } from './trust.ts';
+import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
 
 /** A protocol that replaces the one that the scenario names. */
 export interface ChosenProtocol {
@@ -96,7 +98,7 @@ export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
   if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
   if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
   const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
-  trustProtocol(protocolSpecifier);
+  trustFile(protocolSpecifier);
   return protocol === undefined
     ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
     : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
@@ -108,11 +110,15 @@ export function isProtocolFile(protocolSpecifier: string): boolean {
 }
 
 /** Without `chosen`, the scenario names its protocol. */
-export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): PreparedScenario | InvalidScenario {
+export function prepare(
+  input: ScenarioInput,
+  chosen?: ChosenProtocol,
+  reader = composeReaderOf(input),
+): PreparedScenario | InvalidScenario {
   const { file, folder = dirname(file), isUntrusted } = input;
   const protocols = new Map(registry);
   if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
-  const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file) };
+  const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
   const namesAllowedInScenario = knownNamesOf(protocols.values());
   const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
   if ('errors' in parsed) return parsed;
@@ -136,8 +142,19 @@ export function prepare(input: ScenarioInput, chosen?: ChosenProtocol): Prepared
   };
 }
 
+function composeReaderOf({ file, folder = dirname(file), isUntrusted }: ScenarioInput): ComposeReader {
+  return (request) => {
+    for (const path of [request.compose].flat()) {
+      if (!isUntrusted) trustFile(resolve(folder, path));
+      const refusal = refusalOfCompose(path, folder);
+      if (refusal) return { problem: refusal.message, remedy: refusal.remedy };
+    }
+    return readCompose(request, folder);
+  };
+}
+
 type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
-type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario'> &
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario' | 'services'> &
   Pick<ScenarioInput, 'isUntrusted'> & { readonly folder: string };
 
 function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
@@ -160,7 +177,7 @@ function loadedPrograms(
   try {
     return {
       system: programSystem(programs, source.folder, source.scenario.guarantees.to),
-      fingerprint: programsFingerprint(programs, source.folder),
+      fingerprint: programsFingerprint(programs, source.folder, source.services),
       folder: source.folder,
       binaries: () => binaryBuilds(programs, source.folder),
     };
@@ -191,7 +208,8 @@ function programErrors(
 /** A copy with other scenario data. Undefined if the data is not a valid scenario. */
 export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
   const { file, folder, mutant, handlerMs, leadingKind } = prepared;
-  const changed = prepare({ file, folder, text: JSON.stringify(data), mutant, isUntrusted: true }, prepared.chosen);
+  const input = { file, folder, text: JSON.stringify(data), mutant, isUntrusted: true };
+  const changed = prepare(input, prepared.chosen, () => prepared.services!);
   return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
@@ -210,7 +228,7 @@ export function scenarioForSchedule(
   if (scenario.chaos === undefined) return prepared;
   const seed = seedOf(schedule) ?? scenario.seed;
   const namesAllowedInScenario = knownNamesOf([...registry.values(), system]);
-  const options = { protocol: prepared.chosen?.protocol.name };
+  const options = { protocol: prepared.chosen?.protocol.name, readCompose: () => prepared.services! };
   const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
   const parse = (changed: unknown) => {
     const parsed = read(changed);
@@ -333,6 +351,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       ...result,
       generatedScenario: prepared.isGenerated ? prepared.data : null,
       notes: [...result.notes, ...ignored.map((name) => `${system.name} ignores ${name}`)],
+      warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },
     timelineOf(failed) {

@@ -1,9 +1,11 @@
 /** Reads the scenario files beside the programs of a failure. */
 import { join, resolve } from 'node:path';
 import { knownNamesOf } from '../../run/index.ts';
+import type { ComposeRequest } from '../compose/merge.ts';
 import { FileError } from '../files/file-error.ts';
 import { readFolder, readText } from '../files/read.ts';
 import { type ParsedScenario, parseScenario } from '../index.ts';
+import { readCompose } from './compose.ts';
 
 /** A replay needs no scenario file, so one that is invalid or cannot be read is left out. */
 export function scenariosIn(folder: string): readonly (ParsedScenario & { readonly file: string })[] {
@@ -12,7 +14,11 @@ export function scenariosIn(folder: string): readonly (ParsedScenario & { readon
     .map(({ name }) => join(folder, name))
     .flatMap((file) =>
       orNothing(() => {
-        const parsed = parseScenario(readText(file), file, knownNamesOf([]), { absolutePath: resolve(file) });
+        const options = {
+          absolutePath: resolve(file),
+          readCompose: (request: ComposeRequest) => readCompose(request, folder),
+        };
+        const parsed = parseScenario(readText(file), file, knownNamesOf([]), options);
         return 'errors' in parsed ? [] : [{ ...parsed, file }];
       }),
     );

@@ -24,7 +24,7 @@ export interface Refusal {
 const granted = new Set<string>();
 
 const keyOf = ({ kind, name }: Access): string => `${kind} ${name}`;
-const protocolAccess = (file: string): Access => ({
+const fileAccess = (file: string): Access => ({
   kind: 'path',
   name: existsSync(resolve(file)) ? realpathSync(resolve(file)) : resolve(file),
 });
@@ -50,8 +50,9 @@ export function trustProgram(program: ProgramPlan, folder: string): void {
   for (const access of accessesOf(program, folder)) granted.add(keyOf(access));
 }
 
-export function trustProtocol(file: string): void {
-  granted.add(keyOf(protocolAccess(file)));
+/** For a protocol or a compose file. */
+export function trustFile(file: string): void {
+  granted.add(keyOf(fileAccess(file)));
 }
 
 /** Undefined if a failure file may run the program. Its `cwd` and `run` must exist. */
@@ -62,8 +63,15 @@ export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal 
 
 /** Undefined if a failure file may load the protocol. */
 export function refusalOfProtocol(file: string): Refusal | undefined {
-  const access = protocolAccess(file);
+  const access = fileAccess(file);
   return isAllowed(access) ? undefined : refusalOf(access);
+}
+
+/** Undefined if a failure file may use the compose file. The user wrote that file, so it may name any other. */
+export function refusalOfCompose(path: string, folder: string): Refusal | undefined {
+  const access = fileAccess(resolve(folder, path));
+  const isNamed = () => scenariosIn(folder).some(({ scenario }) => [scenario.compose].flat().includes(path));
+  return isAllowed(access) || isNamed() ? undefined : refusalOf(access);
 }
 
 function isAllowed(access: Access): boolean {

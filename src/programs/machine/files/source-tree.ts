@@ -38,6 +38,9 @@ export interface SystemLayer {
   readonly volumes?: readonly (readonly [path: string, realPath?: string])[];
 }
 
+/** In place of the real path of a volume: the directory of the image, even if a parent volume hides it. */
+export const fromImage = 'image';
+
 /** The bits of inode(7). */
 export const kindBits = {
   file: 0o100000,
@@ -147,10 +150,7 @@ export class SourceTree {
     for (const [path, target] of system?.links ?? [])
       attach(linkTo(target, this.#directory(posix.dirname(path)), posix.basename(path)));
     if (image === undefined) this.#addProject(real.realpath(sourceRoot), mountPoint);
-    for (const [path, realPath] of system?.volumes ?? []) {
-      if (realPath === undefined) this.#addTmpfs(this.#resolve(path));
-      else this.#mount(this.#resolve(path), realPath, 'volume');
-    }
+    this.#addVolumes(system?.volumes ?? []);
   }
 
   child(directory: SourceNode, name: string): SourceNode | undefined {
@@ -213,6 +213,16 @@ export class SourceTree {
     const node = path.endsWith('/') ? this.#directory(path) : this.#add(path, 'file');
     node.bytes = new TextEncoder().encode(text);
     node.size = node.bytes.length;
+  }
+
+  #addVolumes(volumes: NonNullable<SystemLayer['volumes']>): void {
+    const kept = volumes.map(([path, realPath]) => (realPath === fromImage ? this.#directory(path) : undefined));
+    for (const [index, [path, realPath]] of volumes.entries()) {
+      const node = kept[index];
+      if (node !== undefined) this.#directory(posix.dirname(node.path)).children.set(node.name, node);
+      else if (realPath === undefined) this.#addTmpfs(this.#resolve(path));
+      else this.#mount(this.#resolve(path), realPath, 'volume');
+    }
   }
 
   #addTmpfs(path: string): void {

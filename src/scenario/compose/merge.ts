@@ -1,0 +1,56 @@
+/** Adds the programs of a compose file to a scenario. The keys under `programs:` take precedence. */
+
+import { isMap, type Node, Pair, YAMLMap } from 'yaml';
+import { errorAt, type ScenarioError } from '../errors.ts';
+import type { Path, SourceDocument } from '../source.ts';
+import type { Issue } from '../values/units.ts';
+import type { Translation } from './translate.ts';
+
+export interface ComposeRequest {
+  /** The value of `compose:`. */
+  readonly compose: string | readonly string[];
+  /** The programs with `count: 0`. */
+  readonly leftOut: readonly string[];
+}
+
+/** An issue means that a file cannot be read. */
+export type ComposeReader = (request: ComposeRequest) => Translation | Issue;
+
+/** `source` must have no aliases. */
+export function addServices(source: SourceDocument, { file, programs }: Translation): readonly ScenarioError[] {
+  const errors = programs
+    .filter(({ name, service }) => name !== service && source.has(['programs', service]))
+    .map(({ name, service }) => {
+      const message = `the program of the service ${service} is named ${name}`;
+      return errorAt(source.locationOfKey(['programs', service]), message, `write ${name}`);
+    });
+  const services = new YAMLMap<string, Node>();
+  for (const { name, service, keys } of programs) {
+    const node = source.document.createNode(keys, { aliasDuplicateObjects: false });
+    setOrigin(source, node, `${file}: service ${service}`);
+    services.set(name, node);
+  }
+  source.document.set('programs', merged(source, ['programs'], services));
+  return errors;
+}
+
+/** Mappings are merged. Any other stated value replaces that of the service. Nodes may be shared, so none is changed. */
+function merged(source: SourceDocument, path: Path, ofService: unknown): unknown {
+  const stated = source.nodeAt(path);
+  if (!isMap(stated) || !isMap(ofService)) return stated ?? ofService;
+  const map = new YAMLMap();
+  map.range = stated.range ?? null;
+  const keyOf = ({ key }: Pair) => String(key);
+  map.items = [
+    ...stated.items.map(
+      (pair) => new Pair(pair.key, merged(source, [...path, keyOf(pair)], ofService.get(keyOf(pair), true))),
+    ),
+    ...ofService.items.filter((pair) => !source.has([...path, keyOf(pair)])),
+  ];
+  return map;
+}
+
+function setOrigin(source: SourceDocument, node: unknown, origin: string): void {
+  source.setOrigin(node, origin);
+  if (isMap(node)) for (const { value } of node.items) setOrigin(source, value, origin);
+}

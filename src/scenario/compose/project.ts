@@ -1,0 +1,105 @@
+/** The output of `docker compose config --format json`. Compose has validated it, and made its paths absolute. */
+
+import { sortedKeys } from '../values/fields.ts';
+
+type ByName<Value> = Readonly<Record<string, Value>>;
+
+export interface Project {
+  readonly services?: ByName<Service>;
+  readonly volumes?: ByName<Volume>;
+  readonly configs?: ByName<FileSource>;
+  readonly secrets?: ByName<FileSource>;
+  /** The values of the variables that configs and secrets name. The reader of the file adds them. */
+  readonly 'x-variables'?: ByName<string>;
+}
+
+/** Only the keys that the translation reads. */
+export interface Service {
+  readonly image?: string;
+  readonly build?: Build;
+  readonly platform?: string;
+  readonly command?: readonly string[] | null;
+  readonly entrypoint?: readonly string[] | null;
+  /** Includes the variables of `env_file`. Null: the variable is not set. */
+  readonly environment?: ByName<string | null>;
+  /** Only with `--no-env-resolution`. */
+  readonly env_file?: readonly (string | { readonly path: string })[];
+  /** `NAME=ADDRESS`, or `NAME:ADDRESS` in older versions. */
+  readonly extra_hosts?: readonly string[];
+  readonly user?: string;
+  readonly working_dir?: string;
+  readonly hostname?: string;
+  readonly container_name?: string;
+  readonly networks?: ByName<Attachment | null>;
+  readonly network_mode?: string;
+  /** `SERVICE` or `SERVICE:ALIAS`. */
+  readonly links?: readonly string[];
+  readonly depends_on?: ByName<{ readonly condition: `service_${'started' | 'healthy' | 'completed_successfully'}` }>;
+  readonly healthcheck?: { readonly test?: readonly string[]; readonly disable?: boolean };
+  readonly restart?: string;
+  readonly scale?: number;
+  readonly deploy?: Deploy;
+  readonly stop_signal?: string;
+  readonly stop_grace_period?: string;
+  readonly volumes?: readonly Mount[];
+  /** `PATH` or `PATH:OPTIONS`. */
+  readonly tmpfs?: readonly string[];
+  readonly configs?: readonly FileUse[];
+  readonly secrets?: readonly FileUse[];
+}
+
+export interface Build {
+  readonly context: string;
+  readonly dockerfile?: string;
+  readonly target?: string;
+  readonly args?: ByName<string | null>;
+}
+
+export interface Attachment {
+  readonly aliases?: readonly string[];
+}
+
+export interface Deploy {
+  readonly mode?: string;
+  readonly replicas?: number;
+  readonly restart_policy?: { readonly condition?: string; readonly delay?: string };
+}
+
+export interface Mount {
+  readonly type: string;
+  /** A path or the key of a volume. An anonymous volume has none. */
+  readonly source?: string;
+  readonly target: string;
+  readonly read_only?: boolean;
+}
+
+export interface Volume {
+  readonly name?: string;
+  readonly external?: boolean;
+  readonly driver_opts?: object;
+}
+
+export interface FileUse {
+  readonly source: string;
+  readonly target?: string;
+}
+
+export interface FileSource {
+  readonly file?: string;
+  readonly content?: string;
+  readonly environment?: string;
+}
+
+/** Compose doubles each `$` of its output, in keys too, so that the output is a compose file again. */
+export function parseProject(json: string): Project {
+  return JSON.parse(json.replaceAll('$$', () => '$'));
+}
+
+/** In the order of the keys. */
+export function entriesOf<Value>(mapping: ByName<Value> = {}): readonly (readonly [string, Value])[] {
+  return sortedKeys(mapping).map((key) => [key, mapping[key]!]);
+}
+
+export function replicasOf({ deploy, scale }: Service): number {
+  return deploy?.replicas ?? scale ?? 1;
+}

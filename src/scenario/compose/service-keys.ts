@@ -1,0 +1,172 @@
+/** The rule of each key of a service: it is translated, ignored, or an error. */
+
+import { formatDuration } from '../values/units.ts';
+import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
+import { type Attachment, type Build, type Deploy, entriesOf, type Service } from './project.ts';
+import { addFile, addMount } from './storage.ts';
+
+const copyTo = (key: string) => (draft: Draft, value: unknown) => {
+  draft.keys[key] = value;
+};
+
+const warn = (draft: Draft, _: unknown, key: string) => draft.warnings.push(`${key} of ${draft.name} has no effect`);
+
+const prebuilt = unsupported('build the image yourself, and name it with `image` in place of `build`');
+const useNames = unsupported('remove the key, and use the names of services or their `aliases`');
+const needsHost = unsupported(`a simulated machine has no access to the host; remove the key, or ${leaveOut}`);
+const ownMachine = unsupported(`each service has a machine of its own; remove the key, or ${leaveOut}`);
+
+export const serviceRules: Rules<Service> = {
+  image(draft, image) {
+    // With `build`, this is the tag of the result.
+    if (draft.service.build === undefined) draft.keys.image = image;
+  },
+  build(draft, build) {
+    const { context, dockerfile, target, args } = build;
+    if (!context.startsWith('/')) prebuilt(draft, build, 'a remote build context');
+    draft.keys.image = { build: draft.placeOf(context).path, dockerfile, target, args: args && setValuesOf(args) };
+    applyRules(draft, build, buildRules, 'build.');
+  },
+  platform(draft, platform) {
+    if (/^linux(\/(amd64|x86_64)(\/.*)?)?$/.test(platform)) return;
+    unsupported(`use an image for linux/amd64, or ${leaveOut}`)(draft, platform, `the platform ${platform}`);
+  },
+  entrypoint(draft, entrypoint) {
+    const words = [...entrypoint, ...(draft.service.command ?? [])];
+    if (words.length === 0) unsupported('add `command`')(draft, entrypoint, 'an empty entrypoint without a command');
+    draft.keys.exec = entrypoint.length > 0 ? entrypoint : words;
+  },
+  command(draft, command) {
+    if (draft.service.entrypoint?.length !== 0) draft.keys.args = command;
+  },
+  environment: (draft, variables) => copyTo('env')(draft, setValuesOf(variables)),
+  user: copyTo('user'),
+  working_dir: copyTo('cwd'),
+  hostname: copyTo('hostname'),
+  container_name: (draft, name) => draft.aliases.push(name),
+  networks(draft, networks) {
+    for (const [name, attachment] of entriesOf(networks))
+      applyRules(draft, attachment ?? {}, attachmentRules, `networks.${name}.`);
+  },
+  extra_hosts(draft, entries, key) {
+    // Many files name the host for a debugger. A lookup of the name fails, and has a warning of its own.
+    if (!entries.every((entry) => entry.endsWith('host-gateway'))) useNames(draft, entries, key);
+  },
+  network_mode(draft, mode) {
+    if (mode !== 'bridge') useNames(draft, mode, `network_mode: ${mode}`);
+  },
+  healthcheck(draft, { test: [form, ...words] = [], disable }) {
+    if (disable || words.length === 0) return;
+    draft.keys.ready = form === 'CMD-SHELL' ? ['/bin/sh', '-c', words.join(' ')] : words;
+  },
+  restart(draft, policy) {
+    if (draft.service.deploy?.restart_policy === undefined) setRestart(draft, policy);
+  },
+  deploy: (draft, deploy) => applyRules(draft, deploy, deployRules, 'deploy.'),
+  stop_signal: (draft, signal) =>
+    copyTo('stop-signal')(draft, signalNames[signal] ?? signal.toUpperCase().replace(/^(SIG)?/, 'SIG')),
+  stop_grace_period: (draft, period) => copyTo('stop-grace')(draft, durationOf(period)),
+  volumes(draft, mounts) {
+    for (const mount of mounts) addMount(draft, mount);
+  },
+  tmpfs: (draft, entries) => draft.tmpfs.push(...entries.map((entry) => entry.replace(/:.*/, ''))),
+  configs(draft, uses) {
+    for (const use of uses) addFile(draft, 'configs', use);
+  },
+  secrets(draft, uses) {
+    for (const use of uses) addFile(draft, 'secrets', use);
+  },
+
+  // These relate services to each other, so `translate` reads them.
+  depends_on: ignore,
+  links: ignore,
+  scale: ignore,
+
+  // Compose has applied these.
+  env_file: ignore,
+  ...ignored('extends profiles label_file'),
+  // These concern the host and the tools of the engine.
+  ...ignored(`ports expose labels annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
+    dns dns_opt dns_search domainname mac_address cgroup cgroup_parent isolation userns_mode storage_opt`),
+  // Limits of resources and of privileges are not simulated.
+  ...ignored(`cpus cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpuset mem_limit
+    mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit shm_size blkio_config ulimits
+    cap_drop security_opt read_only`),
+
+  // Most services run without these. A system call that needs them fails, and has a warning of its own.
+  cap_add: warn,
+  privileged: warn,
+  sysctls: warn,
+  group_add: warn,
+
+  external_links: useNames,
+  devices: needsHost,
+  device_cgroup_rules: needsHost,
+  gpus: needsHost,
+  use_api_socket: needsHost,
+  runtime: needsHost,
+  ipc: ownMachine,
+  pid: ownMachine,
+  uts: ownMachine,
+  volumes_from: ownMachine,
+  post_start: unsupported('move the command into the entrypoint, or into a service of its own'),
+  pre_stop: unsupported('handle the stop signal in the entrypoint'),
+};
+
+const buildRules: Rules<Build> = {
+  context: ignore,
+  dockerfile: ignore,
+  target: ignore,
+  args: ignore,
+  ...ignored('cache_from cache_to no_cache pull labels tags platforms network shm_size ulimits provenance sbom'),
+  additional_contexts: prebuilt,
+  dockerfile_inline: prebuilt,
+  secrets: prebuilt,
+  ssh: prebuilt,
+};
+
+const attachmentRules: Rules<Attachment> = {
+  aliases: (draft, aliases) => draft.aliases.push(...aliases),
+  ...ignored('priority gw_priority mac_address interface_name driver_opts'),
+  ipv4_address: useNames,
+  ipv6_address: useNames,
+};
+
+const deployRules: Rules<Deploy> = {
+  replicas: ignore,
+  mode: ignore,
+  restart_policy: (draft, { condition = 'any', delay }) => setRestart(draft, condition, delay),
+  ...ignored('resources placement labels update_config rollback_config endpoint_mode'),
+};
+
+/** Docker's own delay starts at 100 ms, and doubles with each exit. The number of attempts is not limited here. */
+function setRestart({ keys }: Draft, policy: string, delay = '1s'): void {
+  if (['no', 'none', 'false'].includes(policy)) return;
+  keys.restart = durationOf(delay);
+  if (policy.startsWith('on-failure')) keys['restart-on'] = 'failure';
+}
+
+function setValuesOf(variables: Readonly<Record<string, string | null>>): Readonly<Record<string, string | null>> {
+  return Object.fromEntries(entriesOf(variables).filter(([, value]) => value !== null));
+}
+
+const signalNames: Readonly<Record<string, string>> = {
+  1: 'SIGHUP',
+  2: 'SIGINT',
+  3: 'SIGQUIT',
+  9: 'SIGKILL',
+  10: 'SIGUSR1',
+  12: 'SIGUSR2',
+  15: 'SIGTERM',
+  28: 'SIGWINCH',
+};
+
+const unitsUs: Readonly<Record<string, number>> = { h: 3.6e9, m: 6e7, s: 1e6, ms: 1e3, µs: 1, ns: 1e-3 };
+
+/** Converts a duration of Go, such as `1m30.5s`. */
+function durationOf(text: string): string {
+  let us = 0;
+  for (const [, number, unit = ''] of text.matchAll(/([\d.]+)([hm]|[mµn]?s)(?!s)/g))
+    us += Number(number) * unitsUs[unit]!;
+  return formatDuration(Math.round(us));
+}

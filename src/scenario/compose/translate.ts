@@ -1,0 +1,112 @@
+/** Translates the services of a compose project into the keys of programs. It reads no file and runs nothing. */
+
+import { errorAt, type ScenarioError } from '../errors.ts';
+import { sortedKeys } from '../values/fields.ts';
+import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
+import { entriesOf, type Project, replicasOf, type Service } from './project.ts';
+import { serviceRules } from './service-keys.ts';
+
+export interface Translation {
+  /** The compose file, for messages. */
+  readonly file: string;
+  /** They may hold secrets, so they are never saved. */
+  readonly programs: readonly { readonly name: string; readonly service: string; readonly keys: ProgramKeys }[];
+  /** The secrets and environment files that exist, from the folder of the scenario. */
+  readonly secretFiles: readonly string[];
+  readonly warnings: readonly string[];
+  readonly errors: readonly ScenarioError[];
+}
+
+interface Input extends Context {
+  /** Names of programs. */
+  readonly leftOut: readonly string[];
+  /** Absolute paths. */
+  readonly envFiles: readonly string[];
+  readonly unsetVariables: readonly string[];
+}
+
+export function translate(file: string, input: Input): Translation {
+  const { project: whole, placeOf, leftOut, envFiles, unsetVariables } = input;
+  const services = entriesOf(whole.services).filter(
+    ([name, service]) => replicasOf(service) > 0 && !leftOut.includes(programNameOf(name)),
+  );
+  const project = { ...whole, services: Object.fromEntries(services) };
+  const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf }));
+  const warnings = [
+    ...unsetVariables.toSorted().map((name) => `the variable ${name} is not set, so Compose leaves it empty`),
+    ...networkWarnings(project),
+    ...drafts.flatMap((draft) => draft.warnings),
+  ];
+  const secrets = entriesOf(project.secrets).flatMap(([, { file }]) => file ?? []);
+  const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
+  return {
+    file,
+    programs: drafts.map((draft) => ({ name: programNameOf(draft.name), service: draft.name, keys: keysOf(draft) })),
+    secretFiles: [...new Set(secretFiles)].sort(),
+    warnings: [...new Set(warnings)].map((warning) => `${file}: ${warning}`),
+    errors: drafts.flatMap(({ name, issues }) =>
+      issues.map(({ problem, remedy }) => errorAt({ file, line: 0, column: 0 }, `service ${name}: ${problem}`, remedy)),
+    ),
+  };
+}
+
+/** `My_db` → `my-db`, and `2fa` → `service-2fa`. In faults, `it` is a keyword. */
+function programNameOf(service: string): string {
+  const name = service.toLowerCase().replace(/[^a-z0-9-]/g, '-');
+  return /^[a-z]/.test(name) && name !== 'it' ? name : `service-${name}`;
+}
+
+function draftOf(name: string, service: Service, context: Context): Draft {
+  const lists = {
+    aliases: [name, ...linksTo(name, context.project)],
+    volumes: [],
+    tmpfs: [],
+    issues: [],
+    warnings: [],
+  };
+  const draft: Draft = { ...context, ...lists, name, service, keys: {}, files: {}, mounts: {} };
+  applyRules(draft, service, serviceRules);
+  const twin = sortedKeys(context.project.services ?? {}).find(
+    (other) => other < name && programNameOf(other) === programNameOf(name),
+  );
+  if (twin !== undefined) {
+    const problem = `its program would have the same name as that of ${twin}, ${programNameOf(name)}`;
+    draft.issues.push({ problem, remedy: 'rename one of the services' });
+  }
+  return draft;
+}
+
+const conditions = {
+  service_started: 'started',
+  service_healthy: 'ready',
+  service_completed_successfully: 'completed',
+};
+
+function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, ...draft }: Draft): ProgramKeys {
+  const count = replicasOf(service);
+  // A dependency may be left out, by its profile or by the scenario.
+  const dependencies = entriesOf(service.depends_on).filter(([other]) => project.services?.[other] !== undefined);
+  const after = Object.fromEntries(
+    dependencies.map(([other, { condition }]) => [programNameOf(other), conditions[condition]]),
+  );
+  const aliases = [...new Set(draft.aliases)].filter((alias) => alias !== programNameOf(name));
+  const collections = entriesOf<object>({ after, aliases, files, mounts, volumes, tmpfs });
+  return {
+    ...keys,
+    // Docker's DNS returns the addresses of all replicas.
+    ...(count > 1 && { count, balance: 'dns' }),
+    ...Object.fromEntries(collections.filter(([, collection]) => sortedKeys(collection).length > 0)),
+  };
+}
+
+/** The aliases that the `links` of other services give to this one. */
+function linksTo(name: string, { services }: Project): readonly string[] {
+  const links = entriesOf(services).flatMap(([, service]) => service.links ?? []);
+  return links.filter((link) => link.startsWith(`${name}:`)).map((link) => link.slice(name.length + 1));
+}
+
+function networkWarnings({ services }: Project): readonly string[] {
+  const names = new Set(entriesOf(services).flatMap(([, service]) => sortedKeys(service.networks ?? {})));
+  if (names.size < 2) return [];
+  return [`the networks ${[...names].sort().join(', ')} are one network here, so each service reaches all others`];
+}
