@@ -1,0 +1,42 @@
+/** The shipped clients for the web, against a small chat. `TUTTI_SEEDS=20` adds a search with all classes of faults. */
+import { describe, expect, it } from 'vitest';
+import { explore, simulate } from '../../../src/api/index.ts';
+import '../../../src/api/vitest.ts';
+import { outcomeOf } from '../../support/fixture-chat.ts';
+
+const seeds = Number(process.env.TUTTI_SEEDS ?? 0);
+
+const faults = [
+  { at: '300ms', disconnect: 'c2', for: '400ms' },
+  { at: '1500ms', 'power-loss': 'server', restart: '100ms' },
+];
+const outages = { workload: { broadcasts: 20, every: '100ms' }, faults };
+
+describe.each(['sse', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
+  const chat = (STORE: string) => ({
+    summary: 'Two people chat in two rooms.',
+    programs: {
+      server: { run: 'test/fixtures/clients/web-server.mjs', restart: '1s', env: { PROTOCOL, STORE } },
+      client: { run: `scenarios/libraries/clients/${PROTOCOL}.mjs`, role: 'client', count: 2, after: ['server'] },
+    },
+    topology: { rooms: 2 },
+  });
+
+  it('resumes after a disconnect and a power loss', () => {
+    const result = simulate({ ...chat('synced'), ...outages });
+    expect([outcomeOf(result), result.persistence]).toEqual(['held', 'tested']);
+  });
+
+  it('finds the loss of a server that does not sync', () => {
+    expect(simulate({ ...chat('unsynced'), ...outages }).violations.map(({ kind }) => kind)).toContain('lost');
+  });
+
+  it('holds the guarantees that it states for a relay', () => {
+    const guarantees = { to: 'connected', order: 'per-sender', persisted: false };
+    expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('held');
+  });
+
+  it.runIf(seeds > 0)('holds under all classes of faults', { timeout: seeds * 30_000 }, async () => {
+    expect(await explore({ ...chat('synced'), chaos: 'everything' }, { seeds })).toHold();
+  });
+});
