@@ -30,7 +30,7 @@ var (
 )
 
 // Client describes a client with connections of type C. A producer needs no Receive, and a consumer no Send. Send and
-// Receive use the connection at the same time. Each context is canceled when the connection is closed.
+// Receive use the connection at the same time. Each context is canceled before Close.
 type Client[C any] struct {
 	// Connect logs in. It is called again after each failure.
 	Connect func(ctx context.Context, login Login) (C, error)
@@ -167,6 +167,7 @@ func (r *runner[C]) serve(s *session, login Login) {
 	for message, ok := r.next(s); ok; message, ok = r.next(s) {
 		r.send(ctx, s, connection, message)
 	}
+	cancel() // The Close of a pool waits until Receive has released its connection.
 	if err := r.inTime(r.closerOf(connection), nil); err != nil {
 		fmt.Println("close failed:", err)
 	}

@@ -20,6 +20,7 @@ __all__ = ["Abandoned", "Refused", "run_client"]
 
 _DEVICE = "/dev/tutti"
 _RECONNECT_DELAY = 0.2
+_SIGNATURES = "connect(login), send(connection, message) and receive(connection, subscription)"
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
 Login = collections.namedtuple("Login", "name rooms lost")
@@ -32,7 +33,7 @@ Subscription = collections.namedtuple("Subscription", "room after subscribed del
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
 
 `subscribed()` reports that the service has confirmed the subscription. `deliver(text, cursor=None, position=None)` is
-`yield` for callbacks; call it before you acknowledge. `closed` is a `threading.Event`.
+`yield` for callbacks; call it before you acknowledge. The `threading.Event` `closed` asks `receive` to end.
 """
 
 
@@ -66,6 +67,14 @@ def run_client(*, connect=None, send=None, receive=None, close=None, retry=False
 
 def _start(function, *arguments):
     threading.Thread(target=function, args=arguments, daemon=True).start()
+
+
+def _place_of(error):
+    """The file and line at which an error has left the client's code. None if it arose in this file."""
+    entry = getattr(error, "__traceback__", None)
+    while entry and entry.tb_frame.f_globals is globals():
+        entry = entry.tb_next
+    return entry and f"{os.path.basename(entry.tb_frame.f_code.co_filename)}:{entry.tb_lineno}"
 
 
 class _Call:
@@ -123,7 +132,6 @@ class _Client:
                 session = self._session = _Session()
                 login = Login(name, list(self._rooms), self._failure_handler(session))
             self._serve(session, login)
-            session.closed.set()
             time.sleep(_RECONNECT_DELAY)
             with self._changed:
                 session.state = "abandoned"
@@ -144,6 +152,7 @@ class _Client:
             connection = connecting.result(self._timeout)
         except Exception as error:
             self._fail(session, "connect", error)
+            session.closed.set()
             _start(self._close_late, connecting)
             return
         if connection is not None and self._close is None and not hasattr(connection, "close"):
@@ -158,6 +167,7 @@ class _Client:
                 if session.state != "open":
                     break
             self._send_first(session, connection)
+        session.closed.set()  # `close` may wait for `receive`.
         try:
             _Call(self._close_connection, connection).result(self._timeout)
         except Exception as error:
@@ -249,9 +259,15 @@ class _Client:
             connection.close()
 
     def _fail(self, session, step, reason):
+        place = _place_of(reason)
+        description = f"{reason!r} at {place}" if place else repr(reason)
+        if isinstance(reason, (NameError, ImportError)):
+            self.misused(f"has a bug in `{step}`: {description}")
+        elif isinstance(reason, TypeError) and not place:
+            self.misused(f"has a wrong `{step}`: {reason}; write {_SIGNATURES}")
         with self._changed:
             if session.state == "open":
-                print(f"{step} failed: {reason!r}", flush=True)  # The report of a stuck run quotes these lines.
+                print(f"{step} failed: {description}", flush=True)  # The report of a stuck run quotes these lines.
             self._end(session)
 
     def _end(self, session):

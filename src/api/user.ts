@@ -296,13 +296,16 @@ const definitionTypes = new Map([
   ['timeoutMs', 'number'],
 ]);
 
-function mistakeIn(definition: { send?: unknown; receive?: unknown } | undefined): string | undefined {
-  for (const [key, value] of Object.entries(definition ?? {})) {
+function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, Cursor> = {}): string | undefined {
+  for (const [key, value] of Object.entries(definition)) {
     const type = definitionTypes.get(key);
     if (type === undefined) return `with the unknown key \`${key}\`; use ${[...definitionTypes.keys()].join(', ')}`;
     if (value !== undefined && typeof value !== type) return `with a ${typeof value} as \`${key}\`; pass a ${type}`;
   }
-  return definition?.send || definition?.receive ? undefined : 'without `send` and `receive`; define at least one';
+  const { connect, send, receive } = definition;
+  if (send?.length === 1 || (receive?.length === 1 && connect === undefined))
+    return 'with a `send` or `receive` of one parameter; the first is the connection, as in `send(_, { text })`';
+  return send || receive ? undefined : 'without `send` and `receive`; define at least one';
 }
 
 function misused(description: string): void {
@@ -493,6 +496,7 @@ class Client<Connection, Cursor> {
   }
 
   #fail(session: Session, step: string, reason: unknown): void {
+    if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
     if (session.state === 'open') logFailure(step, reason);
     this.#end(session);
   }

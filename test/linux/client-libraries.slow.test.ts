@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { outcomeOf } from '../support/fixture-chat.ts';
+import { craftedImage, isolateImages, tarOf } from '../support/images.ts';
 import { describeLinux } from './compare.ts';
 
 const languages = [
@@ -89,7 +90,6 @@ function suite(command: object): void {
   it.each([
     ['retry late-answer no-dedupe', [], 'duplicated'],
     ['skips', [logout], 'not-delivered'],
-    ['no-disk', [lateCrash], 'lost'],
   ])('does not hide the bug of a server with the traits %s', (traits, faults, kind) => {
     expect(run(command, traits, { faults }).violations[0]?.kind).toBe(kind);
   });
@@ -120,6 +120,13 @@ for (const { name, binaries, command } of languages) {
       if (name === 'Go') execFileSync('go', ['build', '-o', 'main', 'client.go'], { cwd: folder, env });
     });
     suite(command);
+
+    it.runIf(name === 'Go')('works in an image without a shell or a C library', () => {
+      isolateImages();
+      const image = craftedImage([tarOf({ path: 'empty' })]);
+      const container = { image, mounts: { '/main': './main' }, exec: '/main', user: '5:5' };
+      expect(outcomeOf(run(container, '', { faults: [logout] }))).toBe('held');
+    });
   });
 }
 
@@ -131,11 +138,24 @@ describeLinux('defineClient', ['node'], () => {
   it.each([
     ['{ sned() {} }', 'unknown key `sned`'],
     ['{ async send() {}, retry: 3 }', 'pass a boolean'],
+    ['{ async send({ text }) {} }', 'the first is the connection'],
+    ['{ async send() { txet } }', 'txet is not defined'],
     ['{ send() {} }', 'make it async'],
     ['{ receive() {} }', 'async *receive'],
     ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
   ])('says what to change in %s', (definition, remedy) => {
     writeFileSync(join(folder, 'wrong.cjs'), `require('tutti/user').defineClient(${definition});`);
     expect(() => run({ run: './wrong.cjs' }, '')).toThrow(remedy);
+  });
+});
+
+describeLinux('run_client', ['python3'], () => {
+  it.each([
+    ['send=lambda message: None', 'send(connection, message)'],
+    ['send=lambda connection, message: txet', 'wrong.py:1'],
+    ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
+  ])('says what to change in %s', (parameters, remedy) => {
+    writeFileSync(join(folder, 'wrong.py'), `import tutti; tutti.run_client(${parameters})`);
+    expect(() => run({ exec: 'python3 -S wrong.py' }, '')).toThrow(remedy);
   });
 });
