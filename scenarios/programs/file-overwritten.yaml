@@ -4,7 +4,7 @@ programs:
   server: { run: ./saved-chat/overwrite.mjs }
   client: { run: ./saved-chat/client.mjs, role: client, count: 2 }
 topology: { rooms: [general] }
-workload: { broadcasts: 30, every: 50ms..150ms, reads: 3 }
+workload: { broadcasts: 30, every: 50ms..150ms }
 faults:
   - { every: 500ms..1s, power-loss: server, restart: 100ms..300ms }
 heal: { within: 5s }
