@@ -12,7 +12,7 @@ import { Probes, probeGapUs } from './probes.ts';
 import { ProgressWatch } from './progress.ts';
 import { QuiescenceWatch } from './quiescence.ts';
 import type { RecoveryContext } from './recovery.ts';
-import { awaitStartup, hasStartup } from './startup.ts';
+import { awaitLogins, awaitStartup, hasStartup } from './startup.ts';
 import { explainStranded, explainStuck, type StuckReason, type Symptom } from './stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
@@ -44,7 +44,7 @@ export interface RunPhasesOptions extends RecoveryContext {
 
 /** A run goes through these in order. From `draining` on, each times out after `heal.within` without progress. */
 type Phase =
-  /** Programs start, and become ready. */
+  /** Programs start and become ready, and clients log in. */
   | { readonly name: 'startup' }
   /** Operations and faults. */
   | { readonly name: 'chaos' }
@@ -103,10 +103,12 @@ export class RunPhases {
     allowDiskFaults(false);
     simulator.schedule(0, () => {
       this.#bootNewNodes();
-      this.#afterStartup(() => {
-        allowDiskFaults(true);
-        this.#startChaos();
-      });
+      this.#afterStartup(() =>
+        awaitLogins(simulator, () => {
+          allowDiskFaults(true);
+          this.#startChaos();
+        }),
+      );
     });
   }
 

@@ -1,13 +1,18 @@
-/** Waits for programs to start and to become ready: before the workload, and again after all faults have ended. */
+/**
+ * Waits for programs to start and to become ready: before the workload, and again after all faults have ended. The
+ * workload also waits for clients to log in.
+ */
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, SimNode, Simulator } from '../simulator/index.ts';
 import type { Symptom } from './stuck.ts';
 
 const pollIntervalUs = 10_000;
 
-/** Whether a program starts `after` another, or has a check for its readiness. */
+/** A client that only consumes may never show its login, so the workload then begins without it. */
+const loginLimitUs = 30_000_000;
+
 export function hasStartup(simulator: Simulator): boolean {
-  return waitingNodes(simulator).length + uncheckedNodes(simulator).length > 0;
+  return [waitingNodes, uncheckedNodes, clientsLoggingIn].some((nodesOf) => nodesOf(simulator).length > 0);
 }
 
 /** The nodes that cannot start yet. */
@@ -18,6 +23,23 @@ function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNod
 /** The nodes whose own check has not passed. */
 function uncheckedNodes({ participants }: Simulator): readonly SimNode[] {
   return participants.filter(({ retired, spec: { program } }) => !retired && program?.readyCheck && !program.isReady);
+}
+
+/** Without the clients that have exited and do not start again. */
+function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
+  return participants.filter(
+    ({ state, spec: { role, program } }) =>
+      role === 'client' && program?.hasLoggedIn === false && (program.isRunning || state === 'down'),
+  );
+}
+
+export function awaitLogins(simulator: Simulator, done: () => void): void {
+  const deadlineUs = simulator.nowUs + loginLimitUs;
+  const poll = () => {
+    if (clientsLoggingIn(simulator).length === 0 || simulator.nowUs >= deadlineUs) done();
+    else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
+  };
+  poll();
 }
 
 /**

@@ -58,6 +58,7 @@ export class Diagnostics implements ProgramStatus {
   finalExit: Crash | undefined;
   hasUsedNetwork = false;
   isRunning = false;
+  hasLoggedIn = false;
   hasCompleted = false;
   /** The URL or the command of `readyCheck` has succeeded for the current process. */
   hasPassedCheck = false;

@@ -73,6 +73,7 @@ export class UserAdapter {
   }
 
   report(report: UserReport, observe: Observer): void {
+    if (report.type === 'listens' || report.type === 'subscribed') this.#diagnostics.hasLoggedIn = true;
     switch (report.type) {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);

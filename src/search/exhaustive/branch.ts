@@ -29,6 +29,8 @@ export interface Branch {
 
 export interface BranchOptions {
   readonly healAtUs: number;
+  /** `healAtUs` counts from this time. */
+  readonly workloadStartUs: number;
   /** States that earlier runs have reached. Undefined: runs are never abandoned, and states not collected. */
   readonly knownStates: KnownStates | undefined;
   /** Whether the search continues after a failing run. */
@@ -141,13 +143,13 @@ function executeOne(
 function possibleDeviationsOf(
   prepared: PreparedScenario,
   { deviations }: Branch,
-  { healAtUs }: BranchOptions,
+  { workloadStartUs, healAtUs }: BranchOptions,
 ): readonly Deviation[] {
   let possible: PossibleDeviations | undefined;
   const inspector: RunInspector = {
     onStart(simulator) {
-      possible = new PossibleDeviations(simulator, healAtUs);
-      simulator.schedule(healAtUs, () => simulator.stop());
+      possible = new PossibleDeviations(simulator, workloadStartUs, healAtUs);
+      simulator.schedule(workloadStartUs + healAtUs, () => simulator.stop());
     },
     onEntry: (entry, nth) => possible?.onEntry(entry, nth),
     afterEvent(_, node) {

@@ -30,6 +30,7 @@ export interface Deviation {
 export interface NodeOutage {
   readonly verb: 'crash' | 'power-loss';
   readonly node: string;
+  /** From the start of the workload. */
   readonly atUs: number;
   readonly durationUs: number;
 }
@@ -124,21 +125,23 @@ const restartIntervalUs = 5_000;
  */
 export class PossibleDeviations {
   readonly #simulator: Simulator;
+  readonly #workloadStartUs: number;
   readonly #healAtUs: number;
   readonly #outages: Deviation[] = [];
   readonly #packets: SentPacket[] = [];
   readonly #byPacket = new Map<AnyPacket, SentPacket[]>();
   readonly #activities = new Map<NodeId, NodeActivity>();
 
-  constructor(simulator: Simulator, healAtUs: number) {
+  constructor(simulator: Simulator, workloadStartUs: number, healAtUs: number) {
     this.#simulator = simulator;
+    this.#workloadStartUs = workloadStartUs;
     this.#healAtUs = healAtUs;
   }
 
   /** In order of position. */
   get all(): readonly Deviation[] {
     const packets = this.#packets.flatMap((sent) => [lossOf(sent), ...this.#delayOf(sent)]);
-    return [...this.#outages, ...packets].sort((one, other) => comparePositions(one.position, other.position));
+    return [...this.#outages, ...packets].filter(({ position: [atUs] }) => atUs >= this.#workloadStartUs).sort((one, other) => comparePositions(one.position, other.position));
   }
 
   /** The nth entry of the trace. */
@@ -182,11 +185,12 @@ export class PossibleDeviations {
       this.#addOutage('power-loss', id, atUs, lostOverrides(operations));
   }
 
-  #addOutage(verb: NodeOutage['verb'], id: NodeId, atUs: number, overrides: Deviation['overrides']): void {
+  #addOutage(verb: NodeOutage['verb'], id: NodeId, timeUs: number, overrides: Deviation['overrides']): void {
+    const atUs = timeUs - this.#workloadStartUs;
     const durationUs = Math.min(this.#healAtUs, restartUs(atUs)) - atUs;
     if (durationUs <= 0) return;
     const { name: node } = this.#simulator.node(id);
-    this.#outages.push({ position: [atUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
+    this.#outages.push({ position: [timeUs, 0, id], overrides, outage: { verb, node, atUs, durationUs } });
   }
 
   #sent({ atUs, other, detail: packet }: EntryOf<'send' | 'lost'>, nth: number): void {

@@ -16,7 +16,6 @@ import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
 import { recordRun } from '../../failures/shrink/trials.ts';
 import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
-import { InputError } from '../../scenario/errors.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { executePrepared, type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
@@ -79,13 +78,12 @@ export interface SearchResult {
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
   const { keepsGoing, prunes = true, deadline, toolVersion } = options;
-  rejectStartOrder(prepared);
-  const { nodes, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
+  const { nodes, workloadStartUs, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withOutageFaults(prepared, allOutages);
   const counts = new SearchCounts();
   const isOver = () => deadline.hasPassed || (counts.failing.size > 0 && !keepsGoing);
-  const branchOptions = () => ({ healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
+  const branchOptions = () => ({ workloadStartUs, healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
   const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
   const pool = openPool([{ kind: 'scenario', input, protocol: searched.protocolSpecifier }], options);
   try {
@@ -241,7 +239,12 @@ async function searchInParallel(
 /** The run without deviations. */
 export interface DefaultOrder {
   readonly nodes: readonly string[];
-  /** 1 µs after the workload's last request, or after the last of its `effects`. Later deviations are not tried. */
+  /** Earlier deviations are not tried, so every run starts its workload at this time. */
+  readonly workloadStartUs: number;
+  /**
+   * 1 µs after the workload's last request, or after the last of its `effects`, counted from `workloadStartUs`. Later
+   * deviations are not tried.
+   */
   readonly lastEffectUs: number;
   readonly deliversNothing: boolean;
 }
@@ -262,28 +265,21 @@ const effects: ReadonlySet<string | undefined> = new Set([
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   const options = runOptionsOf(prepared, { base: 'defaults', overrides: [] });
-  const { operations } = execute({ ...options, keepGoing: false }, {});
+  const { operations, phases } = execute({ ...options, keepGoing: false }, {});
+  const { workloadStartUs = 0 } = phases;
   const lastUs = operations.at(-1)?.atUs ?? 0;
   let lastEffectUs = lastUs;
   let isHealed = false;
   const record = ({ what, name, atUs }: TraceEntry) => {
     if (what === 'heal') isHealed = true;
-    else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs);
+    else if (!isHealed && effects.has(name)) lastEffectUs = Math.max(lastEffectUs, atUs - workloadStartUs);
   };
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
   const { simulator, checker } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
   return {
     nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
+    workloadStartUs,
     lastEffectUs: lastEffectUs + 1,
     deliversNothing: checker.messages.deliveryCount === 0,
   };
-}
-
-/** Deviations have absolute times. Waiting for a program delays the workload, and so shifts them. */
-function rejectStartOrder({ scenario, errorAt }: PreparedScenario): void {
-  const program = scenario.programs?.find(({ after, ready }) => after.length > 0 || ready !== undefined);
-  if (program === undefined) return;
-  const key = program.ready === undefined ? 'after' : 'ready';
-  const message = `an exhaustive search does not support \`${key}\``;
-  throw new InputError([errorAt(['programs', program.name, key], message, 'use tutti explore')]);
 }

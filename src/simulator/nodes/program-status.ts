@@ -16,6 +16,8 @@ export interface ProgramStatus {
   readonly isReady: boolean;
   /** For reports, while it is not ready. */
   readonly whyUnready: string;
+  /** One of its processes has added a listener, or has reported a subscription. */
+  readonly hasLoggedIn: boolean;
   /** One of its processes has ended with exit code 0. */
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */

@@ -71,7 +71,7 @@ describe('an exhaustive search', () => {
       world(protocol),
       nodes.flatMap((node) => [{ verb: 'crash', node } as const, { verb: 'power-loss', node } as const]),
     );
-    const options = { healAtUs, knownStates: undefined, keepsGoing: true };
+    const options = { workloadStartUs: 0, healAtUs, knownStates: undefined, keepsGoing: true };
     const { branches } = expandBranch(withFaults, { deviations: [], until: endOfRun }, options);
     const following = new Map<number, string>();
     let met = 0;
