@@ -70,8 +70,10 @@ export class RequestQueue {
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
     const description = describeMissingListener(kind);
+    const lastLine = this.#diagnostics.output.at(-1);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);
-    else recordContractViolation('misused', description, undefined);
+    else
+      recordContractViolation('misused', description + (lastLine ? `. It last printed "${lastLine}"` : ''), undefined);
   }
 }
 

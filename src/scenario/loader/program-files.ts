@@ -11,9 +11,9 @@ interface MissingPart {
   readonly remedy: string;
 }
 
-/** The first folder, file or binary of the program that is missing. `setup` may build the binary of `exec`. */
+/** The first folder, file or binary of the program that is missing. `setup` may build the binaries of `exec` and `ready`. */
 export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
-  const { run, exec, image, setup, cwd, mounts } = program;
+  const { run, exec, image, setup, ready, cwd, mounts } = program;
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = hostDirectoryOf(program, folder);
   if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
@@ -27,9 +27,13 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
   const obstacle = whyLinuxIsUnavailable();
   if (obstacle !== undefined) return { key: image === undefined ? 'exec' : 'image', ...obstacle };
   if (image !== undefined || exec === undefined) return undefined;
-  const mayBeBuiltBySetup = setup !== undefined && exec[0].startsWith('./');
-  const missing = mayBeBuiltBySetup ? undefined : missingBinary('exec', exec[0], directory);
-  return missing ?? (setup && missingBinary('setup', setup[0], directory));
+  const missingAfterSetup = (key: MissingPart['key'], name: string) =>
+    setup !== undefined && name.startsWith('./') ? undefined : missingBinary(key, name, directory);
+  return (
+    missingAfterSetup('exec', exec[0]) ??
+    (setup && missingBinary('setup', setup[0], directory)) ??
+    (ready?.kind === 'command' ? missingAfterSetup('ready', ready.command[0]) : undefined)
+  );
 }
 
 function missingBinary(key: MissingPart['key'], name: string, cwd: string): MissingPart | undefined {

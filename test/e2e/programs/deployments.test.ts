@@ -1,4 +1,4 @@
-/** Working directories, start order, signals and rolling deploys, from the scenario file to the result. */
+/** Working directories, start order, readiness, host names, signals and rolling deploys, from the scenario file to the result. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';
@@ -16,8 +16,19 @@ const sources = {
   'eager.cjs': `require('net').connect(80, 'a');`,
   'local.cjs': `require('net').createServer().listen(80, 'localhost');`,
   'job.cjs': 'setTimeout(() => {}, 1000);',
+  'phases.cjs': `require('net').createServer().listen(9093);
+    let status = 503;
+    const answer = (_, response) => response.writeHead(status).end('no leader');
+    setTimeout(() => require('http').createServer(answer).listen(80), 2000);
+    if (process.env.EXIT) setTimeout(() => process.exit(), 3000);
+    if (process.env.ELECTS) setTimeout(() => (status = 200), 3000);`,
+  'names.cjs': `const lookUp = async (name) => (await require('dns').promises.lookup(name)).address;
+    Promise.all(['a', 'store', 'DB.internal'].map(lookUp)).then((all) => console.log(require('os').hostname(), new Set(all).size));
+    setInterval(() => {}, 1e6);`,
   'client.cjs': `const { user } = require('tutti/user');
-    setTimeout(() => user.on('broadcast', ({ room, text }) => (user.accepted(text), user.delivered(room, text))), 1000);`,
+    const logIn = () => process.env.CONSUMES ? user.subscribed('general') : user.on('broadcast', () => console.log('sends'));
+    setTimeout(logIn, Number(process.env.LOGIN_MS));
+    setInterval(() => {}, 1e6);`,
   'api/package.json': '{}',
   'api/name.txt': 'package',
   'api/src/name.txt': 'source',
@@ -71,10 +82,13 @@ describe('after', () => {
     expect(runPrepared(prepared, recorded).digest).toBe(run(chain).digest);
   });
 
-  it('delays the workload, which then waits for the listener of the client', () => {
-    const programs = { a: late, client: { run: 'client.cjs', role: 'client', after: ['a'] } };
-    const result = run({ programs, topology: { rooms: ['general'] }, workload: { broadcasts: 3, every: '100ms' } });
-    expect(result).toMatchObject({ verdict: 'held', counts: { sent: 3, confirmed: 3 } });
+  it.each([
+    ['started', '0s 2 starts'],
+    ['ready', '2s 2 starts'],
+    ['completed', '3s 2 starts'],
+  ])('waits until a program is %s', (condition, line) => {
+    const a = { run: 'phases.cjs', env: { EXIT: 'yes' }, ready: 80 };
+    expect(run({ programs: { a, b: { run: 'idle.cjs', after: { a: condition } } } }).lines).toContain(line);
   });
 
   it('is suggested to a program that fails because it starts too early', () => {
@@ -98,9 +112,73 @@ describe('after', () => {
   });
 });
 
-it('a client without a listener for broadcasts is reported', () => {
-  const keys = { programs: { client: { run: 'job.cjs', role: 'client' } }, workload: { broadcasts: 1 } };
-  expect(() => run(keys)).toThrow("call user.on('broadcast'");
+describe('ready', () => {
+  const url = 'http://localhost/health';
+
+  it.each([
+    [undefined, '0s 2 starts'],
+    [80, '2s 2 starts'],
+    [url, '3s 2 starts'],
+  ])('as %s decides when the next program starts', (ready, line) => {
+    const a = { run: 'phases.cjs', env: { ELECTS: 'yes' }, ready };
+    expect(run({ programs: { a, b: idleAfter('a') } }).lines).toEqual([line]);
+  });
+
+  it('must pass again after a restart', () => {
+    const programs = { a: { run: 'phases.cjs', env: { ELECTS: 'yes' }, ready: url }, b: idleAfter('a') };
+    const faults = [{ at: '1s', 'power-loss': ['a', 'b'], restart: '100ms' }];
+    expect(run({ programs, faults }).lines).toEqual(['3s 2 starts', '7s 2 starts']);
+  });
+
+  it.each([
+    [81, /^a is not ready.*port 81/],
+    [url, /^a is not ready.*localhost\/health.*503.*no leader/],
+    ['http://$HOSTNAME:81', /^a is not ready.*http:\/\/a:81.*ECONNREFUSED/],
+    ['http://localhost:9093', /^a is not ready.*9093.*no answer/],
+  ])('as %s is reported if it never passes, also if no program waits', (ready, reason) => {
+    const result = run({ programs: { a: { run: 'phases.cjs', ready } } });
+    expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['a'] } });
+    expect(result.reason).toMatch(reason);
+  });
+});
+
+it('a program has its hostname, and others find it by all its names', () => {
+  const a = { run: 'names.cjs', hostname: 'store', aliases: ['db.internal'] };
+  expect(run({ programs: { a, b: { run: 'names.cjs' } }, faults: [lastsUntil('1s')] }).lines.sort()).toEqual([
+    '0s 1 store 1',
+    '0s 2 b 1',
+  ]);
+});
+
+describe('the workload and the faults', () => {
+  const client = (loginMs: number, env = {}) => ({
+    run: 'client.cjs',
+    role: 'client',
+    env: { LOGIN_MS: `${loginMs}`, ...env },
+  });
+
+  it.each([
+    ['has a listener', client(4000), 4],
+    ['has subscribed', client(4000, { CONSUMES: 'yes' }), 4],
+    ['has had its time', client(1e9), 30],
+  ])('begin when the last client %s', (_, slow, second) => {
+    const { lines } = run({
+      programs: { a: { ...late, env: { HANDLES: 'SIGHUP' } }, fast: client(1000), slow },
+      topology: { rooms: ['general'] },
+      operations: [{ at: '0s', client: 'fast1', broadcast: 'general' }],
+      faults: [{ at: '100ms', signal: 'a', name: 'SIGHUP' }],
+      heal: { within: '1s' },
+    });
+    expect(lines.slice(1, 3)).toEqual([`${second}s 2 sends`, `${second}s 1 handles SIGHUP`]);
+  });
+});
+
+it.each([
+  ['job.cjs', "call user.on('broadcast'"],
+  ['idle.cjs', 'last printed "starts"'],
+])('%s, a client without a listener for broadcasts, is reported', (file, message) => {
+  const keys = { programs: { client: { run: file, role: 'client' } }, workload: { broadcasts: 1 } };
+  expect(() => run(keys)).toThrow(message);
 });
 
 it('a signal runs its handler, or ends the process until the restart', () => {
@@ -126,7 +204,15 @@ it('a deploy kills a copy after the grace period, and goes on when its successor
   ]);
 });
 
+it("a deploy uses the program's stop-signal and stop-grace", () => {
+  const a = { ...late, env: { HANDLES: 'SIGUSR2' }, 'stop-signal': 'SIGUSR2', 'stop-grace': '20s' };
+  const { lines } = run({ programs: { a }, faults: [{ at: '3s', deploy: 'a', restart: '100ms' }] });
+  expect(lines.slice(1, 3)).toEqual(['3s 1 handles SIGUSR2', '23s 1 SIGKILL']);
+});
+
 it.each([
+  ['a command in ready needs exec', { programs: { a: { ...late, ready: 'true' } } }],
+  ['give the port or a command', { programs: { a: { ...late, ready: 'redis://a' } } }],
   ['a can never start: a after b after a', { programs: { a: idleAfter('b'), b: idleAfter('a') } }],
   ['there is no server "redsi"; did you mean "redis"?', { programs: { a: idleAfter('redsi'), redis: late } }],
   ['there is no folder web', { programs: { a: { ...late, cwd: 'web' } } }],

@@ -1,7 +1,7 @@
 """The worker imports this module. As a script, it is the producer."""
 import json
 
-from celery import Celery
+from celery import Celery, signals
 
 app = Celery("tasks", broker="redis://redis")
 app.conf.task_acks_late = True
@@ -10,6 +10,11 @@ app.conf.task_acks_late = True
 def report(**fields):
     with open("/dev/tutti", "w") as tutti:
         print(json.dumps(fields), file=tutti)
+
+
+@signals.worker_ready.connect
+def log_in(**_):
+    report(type="subscribed", room="jobs")
 
 
 @app.task(name="say")

@@ -4,6 +4,7 @@ programs:
     setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
     exec: exec java -Xmx1G -cp 'libs/*' kafka.Kafka server.properties --override log.flush.interval.messages=$FLUSH
     env: { FLUSH: "1" }
+    ready: 9092
     restart: 1s
   client:
     run: ../../../../scenarios/libraries/clients/kafka.mjs

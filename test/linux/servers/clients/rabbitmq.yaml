@@ -2,6 +2,7 @@ programs:
   rabbit:
     exec: rabbitmq-server
     user: rabbitmq
+    ready: 5672
     restart: 1s
     files: { /etc/rabbitmq/rabbitmq.conf: "loopback_users = none\n" }
   client:

@@ -4,6 +4,7 @@ programs:
   xmpp:
     exec: ejabberdctl foreground
     user: ejabberd
+    ready: 5222
     files:
       /etc/ejabberd/ejabberd.yml: |
         hosts: [xmpp]

@@ -4,6 +4,7 @@ programs:
   kafka:
     setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
     exec: java -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -cp 'libs/*' kafka.Kafka server.properties
+    ready: 9092
   client: { run: ./client.mjs, role: client, count: 2, after: [kafka] }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 500ms }

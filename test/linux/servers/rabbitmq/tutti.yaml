@@ -4,6 +4,7 @@ programs:
   rabbit:
     exec: rabbitmq-server
     user: rabbitmq
+    ready: 5672
     files: { /etc/rabbitmq/rabbitmq.conf: "loopback_users = none\n" }
   producer: { run: ./client.mjs, role: client, after: [rabbit] }
   worker: { run: ./client.mjs, role: client, after: [rabbit], args: [consume] }

@@ -1,6 +1,6 @@
 name: zookeeper
 programs:
-  zk: { exec: /usr/share/zookeeper/bin/zkServer.sh start-foreground, user: zookeeper }
+  zk: { exec: /usr/share/zookeeper/bin/zkServer.sh start-foreground, user: zookeeper, ready: 2181 }
   client: { run: ./client.mjs, role: client, count: 2, after: [zk] }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 100ms }
