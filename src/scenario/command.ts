@@ -35,7 +35,12 @@ export function withHostName(word: string, hostName: string): string {
 
 /** The words of each command in a shell line, roughly: enough to find binaries and scripts. */
 export function simpleCommandsOf(words: Command): readonly (readonly string[])[] {
-  if (!shell.every((word, index) => words[index] === word)) return [words];
+  if (words[0] !== shell[0] || !/^-e?c$/.test(words[1] ?? '')) return [words];
   const parts = (words[shell.length] ?? '').replace(literalInQuotes, '').split(/[|&;()\n]/);
   return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=\S*)*/, '').split(/\s+/))];
+}
+
+/** For a shell line, the name of its first command. */
+export function commandNameOf(words: Command): string {
+  return simpleCommandsOf(words)[1]?.[0] || words[0];
 }

@@ -22,18 +22,24 @@ describeLinux('a command in ready', [], () => {
   });
 
   it.each([
-    ['echo no leader >&2; exit 3', /^main is not ready.*next cannot start.*exit 3.*exit code 3: "no leader"/],
-    ['echo waits; sleep 1000', /^main is not ready.*sleep 1000.*does not end.*"waits"/],
+    ['echo no leader >&2; exit 3', /^main is not ready.*next cannot start.*`echo`.*exit code 3: "no leader"/],
+    ['echo waits; sleep 1000', /^main is not ready.*`echo`.*does not end.*"waits"/],
   ])('is reported with its output if it never passes: %s', (ready, reason) => {
     const { result } = runWith({ exec: 'sleep 1000', ready });
     expect(result).toMatchObject({ verdict: 'stuck', stuck: { cause: 'not-ready', nodes: ['main'] } });
     expect(result.reason).toMatch(reason);
   });
 
+  it.each(['KEY=secret test secret = 1 && true', 'test secret = 1'])('is named without its arguments: %s', (ready) => {
+    const { reason } = runWith({ exec: 'sleep 1000', ready }).result;
+    expect(reason).toContain('`test`');
+    expect(reason).not.toContain('secret');
+  });
+
   it('ends with the program, and runs again after the restart', () => {
     const exec = 'if [ -e first ]; then sleep 1000; fi; touch first; sleep 6';
     const { lines } = runWith({ exec, ready: 'sleep 2', restart: '1s' });
-    expect(lines).toContain('next');
+    expect(lines.join()).toMatch(/exit code 0.*next/);
   });
 
   it('is an error of the scenario if its binary is missing', () => {

@@ -1,5 +1,6 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
+import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest.ts';
@@ -90,8 +91,9 @@ export class Diagnostics implements ProgramStatus {
       const closed = check === undefined ? 'no port is' : `port ${check.port} is not`;
       return `${closed} open to other machines; a server must listen on 0.0.0.0, not on localhost`;
     }
-    // Failure files store this text, and a check may have a password from a compose file among its words.
-    return `its \`ready\` check ${this.#checkFailure ?? 'has not ended yet'}`;
+    // Failure files store this text, and the arguments of a command may hold a password from a compose file.
+    const subject = check.kind === 'url' ? check.url : `\`${commandNameOf(check.command)}\``;
+    return `its check ${subject} ${this.#checkFailure ?? 'has not ended yet'}`;
   }
 
   /** An attempt of the check has ended. Without a `failure`, it has succeeded. */
