@@ -3,7 +3,7 @@ summary: Two gateways forward their confirmed messages at SIGTERM, so a rolling 
 programs:
   store: { run: ./http-chat/server-with-history.mjs }
   server: { run: ./http-chat/batching-gateway.mjs, count: 2, after: [store], env: { DRAIN: 'yes' } }
-  client: { run: ./http-chat/client.mjs, role: client, count: 2, after: [server] }
+  client: { run: ../libraries/clients/sse.mjs, role: client, count: 2, after: [server] }
 guarantees: { order: per-sender }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 100ms }

@@ -2,7 +2,7 @@
 summary: A chat server sends messages only to those who are connected, so who was away for a second misses some.
 programs:
   server: { run: ./http-chat/server.mjs }
-  client: { run: ./http-chat/client.mjs, role: client, count: 3 }
+  client: { run: ../libraries/clients/sse.mjs, role: client, count: 3 }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 faults:

@@ -122,7 +122,7 @@ function programTemplates(
   return [
     { name: 'tutti.yaml', text: scenario, about: 'a scenario: who takes part, and what goes wrong' },
     copyOf(server, 'a chat server: replace it with your own service'),
-    copyOf(join(shippedFolder, 'programs/http-chat/client.mjs'), 'a person who uses it'),
+    { ...copyOf(join(shippedFolder, 'libraries/clients/sse.mjs'), 'a person who uses it'), name: 'client.mjs' },
   ];
 }
 

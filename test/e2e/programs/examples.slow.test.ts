@@ -25,14 +25,14 @@ it('tutti cluster serve fails its scenario if replicas acknowledge before they s
 
 it('a failure of programs repeats from any folder, and reports that their code has changed', () => {
   const folder = temporaryFolder();
-  cpSync('scenarios/programs', join(folder, 'tests'), { recursive: true });
-  const failure = simulate(join(folder, 'tests/http-chat.yaml')).failure();
+  cpSync('scenarios', join(folder, 'tests'), { recursive: true });
+  const failure = simulate(join(folder, 'tests/programs/http-chat.yaml')).failure();
   if (failure === undefined) throw new Error('the chat loses no message');
   // As if tutti had run in this folder.
-  const file = writeFailureFile({ ...failure, folder: 'tests' }, join(folder, 'failures'), 'moved.json');
+  const file = writeFailureFile({ ...failure, folder: 'tests/programs' }, join(folder, 'failures'), 'moved.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
 
-  const server = join(folder, 'tests/http-chat/server.mjs');
+  const server = join(folder, 'tests/programs/http-chat/server.mjs');
   writeFileSync(server, `${readFileSync(server, 'utf8')}\n// Changed.\n`);
   expect(replay(loadFailure(file))).toMatchObject({ outcome: 'reproduced', isChanged: true });
 });
