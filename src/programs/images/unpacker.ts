@@ -4,8 +4,8 @@ import { closeSync, mkdtempSync, openSync, readSync, statSync, writeFileSync } f
 import { join } from 'node:path';
 import { Decompress } from 'fzstd';
 import { Gunzip } from 'minizlib';
-import { Parser } from 'tar/parse';
-import type { ReadEntry } from 'tar/read-entry';
+import { Header, type HeaderData } from 'tar/header';
+import { Pax } from 'tar/pax';
 import { checkedPath, FileTree, newDirectory, quoted } from './file-tree.ts';
 import { DamagedImage } from './image.ts';
 import { showProgress } from './progress.ts';
@@ -21,6 +21,7 @@ export interface TarFile {
 /** Small, because gzip expands a chunk in memory, by up to a thousand times. */
 const chunkBytes = 64 * 1_024;
 const tarBlockBytes = 512;
+const maxExtensionBytes = 2 ** 20;
 /** The bound on decompression bombs. Real images expand by two to five times. */
 const maxExpansion = 100;
 const spareBytes = 256 * 2 ** 20;
@@ -103,78 +104,108 @@ function decompressorFor(head: Buffer, onData: (data: Buffer) => void): Decompre
   return onData;
 }
 
-/** Adds the entries of one tar file to the tree. */
+/** The bytes that follow a header. */
+interface Body {
+  remaining: number;
+  write(data: Buffer): void;
+  end(): void;
+}
+
+/**
+ * Adds the entries of one tar file to the tree. The library only decodes headers: its parser refuses whiteouts with a
+ * link name, which buildah and podman write.
+ */
 class TarReader {
-  /** The ratio refuses a second compression, which the parser would undo beyond our bound. */
-  readonly #parser = new Parser({ strict: true, zstd: false, maxDecompressionRatio: 0 });
   readonly #tree: FileTree;
   readonly #folder: string;
   #fileCount = 0;
-  #bytes = 0;
+  #incompleteBlock: Buffer = Buffer.alloc(0);
+  /** Fields of the next entry that do not fit into its header. */
+  #extension: HeaderData = {};
+  #body: Body | undefined;
   #hasEnded = false;
-  #openFile: number | undefined;
 
   constructor(tree: FileTree, folder: string) {
     this.#tree = tree;
     this.#folder = folder;
     tree.beginLayer();
-    this.#parser.on('entry', (entry: ReadEntry) => {
-      this.#add(entry);
-      entry.resume();
-    });
-    this.#parser.on('ignoredEntry', ({ path, type }: ReadEntry) => {
-      throw new DamagedImage(`${quoted(path)} has the tar type ${type}, which images do not use`);
-    });
-    this.#parser.on('eof', () => {
-      this.#hasEnded = true;
-    });
   }
 
   write(data: Buffer): void {
-    this.#bytes += data.length;
-    if (!this.#hasEnded && data.length > 0) this.#parser.write(data);
+    if (this.#hasEnded) return;
+    let rest = Buffer.concat([this.#incompleteBlock, data]);
+    while (rest.length >= tarBlockBytes && !this.#hasEnded) {
+      let length = tarBlockBytes;
+      if (this.#body === undefined) this.#body = this.#begin(new Header(rest, 0, this.#extension));
+      else {
+        length = Math.min(this.#body.remaining, rest.length - (rest.length % tarBlockBytes));
+        this.#body.write(rest.subarray(0, length));
+        this.#body.remaining -= length;
+      }
+      if (this.#body?.remaining === 0) this.close();
+      rest = rest.subarray(Math.ceil(length / tarBlockBytes) * tarBlockBytes);
+    }
+    this.#incompleteBlock = rest;
   }
 
   /** Docker accepts a tar file without the end marker. */
   end(): void {
-    if (!this.#hasEnded && (this.#openFile !== undefined || this.#bytes % tarBlockBytes !== 0))
+    if (!this.#hasEnded && (this.#body !== undefined || this.#incompleteBlock.length > 0))
       throw new DamagedImage('a tar file in it is truncated');
   }
 
   close(): void {
-    if (this.#openFile !== undefined) closeSync(this.#openFile);
-    this.#openFile = undefined;
+    const body = this.#body;
+    this.#body = undefined;
+    body?.end();
   }
 
-  #add(entry: ReadEntry): void {
-    const { path, linkpath = '', uid = 0, gid = 0, mode = 0 } = entry;
-    const attributes = { uid, gid, mode, mtimeMs: entry.mtime?.getTime() || 0 };
-    switch (entry.type) {
-      case 'Directory':
-        this.#tree.add(path, newDirectory(attributes));
-        break;
-      case 'Link':
-        this.#tree.addHardLink(path, linkpath);
-        break;
-      case 'SymbolicLink':
-        this.#tree.add(path, { kind: 'symlink', target: checkedPath(linkpath), attributes });
-        break;
-      case 'File':
-      case 'OldFile':
-      case 'ContiguousFile':
-        this.#tree.add(path, { kind: 'file', content: this.#save(entry), attributes });
-        break;
+  #begin(header: Header): Body | undefined {
+    this.#hasEnded = header.nullBlock;
+    if (header.nullBlock) return undefined;
+    if (!header.cksumValid) throw new DamagedImage('a tar file in it has a header with a wrong checksum');
+    switch (header.type) {
+      case 'ExtendedHeader':
+        return this.#extend(header, (text) => Pax.parse(text, this.#extension));
+      case 'NextFileHasLongPath':
+        return this.#extend(header, (text) => ({ ...this.#extension, path: text.split('\0')[0]! }));
+      case 'NextFileHasLongLinkpath':
+        return this.#extend(header, (text) => ({ ...this.#extension, linkpath: text.split('\0')[0]! }));
+      // Docker ignores it too.
+      case 'GlobalExtendedHeader':
+        return this.#extend(header, () => this.#extension);
       default:
-        this.#tree.add(path, { kind: 'special', attributes });
+        return this.#add(header);
     }
   }
 
-  #save(entry: ReadEntry): string {
-    const content = join(this.#folder, String(this.#fileCount++));
-    const descriptor = openSync(content, 'wx', (entry.mode ?? 0) & 0o111 ? 0o555 : 0o444);
-    this.#openFile = descriptor;
-    entry.on('end', () => this.close());
-    entry.on('data', (data) => writeFileSync(descriptor, data));
-    return content;
+  #extend({ size = 0 }: Header, parse: (text: string) => HeaderData): Body {
+    if (size > maxExtensionBytes) throw new DamagedImage(`a tar header has more than ${maxExtensionBytes} bytes`);
+    const chunks: Buffer[] = [];
+    const end = () => {
+      this.#extension = parse(Buffer.concat(chunks).toString());
+    };
+    return { remaining: size, write: (data) => chunks.push(data), end };
+  }
+
+  #add(header: Header): Body | undefined {
+    const { type, uid = 0, gid = 0, mode = 0, size = 0 } = header;
+    const { path = header.path ?? '', linkpath = header.linkpath ?? '' } = this.#extension;
+    this.#extension = {};
+    const attributes = { uid, gid, mode: mode & 0o7777, mtimeMs: header.mtime?.getTime() || 0 };
+    if (['File', 'OldFile', 'ContiguousFile'].includes(type)) {
+      const content = join(this.#folder, String(this.#fileCount++));
+      this.#tree.add(path, { kind: 'file', content, attributes });
+      const file = openSync(content, 'wx', mode & 0o111 ? 0o555 : 0o444);
+      return { remaining: size, write: (data) => writeFileSync(file, data), end: () => closeSync(file) };
+    }
+    if (type === 'Directory') this.#tree.add(path, newDirectory(attributes));
+    else if (type === 'Link') this.#tree.addHardLink(path, linkpath);
+    else if (type === 'SymbolicLink' && linkpath !== '')
+      this.#tree.add(path, { kind: 'symlink', target: checkedPath(linkpath), attributes });
+    else if (['CharacterDevice', 'BlockDevice', 'FIFO'].includes(type))
+      this.#tree.add(path, { kind: 'special', attributes });
+    else throw new DamagedImage(`${quoted(path)} is no valid tar entry of the type ${type}`);
+    return undefined;
   }
 }

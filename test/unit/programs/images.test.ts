@@ -1,6 +1,15 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -51,6 +60,20 @@ describe('layers', () => {
     expect(pathsOf(image)).toEqual(['/', '/kept', '/o', '/o/new', '/o/sub', '/o/sub/new', '/own']);
   });
 
+  it('may have whiteouts with a link name, as buildah writes them', () => {
+    expect(pathsOf(unpacked([file('a'), file('b')], [{ path: '.wh.a', linkpath: 'other' }]))).toEqual(['/', '/b']);
+  });
+
+  it.each(['gnu', 'pax'])('have long names in the format %s', (format) => {
+    const name = 'é'.repeat(80);
+    const folder = temporaryFolder({ [`${name}/a`]: 'x'.repeat(200_001), last: '' });
+    symlinkSync(`${name}/a`, join(folder, 'link'));
+    const layer = execFileSync('tar', ['-c', `--format=${format}`, '-C', folder, name, 'link', 'last']);
+    const image = imageOf(craftedImage([layer]), '.');
+    expect(pathsOf(image)).toEqual(['/', '/last', '/link', `/${name}`, `/${name}/a`]);
+    expect(read(image, '/link')).toHaveLength(200_001);
+  });
+
   it('keep hard links, also if a later layer replaces one name', () => {
     const image = unpacked([file('a', 'old'), hardLink('b', 'a')], [hardLink('c', '/b'), file('a', 'new')]);
     expect(['/a', '/b', '/c'].map((path) => read(image, path))).toEqual(['new', 'old', 'old']);
@@ -93,7 +116,7 @@ describe('a hostile layer', () => {
     ['a hard link to a directory', [[file('d/a'), hardLink('d/loop', 'd')]], /hard link/],
     ['a loop of links', [[symlink('a', 'b'), symlink('b', 'a'), file('a/c')]], /symbolic links/],
     ['a link as the root', [[symlink('.', '/etc')]], /root/],
-    ['a sparse file', [[{ path: 'a', type: 'SparseFile' }]], /tar type/],
+    ['a sparse file', [[{ path: 'a', type: 'SparseFile' }]], /SparseFile/],
   ])('is refused for %s', (_, layers, message) => expectRefusal(withLayers(...layers), message));
 
   it('is refused as a bomb', () => {
@@ -107,10 +130,10 @@ describe('bad input', () => {
   it.each<[string, () => string, RegExp]>([
     ['truncated gzip', () => craftedImage([tar], {}, (each) => gzipSync(each).subarray(0, -12)), /cannot be read/],
     ['damaged gzip', () => craftedImage([tar], {}, (each) => gzipSync(each).fill(7, 20, 40)), /cannot be read/],
-    ['gzip in gzip', () => craftedImage([gzipSync(tar)]), /cannot be read/],
+    ['gzip in gzip', () => craftedImage([gzipSync(tar)]), /tar file/],
     ['a truncated file', () => craftedImage([tar.subarray(0, 1_024)]), /truncated/],
     ['a truncated header', () => craftedImage([tar.subarray(0, 100)]), /truncated/],
-    ['no tar', () => craftedImage([Buffer.alloc(1_024, 'x')]), /cannot be read/],
+    ['no tar', () => craftedImage([Buffer.alloc(1_024, 'x')]), /tar file/],
     ['another layer', () => craftedImage([tar], {}, () => tarOf(file('b'))), /digest/],
     ['another architecture', () => craftedImage([tar], { architecture: 'arm64' }), /arm64/],
     ['a path as digest', () => new Layout().tag({ digest: 'sha256:../../../etc/passwd' }), /format/],
