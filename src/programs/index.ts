@@ -1,5 +1,6 @@
 export { binariesOf, commandsOf, findBinary, hostDirectoryOf, installationRemedy, isInstalled } from './binaries.ts';
 export { imageOfProgram } from './container.ts';
+export { identityOf } from './images/store.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';
 export { ProgramError } from './program-error.ts';
 export { isInProjectOf, locate, mountsOf } from './project.ts';

@@ -1,12 +1,13 @@
 /** The image store with real tools, processes and disks. */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { imageOf } from '../../src/programs/images/store.ts';
+import { tutti } from '../support/command.ts';
 import { busyboxContext, craftedImage, imageTools, isolateImages, tarOf } from '../support/images.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -75,6 +76,25 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     registry.kill();
     await once(registry, 'exit');
     expect(execFileSync(process.execPath, unpacking(remote), { encoding: 'utf8' })).toContain(built.digest);
+  });
+
+  it('are recorded in a failure file, which cannot build another folder', async () => {
+    const main = { image: { build: '.' }, exec: 'false' };
+    const operations = [{ at: '1s', node: 'main', command: 'end' }];
+    const scenario = JSON.stringify({ name: 'x', programs: { main }, workload: { broadcasts: 0 }, operations });
+    const folder = busyboxContext('', { 'tutti.yaml': scenario, 'other/Dockerfile': 'FROM scratch' });
+    const command = (...words: string[]) => tutti(folder, words, { environment: process.env });
+    await command('run');
+    const file = `failures/${readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))}`;
+    const failure = JSON.parse(readFileSync(join(folder, file), 'utf8'));
+    expect(Object.values(failure.binaries)).toEqual([imageOf(main.image, folder).digest]);
+
+    appendFileSync(join(folder, 'Dockerfile'), 'ENV A=1');
+    expect((await command('replay', file)).out).toMatch(/another build of the image of main/);
+
+    writeFileSync(join(folder, 'moved.json'), JSON.stringify({ ...failure, folder: 'other', expect: 'held' }));
+    const { code, err } = await command('run', 'tutti.yaml', 'moved.json');
+    expect([code, err]).toEqual([2, expect.stringContaining('may not use the image')]);
   });
 
   it('report why a build failed', () => {

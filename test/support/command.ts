@@ -14,7 +14,7 @@ export interface CommandResult {
 }
 
 export interface CommandOptions {
-  readonly environment?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<NodeJS.ProcessEnv>;
   /** Whether to interrupt it by now: the process that was started, and it alone. */
   readonly interruptAt?: (() => boolean) | undefined;
   readonly signal?: NodeJS.Signals;

@@ -23,18 +23,23 @@ const namePattern = /^([a-z\d][\w.-]*(:\d+)?\/)?[a-z\d][\w./-]*(:\w[\w.-]*)?(@sh
  * @throws ImageError
  */
 export function imageOf(source: ImageSource, folder: string): Image {
-  const origin = originOf(source, folder);
-  const key = `tutti image ${JSON.stringify(origin)}`;
+  const key = `tutti image ${identityOf(source, folder)}`;
   const label = labelOf(source);
   try {
     const digest = getEnvironmentData(key);
-    const image = (typeof digest === 'string' && cachedImage(digest)) || fetchImage(origin, label);
+    const image = (typeof digest === 'string' && cachedImage(digest)) || fetchImage(originOf(source, folder), label);
     setEnvironmentData(key, image.digest);
     return image;
   } catch (error) {
     const { message, remedy } = explained(error);
     throw new ImageError(`cannot use the image ${label}: ${message}`, remedy);
   }
+}
+
+/** The source in words, with absolute paths. Two sources with the same identity are the same image. */
+export function identityOf(source: ImageSource, folder: string): string {
+  const origin = originOf(source, folder);
+  return JSON.stringify(origin.kind === 'name' ? origin.name : origin);
 }
 
 function originOf(source: ImageSource, folder: string): Origin {

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { binariesOf, isInProjectOf, isInstalled, locate, mountsOf } from '../../programs/index.ts';
+import { binariesOf, identityOf, isInProjectOf, isInstalled, locate, mountsOf } from '../../programs/index.ts';
 import type { ProgramPlan } from '../index.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { scenariosIn } from './scenarios-in.ts';
@@ -38,11 +38,12 @@ function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
 /** The links and interpreters of binaries need no check: the user's files name these. */
 function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
   const binaries = [...binariesOf(program, realpathSync(folder)).values()];
+  const images = program.image === undefined ? [] : [identityOf(program.image, realpathSync(folder))];
   return [
     ...mountsOf(program, folder).map(([, name]): Access => ({ kind: 'path', name })),
     ...binaries.map((name): Access => ({ kind: 'binary', name })),
     ...program.addons.map((name): Access => ({ kind: 'addon', name })),
-    ...(program.image === undefined ? [] : [{ kind: 'image', name: JSON.stringify(program.image) } as const]),
+    ...images.map((name): Access => ({ kind: 'image', name })),
   ];
 }
 

@@ -100,6 +100,9 @@ describe.skipIf(whyLinuxIsUnavailable() !== undefined)('a failure file with exec
     { exec: 'true', setup: 'true; ../private/bin/tool' },
     { exec: 'true', mounts: { '/loot': 'link' } },
     { image: { build: '../private' } },
+    { image: { build: '.' } },
+    { image: 'registry.example/app' },
+    { image: 'oci:../private' },
   ])('gains no access through %j', async (main) => {
     expect(await home().open(failureWith(main))).toMatchObject(refused);
   });
