@@ -2,9 +2,12 @@
  * Starts a program from its image, as a container engine does: the program's keys override the image's configuration.
  * Left out: volumes are plain directories, and no container is removed, so all files survive a restart.
  */
+import { constants } from 'node:os';
 import { posix } from 'node:path';
+import { stopSignals } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { Accounts, accountFiles } from './accounts.ts';
+import { quoted } from './images/file-tree.ts';
 import { type Image, ImageError } from './images/image.ts';
 import { imageOf } from './images/store.ts';
 import { type DiskImage, realFiles } from './machine/files/overlay.ts';
@@ -22,6 +25,28 @@ export function imageOfProgram({ name, image }: ProgramPlan, scenarioFolder: str
   } catch (error) {
     throw error instanceof ImageError ? new ProgramError(name, 'image', error.message, error.remedy) : error;
   }
+}
+
+/** The program with the stop signal and the health check of its image, unless it has its own. @throws ProgramError */
+export function withImageDefaults(program: ProgramPlan, { config }: Image): ProgramPlan {
+  const [name, ...args] = config.healthcheck ?? [];
+  return {
+    ...program,
+    'stop-signal': program['stop-signal'] ?? signalNamed(config.stopSignal ?? 'SIGTERM', program),
+    ready: program.ready ?? (name === undefined ? undefined : { kind: 'command', command: [name, ...args] }),
+  };
+}
+
+function signalNamed(stated: string, { name }: ProgramPlan) {
+  const number = constants.signals[stated.toUpperCase().replace(/^(SIG)?/, 'SIG') as NodeJS.Signals] ?? Number(stated);
+  const signal = stopSignals.find((each) => constants.signals[each] === number);
+  if (signal !== undefined) return signal;
+  throw new ProgramError(
+    name,
+    'image',
+    `tutti cannot send the stop signal ${quoted(stated)}`,
+    'give one with stop-signal',
+  );
 }
 
 /** `exec` and `args` are those of the program, with their variables replaced. @throws ProgramError */
@@ -58,5 +83,10 @@ export function containerAccount({ name, user }: ProgramPlan, { config }: Image,
   const account = accounts.resolve(stated);
   if (!accounts.hasAdded) return account;
   const remedy = "give user as a number, or as a name from the image's /etc/passwd and /etc/group";
-  throw new ProgramError(name, user === undefined ? 'image' : 'user', `the image has no user ${stated}`, remedy);
+  throw new ProgramError(
+    name,
+    user === undefined ? 'image' : 'user',
+    `the image has no user ${quoted(stated)}`,
+    remedy,
+  );
 }

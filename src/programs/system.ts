@@ -7,7 +7,7 @@ import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
-import { containerAccount, containerProcess, imageOfProgram } from './container.ts';
+import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
 import type { Image } from './images/image.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
@@ -114,7 +114,7 @@ function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
   );
   const kept = plan.volumes.map((path) => [posix.resolve(path), fromImage] as const);
   const mountTable = [...kept, ...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
-  const program = { ...plan, paths, unpacked, mountTable, packages };
+  const program = { ...(unpacked ? withImageDefaults(plan, unpacked) : plan), paths, unpacked, mountTable, packages };
   // A wrong command or user must be an error of the scenario, and not of each run.
   if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, setupNodeId));
   return program;

@@ -105,6 +105,7 @@ export class RunPhases {
       this.#bootNewNodes();
       this.#afterStartup(() =>
         awaitLogins(simulator, () => {
+          for (const node of simulator.nodes) node?.machine?.kernel.endStartup?.();
           allowDiskFaults(true);
           this.#startChaos();
         }),

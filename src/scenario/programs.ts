@@ -36,7 +36,16 @@ const maxCpus = 64;
 const maxHostNameLength = 64;
 const maxDnsNameLength = 253;
 
-const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH', 'SIGKILL'] as const;
+export const stopSignals = [
+  'SIGTERM',
+  'SIGINT',
+  'SIGQUIT',
+  'SIGHUP',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGWINCH',
+  'SIGKILL',
+] as const;
 
 const programPattern = /^[a-z][a-z0-9-]{0,62}$/;
 const absolutePath = /^\/.*[^/]/;

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { chmodSync, copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
+import { craftedImage } from '../support/images.ts';
 import { type LoneOptions, runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -13,14 +13,7 @@ function imageOf(root: string, config: object): string {
   const layer = execFileSync('tar', ['-c', '--owner=70', '--group=71', '--mtime=@1000000000', '-C', root, '.'], {
     maxBuffer: 2 ** 26,
   });
-  const rootfs = { type: 'layers', diff_ids: [`sha256:${createHash('sha256').update(layer).digest('hex')}`] };
-  const folder = temporaryFolder({
-    'config.json': JSON.stringify({ os: 'linux', architecture: 'amd64', config, rootfs }),
-    'manifest.json': JSON.stringify([{ Config: 'config.json', Layers: ['layer.tar'] }]),
-  });
-  writeFileSync(join(folder, 'layer.tar'), layer);
-  execFileSync('tar', ['-cf', 'image.tar', 'manifest.json', 'config.json', 'layer.tar'], { cwd: folder });
-  return `docker-archive:${join(folder, 'image.tar')}`;
+  return craftedImage([layer], { config }, (tar) => tar);
 }
 
 function busyboxImage(config: object = {}): string {
@@ -94,7 +87,7 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
 
   it.each([
     [{}, 'has no command'],
-    [{ exec: 'id', user: 'nobody' }, 'no user nobody'],
+    [{ exec: 'id', user: 'nobody' }, 'no user "nobody"'],
     [{ exec: 'id', mounts: { '/a': './rael' } }, 'no file ./rael'],
     [{ image: 'oci:absent' }, 'absent'],
   ])('with %j is an error of the scenario', (keys, message) => {
@@ -138,6 +131,35 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     };
     const { lines } = runProgram(main, undefined, { faults: [{ at: '1s', [fault]: 'main', restart: '1s' }] });
     expect(lines).toEqual(['/data/set /run/*', '/data/new /data/set /run/*']);
+  });
+
+  it.each([
+    ['SIGINT', {}, 'INT'],
+    ['3', {}, 'QUIT'],
+    ['SIGINT', { 'stop-signal': 'SIGTERM' }, 'TERM'],
+  ])('with the stop signal %s and %j gets SIG%s', (StopSignal, keys, line) => {
+    const exec = 'for name in INT QUIT TERM; do trap "echo $name; exit" $name; done; sleep 1000 & wait';
+    const faults = [{ at: '1s', deploy: 'main', restart: '1s' }];
+    expect(runProgram({ image: busyboxImage({ StopSignal }), exec, ...keys }, undefined, { faults }).lines).toEqual([
+      line,
+    ]);
+  });
+
+  it('is ready when the health check of its image passes', () => {
+    const image = busyboxImage({ Healthcheck: { Test: ['CMD', 'stat', '/run/ready'] } });
+    const programs = {
+      main: { image, exec: 'sleep 3; echo ready; echo > /run/ready; sleep 1000' },
+      next: { image, exec: 'echo next; echo > /run/ready; sleep 1000', after: ['main'] },
+    };
+    expect(runAlone(temporaryFolder(), '', { scenario: { programs } }).lines).toEqual(['ready', 'next']);
+  });
+
+  it('keeps the unsynced files of its startup through a power loss', () => {
+    const exec = 'echo /data/*; for name in a b c d; do echo > /data/$name; done; sleep 1000';
+    const main = { image: busyboxImage({ Volumes: { '/data': {} } }), exec, ready: 'stat /data/d' };
+    const faults = [{ at: '1ms', 'power-loss': 'main', restart: '1s' }];
+    for (const seed of [1, 2, 3])
+      expect(runProgram(main, undefined, { seed, faults }).lines.at(-1)).toBe('/data/a /data/b /data/c /data/d');
   });
 
   it('has the same digest with another cache', () => {

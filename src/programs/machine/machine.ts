@@ -159,6 +159,14 @@ export class ProgramMachine implements Machine<Packet> {
     this.#process?.notify({ type: 'signal', name });
   }
 
+  /**
+   * Entrypoints install without a sync: Postgres's appends to pg_hba.conf. A real container has long written that back
+   * when a power loss comes.
+   */
+  endStartup(): void {
+    if (this.#options.processSpec.imageRoot !== undefined) this.#files.makeDurable();
+  }
+
   powerOff(): void {
     this.#process?.kill();
     this.#network.powerLost();

@@ -14,6 +14,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   killProcess(): void;
   /** If the signal ends the process, the next one starts `restartUs` later. */
   signal(name: string, restartUs: number): void;
+  /** Called before the workload and the faults begin, if the run has waited for its programs. */
+  endStartup?(): void;
   /** Also called at the end of the run. Frees real resources, and sends nothing. */
   powerOff(): void;
 }

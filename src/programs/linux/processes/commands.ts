@@ -2,10 +2,10 @@
  * Runs a command beside the program, as `docker exec` does. Its process has the program's user, environment and working
  * directory, no parent, its own session and its own standard streams.
  */
-import { posix } from 'node:path';
-import type { CommandEvent, ProcessSpec } from '../../machine/guest.ts';
+import type { CommandEvent } from '../../machine/guest.ts';
 import { StandardInput, StandardOutput } from '../descriptors/standard-streams.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
+import { findOnPath } from '../files/executable.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { CallFailure, errorName } from '../kernel/errno.ts';
 import type { ExitStatus, Kernel, Process, Subsystem } from '../kernel/kernel.ts';
@@ -60,22 +60,15 @@ export class Commands implements Subsystem {
   }
 }
 
-/** As execvp(3). Returns the name of the error, if any. */
+/** Returns the name of the error, if any. */
 function executeFromPath(call: Call, words: readonly string[]): string | undefined {
   const { processSpec } = call.kernel;
-  let error: string | undefined = 'ENOENT';
-  for (const path of candidatesFor(words[0]!, processSpec)) {
-    try {
-      const result = execute(call, path, words, environmentOf(processSpec));
-      return result < 0 ? errorName(result) : undefined;
-    } catch (failure) {
-      if (!(failure instanceof CallFailure)) throw failure;
-      if (failure.errno !== 'ENOENT') error = failure.errno;
-    }
+  try {
+    const path = findOnPath(call.process, words[0]!, processSpec.env.PATH);
+    const result = execute(call, path, words, environmentOf(processSpec));
+    return result < 0 ? errorName(result) : undefined;
+  } catch (failure) {
+    if (failure instanceof CallFailure) return failure.errno;
+    throw failure;
   }
-  return error;
-}
-
-function candidatesFor(name: string, { env }: ProcessSpec): readonly string[] {
-  return name.includes('/') ? [name] : (env.PATH ?? '').split(':').map((folder) => posix.join(folder, name));
 }

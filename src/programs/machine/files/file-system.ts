@@ -190,15 +190,20 @@ export class FileSystem {
 
   /** A failure leaves the pages dirty, and so does a lying sync. */
   #syncAll(): DiskWork<0> {
-    const { device, journal, ext4, mappings, writeBack } = this.#overlay;
+    const { device, mappings } = this.#overlay;
     mappings.collectAllMappedWrites();
     return new DiskWork<0>('sync', ['/'], (operationId) => {
-      if (device.faultInjector.isLyingSync(operationId)) return 0;
-      for (const file of writeBack.files) file.makeDurable(file.snapshot());
-      journal.commit(journal.lastSequence);
-      ext4.commit();
+      if (!device.faultInjector.isLyingSync(operationId)) this.makeDurable();
       return 0;
     });
+  }
+
+  /** Writes back all known changes, at once and without faults. */
+  makeDurable(): void {
+    const { journal, ext4, writeBack } = this.#overlay;
+    for (const file of writeBack.files) file.makeDurable(file.snapshot());
+    journal.commit(journal.lastSequence);
+    ext4.commit();
   }
 
   #writtenBytes(): number {
