@@ -67,7 +67,7 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'init',
     group: 'Get started:',
-    summary: 'write an example: a protocol, or a Node service (--program)',
+    summary: 'write a start: for a compose file, a Node service (--program) or a protocol',
     load: async () => (await import('./commands/init.ts')).initCommand,
   },
   {

@@ -21,6 +21,7 @@ import {
   mapping,
   oneOf,
   quantity,
+  scalar,
   text,
   textMatching,
 } from './values/fields.ts';
@@ -77,6 +78,9 @@ export const sections = {
     .describe('Seed of all random decisions. Read as text.')
     .meta({ type: ['string', 'number'] }),
   summary: text().optional().describe('One sentence: what happens, and what must hold.'),
+  todo: scalar((task) => ({ problem: `to do: ${task}`, remedy: 'then delete this line' }), { type: 'string' })
+    .optional()
+    .describe('A task that is still open. A scenario with one does not run.'),
   large: flag()
     .optional()
     .describe('true: a long scenario, which runs only if its file is named, not with its folder.'),

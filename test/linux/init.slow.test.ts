@@ -1,26 +1,84 @@
-/** The files of `tutti init --with` run as they are, and the change that their comment names keeps the messages. */
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+/** `tutti init` beside a compose file, which the real Compose parses. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/api/index.ts';
+import { parse } from 'yaml';
+import { scenariosIn } from '../../src/scenario/loader/scenarios-in.ts';
 import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
-describeLinux('init --with', ['redis-server', 'postgres', 'nats-server'], () => {
+async function initialized(services: object, files: Record<string, string> = {}, options: readonly string[] = []) {
+  const secrets = { key: { file: 'key.txt' } };
+  const root = temporaryFolder({
+    'compose.yaml': JSON.stringify({ services, secrets }),
+    'key.txt': 'hunter/2\n',
+    ...files,
+  });
+  expect(await tutti(root, ['init', ...options])).toMatchObject({ code: 0 });
+  const read = (path: string) => readFileSync(join(root, path), 'utf8');
+  return { root, folder: join(root, 'tutti'), read };
+}
+
+const password = 'hunter%2F2';
+
+describeLinux('init with a compose file', ['docker-compose'], () => {
   it.each([
-    ['redis', 'lost', '--appendfsync everysec', '--appendfsync always'],
-    ['postgres', 'not-delivered', "LOCK: 'no'", "LOCK: 'yes'"],
-    ['nats', 'lost', 'power-loss: [nats1, nats2, nats3]', 'crash: nats'],
-  ])('%s writes a service whose messages are %s', async (server, kind, bug, fix) => {
-    const folder = temporaryFolder({ 'package.json': '{}' });
-    symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-    await tutti(folder, ['init', '--with', server]);
-    const file = join(folder, 'tutti.yaml');
-    const text = readFileSync(file, 'utf8');
-    expect(text).toMatch(/^ {2}server: \{ run: \.\/server\.mjs/m);
-    expect(simulate(file).violations[0]?.kind).toBe(kind);
-    writeFileSync(file, text.replace(bug, fix));
-    expect(simulate(file).verdict).toBe('held');
+    [
+      `postgres://shop:${password}@db:5433/shop`,
+      'pg',
+      {
+        image: 'postgres:17-alpine',
+        command: 'postgres -c port=5433',
+        environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD_FILE: '/run/secrets/key' },
+        secrets: ['key'],
+      },
+    ],
+    [
+      `redis://:${password}@db:6379`,
+      'ioredis',
+      { image: 'valkey/valkey', command: ['sh', '-c', 'valkey-server --requirepass "$$KEY"'], env_file: 'db.env' },
+    ],
+    [`redis://:${password}@db:7000`, 'ioredis', { build: '.', volumes: ['./redis.conf:/etc/redis.conf'] }],
+    [`nats://${password}@db:4222`, '@nats-io/jetstream', { image: 'host:5000/nats', command: '-js --auth hunter/2' }],
+    [`nats://shop:${password}@db:4222`, '@nats-io/jetstream', { image: 'nats', volumes: ['./nats.conf:/nats.conf'] }],
+    [
+      'kafka://db:19092',
+      'kafkajs',
+      { image: 'apache/kafka', environment: { KAFKA_ADVERTISED_LISTENERS: 'OUT://localhost:9092,IN://db:19092' } },
+    ],
+  ])('gives the client %s, and copies no secret', async (url, library, db) => {
+    const files = {
+      'db.env': 'KEY=hunter/2',
+      'redis.conf': 'port 7000\nrequirepass hunter/2',
+      'nats.conf': 'cluster {\n port: 6222\n}\nauthorization: {\n user: shop\n password: "hunter/2"\n}',
+      Dockerfile: 'FROM redis:8',
+    };
+    const { folder, read } = await initialized({ db, ui: { image: 'redis-commander', ports: ['80:80'] } }, files);
+    const { scenario, data } = scenariosIn(folder)[0]!;
+    expect(scenario.programs?.find(({ role }) => role === 'client')?.env.SERVER).toBe(url);
+    expect(JSON.stringify([data, readdirSync(folder).map((name) => read(`tutti/${name}`))])).not.toContain('hunter');
+    expect(JSON.parse(read('tutti/package.json')).devDependencies).toHaveProperty([library]);
+  });
+
+  const application = { api: { build: '.', ports: ['80:8000'] }, cache: { image: 'redis' } };
+
+  it("does not run a skeleton, and leaves the project's files alone", async () => {
+    const files = { 'package.json': '{}', '.dockerignore': '.git' };
+    const { root, folder, read } = await initialized(application, files, ['--client', 'go']);
+    for (const [path, text] of Object.entries(files)) expect(read(path)).toBe(text);
+    expect(parse(read('tutti/tutti.yaml')).programs.client.env.SERVER).toBe('http://api:8000');
+    expect(await tutti(folder, ['explore'])).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('adapt client.go'),
+    });
+
+    writeFileSync(join(folder, 'client.go'), 'mine');
+    expect(await tutti(root, ['init', '--client', 'go'])).toMatchObject({ code: 2 });
+    expect(await tutti(root, ['init', '--ci', 'github'])).toMatchObject({ code: 0 });
+    expect(read('tutti/client.go')).toBe('mine');
+    const { defaults, steps } = parse(read('.github/workflows/tutti.yml')).jobs.explore;
+    expect(defaults.run['working-directory']).toBe('tutti');
+    expect(JSON.stringify(steps)).toMatch(/apparmor_restrict_unprivileged_userns=0.*bubblewrap.*go build.*explore/);
   });
 });

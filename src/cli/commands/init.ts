@@ -1,17 +1,19 @@
-import { basename, dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { exists, readText } from '../../scenario/files/read.ts';
+import { exists } from '../../scenario/files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../scenario/files/write.ts';
-import { linuxExamplesFolder, shippedFolder } from '../../scenario/loader/shipped-scenarios.ts';
-import { keywordIssue } from '../../scenario/values/fields.ts';
-import { usageError } from '../errors.ts';
+import { pickOne, usageError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
+import { skeletons } from '../init/clients.ts';
+import { composeFileIn, composeStart } from '../init/compose-start.ts';
+import { type Start, shippedText, type Template } from '../init/template.ts';
+import { githubWorkflow } from '../init/workflow.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
-const chaosHint = (classes = 'everything') => `# Lets each seed of \`npx tutti explore\` draw faults of its own.
-# chaos: ${classes}
+const chaosHint = `# Lets each seed of \`npx tutti explore\` draw faults of its own.
+# chaos: everything
 `;
 
 export const scenarioTemplate = `# One room, six people, two hundred messages. Run it with
@@ -26,7 +28,7 @@ network:
   loss: 0%
 workload: { broadcasts: 200, every: 5ms..15ms }
 
-${chaosHint()}
+${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 # faults:
 #   - { every: 400ms..900ms, crash: s1, restart: 50ms }
@@ -90,164 +92,94 @@ workload: { broadcasts: 30, every: 100ms }
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
 
-${chaosHint()}
+${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.
 faults:
   - { at: 1s, disconnect: client, for: 1s }
   # - { every: 1s..2s, crash: server, restart: 100ms }
 `;
 
-interface Template {
-  readonly name: string;
-  readonly text: string;
-  /** Completes a line that begins with the name of the file. */
-  readonly about: string;
+function protocolStart(folder: string): Start {
+  const path = join(folder, 'tutti.yaml');
+  const scenario = shellQuoted(path);
+  return {
+    templates: [
+      { path, text: scenarioTemplate, about: 'a scenario: what clients do, and what goes wrong' },
+      { path: join(folder, 'echo-room.ts'), text: protocolTemplate, about: 'a protocol: one server and its clients' },
+    ],
+    next: `Run it. Then change "loss: 0%" to "loss: 1%" in ${scenario}, and watch it fail:\n  npx tutti run ${scenario}`,
+  };
 }
 
-const protocolTemplates: readonly Template[] = [
-  { name: 'tutti.yaml', text: scenarioTemplate, about: 'a scenario: what clients do, and what goes wrong' },
-  { name: 'echo-room.ts', text: protocolTemplate, about: 'a protocol: one server and its clients' },
-];
-
-/** A copy of an example file that comes with tutti. */
-function copyOf(path: string, about: string): Template {
-  return { name: basename(path), text: readText(path), about };
-}
-
-/** The scenario, the given server, and the client that both servers share. */
-function programTemplates(
-  scenario = programScenarioTemplate,
-  server = join(shippedFolder, 'programs/http-chat/server.mjs'),
-): readonly Template[] {
-  return [
-    { name: 'tutti.yaml', text: scenario, about: 'a scenario: who takes part, and what goes wrong' },
-    copyOf(server, 'a chat server: replace it with your own service'),
-    { ...copyOf(join(shippedFolder, 'libraries/clients/sse.mjs'), 'a person who uses it'), name: 'client.mjs' },
-  ];
-}
-
-interface ServerExample {
-  readonly scenario: string;
-  readonly files: readonly (readonly [name: string, about: string])[];
-  /** The address at which a service of the user reaches the server. */
-  readonly url: string;
-  readonly debianPackage: string;
-  readonly npmPackages: string;
-  /** The classes of faults that the server claims to survive. Default: all. */
-  readonly chaos?: string;
-}
-
-const storeFile = ['store.mjs', 'how the server stores and reads messages'] as const;
-const serverExamples = new Map<string, ServerExample>([
-  [
-    'redis',
-    {
-      scenario: 'redis/redis-everysec.yaml',
-      files: [storeFile],
-      url: 'redis://redis',
-      debianPackage: 'redis-server',
-      npmPackages: 'ioredis',
-      chaos: '[network, disconnects, deploys, crashes, power-loss, clocks]',
-    },
-  ],
-  [
-    'postgres',
-    {
-      scenario: 'postgres/outbox-skips.yaml',
-      files: [storeFile],
-      url: 'postgres://postgres@db/postgres',
-      debianPackage: 'postgresql',
-      npmPackages: 'pg',
-    },
-  ],
-  [
-    'nats',
-    {
-      scenario: 'nats/jetstream-power-loss.yaml',
-      files: [storeFile, ['nats.conf', 'the configuration of three NATS servers']],
-      url: 'nats://nats',
-      debianPackage: 'nats-server',
-      npmPackages: '@nats-io/transport-node @nats-io/jetstream',
-    },
-  ],
-]);
-
-function serverExample(server: string): ServerExample {
-  const example = serverExamples.get(server);
-  if (example !== undefined) return example;
-  throw InputError.of(
-    '--with',
-    keywordIssue(server, [...serverExamples.keys()]).problem,
-    'any other server runs with exec: in the scenario',
-  );
-}
-
-/**
- * Removes the example's expected verdict (`expect`), so that its bug fails the run until the user fixes it. The clients
- * of the example use the store directly. Here a service does, and takes over their `after` and `env`.
- */
-function serverTemplates({ scenario, files, url, chaos }: ServerExample): readonly Template[] {
-  const path = join(linuxExamplesFolder, scenario);
-  const programs = `  server: { run: ./server.mjs, count: 2, restart: 1s, $<storeKeys>
-  # Your own service replaces server.mjs above. Pass it ${url} in \`env\`.
-  # The client simulates a user of the service, at http://server:3000.
-  $<client> after: [server] }`;
-  const text = readText(path)
-    .replace(/^(?:# yaml-language-server|name|expect):.*\n/gm, '')
-    .replace(/^ {2}(?<client>client: .*) (?<storeKeys>after: .*)$/m, programs);
-  return [
-    ...programTemplates(`${text}\n${chaosHint(chaos)}`, join(linuxExamplesFolder, 'postgres/server.mjs')),
-    ...files.map(([name, about]) => copyOf(join(dirname(path), name), about)),
-  ];
-}
-
-function installationText({ debianPackage, npmPackages }: ServerExample): string {
-  return `\nIt needs Linux on x86-64, and these packages:\n  sudo apt-get install bubblewrap ${debianPackage}\n  npm install --save-dev ${npmPackages}`;
+function programStart(folder: string): Start {
+  const path = join(folder, 'tutti.yaml');
+  const copy = (name: string, about: string) => ({
+    path: join(folder, name),
+    text: shippedText(`programs/http-chat/${name}`),
+    about,
+  });
+  return {
+    templates: [
+      { path, text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
+      copy('server.mjs', 'a chat server: replace it with your own service'),
+      copy('client.mjs', 'a person who uses it'),
+    ],
+    next: `Run it, and see which message somebody misses:\n  npx tutti run ${shellQuoted(path)}`,
+  };
 }
 
 const initOptions = {
-  program: { help: 'write a small Node service and its client, instead of a protocol' },
-  with: { value: 'server', help: 'write a Node service and its client, with a real server: redis, postgres or nats' },
+  client: {
+    value: 'name',
+    help: `with a compose file, the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis`,
+  },
+  program: { help: 'write a small Node service and its client, as an example' },
+  ci: { value: 'system', help: 'also write a workflow, or only that if the scenario exists: github' },
 } as const;
 
 export const initCommand = defineCommand({
-  arguments: [{ syntax: '[folder]', help: 'folder for the files', default: '.' }],
+  arguments: [
+    { syntax: '[folder]', help: 'folder for the files; beside a compose file they go into tutti/', default: '.' },
+  ],
   options: initOptions,
   example: 'tutti init --program my-chat',
-  action(folder, { program, with: server }, terminal) {
-    const example = server === undefined ? undefined : serverExample(server);
-    const templates = example ? serverTemplates(example) : program === true ? programTemplates() : protocolTemplates;
-    const [scenario = ''] = writeTemplates(templates, folder, terminal);
-    if (example) terminal.print(installationText(example));
-    const next =
-      example || program === true
-        ? 'Run it, and see which message somebody misses:'
-        : `Run it. Then change "loss: 0%" to "loss: 1%" in ${scenario}, and watch it fail:`;
-    terminal.print(`\n${next}\n  npx tutti run ${scenario}`);
+  action(given, { client, program, ci }, terminal) {
+    if (ci !== undefined) pickOne('--ci', ci, ['github']);
+    const compose = program ? undefined : (composeFileIn(given) ?? composeFileIn('.'));
+    if (client !== undefined && compose === undefined)
+      throw InputError.of('--client', 'this option needs a compose file', 'run init in the folder of compose.yaml');
+    const folder = compose !== undefined && relative(given, dirname(compose)) === '' ? join(given, 'tutti') : given;
+    let start: Start = { templates: [], next: 'Commit it, with package-lock.json and the archive of tutti.' };
+    if (ci === undefined || !exists(join(folder, 'tutti.yaml')))
+      start = compose ? composeStart(compose, folder, client) : (program ? programStart : protocolStart)(folder);
+    const isGo = client === 'go' || exists(join(folder, 'client.go'));
+    const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go!.build : undefined)];
+    writeTemplates([...start.templates, ...workflow], terminal);
+    terminal.print(`\n${start.next}`);
     return ExitCode.asExpected;
   },
 });
 
-/** Overwrites no file. Returns the paths, quoted for a shell. */
-function writeTemplates(templates: readonly Template[], folder: string, { colors, print }: Terminal): string[] {
-  const files = templates.map(({ name, text, about }) => ({ path: join(folder, name), text, about }));
+/** Overwrites no file. */
+function writeTemplates(files: readonly Template[], { colors, print }: Terminal): void {
   const existing = files.filter(({ path }) => exists(path));
   if (existing.length > 0) {
-    const remedy = 'repeat the command with the name of a new folder at its end';
+    const remedy = 'delete it, or repeat the command with the name of a new folder at its end';
     throw new InputError(
       existing.map(({ path }) =>
         usageError(path, 'this file exists already, and init does not overwrite files', remedy),
       ),
     );
   }
-  createFolder(folder);
   try {
-    for (const { path, text } of files) writeAtomically(path, [text]);
+    for (const { path, text } of files) {
+      createFolder(dirname(path));
+      writeAtomically(path, [text]);
+    }
   } catch (error) {
     // Without these files, the same command works once the disk has space again.
     for (const { path } of files) removeIfPossible(path);
     throw error;
   }
   print(files.map(({ path, about }) => `${colors.good('✓')} ${shellQuoted(path)}  ${about}`).join('\n'));
-  return files.map(({ path }) => shellQuoted(path));
 }

@@ -16,6 +16,8 @@ export interface Place {
 export interface Context {
   readonly project: Project;
   placeOf(absolutePath: string): Place;
+  /** `path` is that of a `Place`. Undefined if it is no readable file. */
+  textOf(path: string): string | undefined;
 }
 
 /** Keys of a program, as a scenario file has them. */

@@ -4,6 +4,7 @@ import { isMap, type Node, Pair, YAMLMap } from 'yaml';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import type { Path, SourceDocument } from '../source.ts';
 import type { Issue } from '../values/units.ts';
+import { resolveReferences } from './settings.ts';
 import type { Translation } from './translate.ts';
 
 export interface ComposeRequest {
@@ -24,6 +25,7 @@ export function addServices(source: SourceDocument, { file, programs }: Translat
       const message = `the program of the service ${service} is named ${name}`;
       return errorAt(source.locationOfKey(['programs', service]), message, `write ${name}`);
     });
+  errors.push(...resolveReferences(source, programs));
   const services = new YAMLMap<string, Node>();
   for (const { name, service, keys } of programs) {
     const node = source.document.createNode(keys, { aliasDuplicateObjects: false });

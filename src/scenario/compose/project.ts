@@ -26,6 +26,8 @@ export interface Service {
   readonly env_file?: readonly (string | { readonly path: string })[];
   /** `NAME=ADDRESS`, or `NAME:ADDRESS` in older versions. */
   readonly extra_hosts?: readonly string[];
+  readonly ports?: readonly { readonly target: number }[];
+  readonly expose?: readonly string[];
   readonly user?: string;
   readonly working_dir?: string;
   readonly hostname?: string;

@@ -86,7 +86,9 @@ export const serviceRules: Rules<Service> = {
   env_file: ignore,
   ...ignored('extends profiles label_file'),
   // These concern the host and the tools of the engine.
-  ...ignored(`ports expose labels annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
+  ports: ignore,
+  expose: ignore,
+  ...ignored(`labels annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
     dns dns_opt dns_search domainname mac_address cgroup cgroup_parent isolation userns_mode storage_opt`),
   // Limits of resources and of privileges are not simulated.
   ...ignored(`cpus cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpuset mem_limit

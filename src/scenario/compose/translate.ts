@@ -1,16 +1,26 @@
-/** Translates the services of a compose project into the keys of programs. It reads no file and runs nothing. */
+/** Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through its context. */
 
 import { errorAt, type ScenarioError } from '../errors.ts';
 import { sortedKeys } from '../values/fields.ts';
 import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
 import { entriesOf, type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
+import { type Settings, settingsOf } from './settings.ts';
+
+export interface TranslatedService {
+  /** The name of its program. */
+  readonly name: string;
+  readonly service: string;
+  readonly definition: Service;
+  readonly keys: ProgramKeys;
+  settings(): Settings;
+}
 
 export interface Translation {
   /** The compose file, for messages. */
   readonly file: string;
   /** They may hold secrets, so they are never saved. */
-  readonly programs: readonly { readonly name: string; readonly service: string; readonly keys: ProgramKeys }[];
+  readonly programs: readonly TranslatedService[];
   /** The secrets and environment files that exist, from the folder of the scenario. */
   readonly secretFiles: readonly string[];
   readonly warnings: readonly string[];
@@ -26,12 +36,12 @@ interface Input extends Context {
 }
 
 export function translate(file: string, input: Input): Translation {
-  const { project: whole, placeOf, leftOut, envFiles, unsetVariables } = input;
+  const { project: whole, placeOf, textOf, leftOut, envFiles, unsetVariables } = input;
   const services = entriesOf(whole.services).filter(
     ([name, service]) => replicasOf(service) > 0 && !leftOut.includes(programNameOf(name)),
   );
   const project = { ...whole, services: Object.fromEntries(services) };
-  const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf }));
+  const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf, textOf }));
   const warnings = [
     ...unsetVariables.toSorted().map((name) => `the variable ${name} is not set, so Compose leaves it empty`),
     ...networkWarnings(project),
@@ -41,7 +51,13 @@ export function translate(file: string, input: Input): Translation {
   const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
   return {
     file,
-    programs: drafts.map((draft) => ({ name: programNameOf(draft.name), service: draft.name, keys: keysOf(draft) })),
+    programs: drafts.map((draft) => ({
+      name: programNameOf(draft.name),
+      service: draft.name,
+      definition: draft.service,
+      keys: keysOf(draft),
+      settings: () => settingsOf(draft),
+    })),
     secretFiles: [...new Set(secretFiles)].sort(),
     warnings: [...new Set(warnings)].map((warning) => `${file}: ${warning}`),
     errors: drafts.flatMap(({ name, issues }) =>

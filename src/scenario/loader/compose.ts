@@ -1,6 +1,6 @@
 /** Has Docker Compose parse compose files, and translates the result. Compose needs no container engine for this. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { isInProjectOf } from '../../programs/index.ts';
@@ -40,7 +40,14 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
     const isInProject = [dirname(files[0]!), folder].some((start) => isInProjectOf(start, real));
     return { path: relative(realpathSync(folder), target) || '.', isInProject, kind };
   };
-  return translate(stated[0]!, { ...reading, placeOf, leftOut });
+  const textOf = (path: string) => {
+    try {
+      return readFileSync(join(realpathSync(folder), path), 'utf8');
+    } catch {
+      return undefined;
+    }
+  };
+  return translate(stated[0]!, { ...reading, placeOf, textOf, leftOut });
 }
 
 const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [

@@ -18,6 +18,7 @@ function translated(services: Services, sections: object = {}, leftOut: readonly
       isInProject: path.startsWith('/shop'),
       kind: path.includes('missing') ? undefined : path.includes('.') ? 'file' : 'folder',
     }),
+    textOf: () => undefined,
     leftOut,
     envFiles: ['/shop/.env', '/shop/missing.env'],
     unsetVariables: [],

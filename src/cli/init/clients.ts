@@ -1,0 +1,147 @@
+/** The clients in `scenarios/libraries`: what each needs, and what its server claims in its safest settings. */
+import { type FaultClass, faultClasses } from '../../scenario/index.ts';
+
+/** A service of a compose file. */
+export interface Endpoint {
+  readonly host: string;
+  /** The value of the first of these settings that the service has. Never use it for a secret. */
+  value(...names: readonly string[]): string | undefined;
+  /** A reference to that setting, which the scenario resolves when it is loaded. */
+  reference(...names: readonly string[]): string | undefined;
+}
+
+export interface Client {
+  /** The name in the project, and the path in `scenarios/libraries`, of each file. The first is the client itself. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly start: { readonly run: string } | { readonly exec: string };
+  readonly packages: Readonly<Record<string, string>>;
+  /** The command that must run after each change. */
+  readonly build?: string;
+}
+
+export interface Server extends Pick<Client, 'packages'> {
+  /** The last words of the names of its images. */
+  readonly images: readonly string[];
+  url(service: Endpoint): string;
+  /** Whether the client takes the URLs of all members of a cluster. */
+  readonly takesList?: true;
+  /** The user's task, if the client cannot use the service as it is. */
+  todo?(service: Endpoint): string | undefined;
+  /** As YAML. Default: atomic broadcast. */
+  readonly guarantees?: string | undefined;
+  readonly chaos: readonly FaultClass[];
+}
+
+const except = (...others: readonly FaultClass[]) => faultClasses.filter((name) => !others.includes(name));
+
+/** The part of a URL between `//` and the path. */
+function authority(host: string, port: string, user?: string, password?: string): string {
+  const login = `${user ?? ''}${password === undefined ? '' : `:${password}`}`;
+  return `${login && `${login}@`}${host}:${port}`;
+}
+
+/** The first address that Kafka advertises to other machines without TLS or a login. */
+function kafkaAddress({ value }: Endpoint): string | undefined {
+  const listeners = value('KAFKA_ADVERTISED_LISTENERS', 'KAFKA_CFG_ADVERTISED_LISTENERS', 'advertised.listeners') ?? '';
+  return listeners
+    .split(',')
+    .find((listener) => !/SSL|SASL|CONTROLLER|\/\/(localhost|127\.|host\.docker)/.test(listener))
+    ?.trim()
+    .split('://')[1];
+}
+
+/** A project with several of these gets the client of the first. */
+export const servers: Readonly<Record<string, Server>> = {
+  kafka: {
+    images: ['kafka', 'kafka-native', 'cp-server'],
+    packages: { kafkajs: '2.2.4' },
+    url: (service) => `kafka://${kafkaAddress(service)?.replace(/^:/, `${service.host}:`) ?? `${service.host}:9092`}`,
+    takesList: true,
+    todo: (service) =>
+      kafkaAddress(service) === undefined
+        ? `let ${service.host} advertise PLAINTEXT://${service.host}:9092, since other containers cannot use localhost`
+        : undefined,
+    guarantees: '{ delivery: at-least-once }',
+    chaos: except('posix-power-loss', 'disk-errors'),
+  },
+  rabbitmq: {
+    images: ['rabbitmq'],
+    packages: { amqplib: '2.4.4' },
+    url({ host, value, reference }) {
+      const user = reference('RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
+      const password = reference('RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass') ?? 'guest';
+      const vhost = reference('RABBITMQ_DEFAULT_VHOST', 'default_vhost');
+      return `amqp://${authority(host, value('RABBITMQ_NODE_PORT') ?? '5672', user, password)}${vhost ? `/${vhost}` : ''}`;
+    },
+    guarantees: '{ to: subscribed, delivery: at-least-once, order: none }',
+    chaos: except('posix-power-loss', 'disk-errors'),
+  },
+  nats: {
+    images: ['nats', 'nats-server'],
+    packages: { '@nats-io/jetstream': '3.3.1', '@nats-io/transport-node': '3.3.1' },
+    url({ host, value, reference }) {
+      const user = reference('user', 'auth', 'authorization.user', 'authorization.token');
+      const password = reference('pass', 'authorization.password');
+      return `nats://${authority(host, value('port', 'p') ?? '4222', user, password)}`;
+    },
+    takesList: true,
+    chaos: except('posix-power-loss', 'disk-errors'),
+  },
+  mqtt: {
+    images: ['mosquitto', 'emqx', 'vernemq', 'nanomq', 'hivemq-ce'],
+    packages: { mqtt: '5.17.0' },
+    url: ({ host, value }) => `mqtt://${host}:${value('listener') ?? '1883'}`,
+    todo: ({ value }) =>
+      value('password_file') !== undefined && value('allow_anonymous') !== 'true'
+        ? 'add USER:PASSWORD@ to SERVER, since the password file has only hashes'
+        : undefined,
+    guarantees: '{ to: subscribed, delivery: at-least-once, order: per-sender }',
+    chaos: except('crashes', 'power-loss', 'posix-power-loss', 'disk-errors'),
+  },
+  redis: {
+    images: ['redis', 'redis-server', 'redis-stack', 'redis-stack-server', 'valkey'],
+    packages: { ioredis: '6.2.0' },
+    url: ({ host, value, reference }) =>
+      `redis://${authority(host, value('port') ?? '6379', undefined, reference('requirepass', 'REDIS_PASSWORD'))}`,
+    chaos: except('posix-power-loss', 'disk-errors'),
+  },
+  postgres: {
+    images: ['postgres', 'postgresql', 'postgis', 'pgvector', 'timescaledb'],
+    packages: { pg: '8.23.1' },
+    url({ host, value, reference }) {
+      const user = reference('POSTGRES_USER', 'POSTGRESQL_USERNAME') ?? 'postgres';
+      const password = reference('POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD');
+      const database = reference('POSTGRES_DB', 'POSTGRESQL_DATABASE') ?? user;
+      return `postgres://${authority(host, value('port', 'p', 'PGPORT') ?? '5432', user, password)}/${database}`;
+    },
+    chaos: faultClasses,
+  },
+  mongodb: {
+    images: ['mongo', 'mongodb', 'mongodb-community-server'],
+    packages: { mongodb: '6.22.0' },
+    url({ host, value, reference }) {
+      const user = reference('MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME');
+      const password = reference('MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD');
+      return `mongodb://${authority(host, value('port') ?? '27017', user, password)}`;
+    },
+    chaos: except('posix-power-loss', 'disk-errors'),
+  },
+};
+
+export function nodeClient(name: string, packages: Client['packages']): Client {
+  return { files: { 'client.mjs': `clients/${name}.mjs` }, start: { run: './client.mjs' }, packages };
+}
+
+/** The user adapts these to an application. The first is the default. */
+export const skeletons: Readonly<Record<string, Client>> = {
+  sse: nodeClient('sse', {}),
+  websocket: nodeClient('websocket', { ws: '8.23.4' }),
+  socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
+  python: { files: { 'client.py': 'skeletons/client.py' }, start: { exec: 'python3 client.py' }, packages: {} },
+  go: {
+    files: { 'client.go': 'skeletons/client.go', 'tutti/tutti.go': 'tutti.go', 'go.mod': 'skeletons/go.mod' },
+    start: { exec: './client' },
+    packages: {},
+    build: 'go build',
+  },
+};

@@ -1,0 +1,38 @@
+/** The workflow for GitHub Actions. */
+import { dirname, join, relative, resolve } from 'node:path';
+import { exists } from '../../scenario/files/read.ts';
+import type { Template } from './template.ts';
+
+/** `folder` has the scenario. `build` is the command that builds its client. */
+export function githubWorkflow(folder: string, build: string | undefined): Template {
+  const root = repositoryOf(resolve(folder)) ?? '.';
+  const inRepository = (path: string) => JSON.stringify(relative(root, join(folder, path)) || '.');
+  const text = `name: tutti
+on: [push, pull_request]
+permissions: { contents: read }
+jobs:
+  explore:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    defaults: { run: { working-directory: ${inRepository('.')} } }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: ${Number.parseInt(process.versions.node, 10)} }
+      # Linux programs run in user namespaces, which AppArmor restricts since Ubuntu 24.04.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install -y bubblewrap
+      - run: npm ci${build === undefined ? '' : ` && ${build}`}
+      - run: npx tutti explore tutti.yaml --for 10m
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with: { name: tutti-failures, path: ${inRepository('failures')} }
+`;
+  const path = relative('.', join(root, '.github/workflows/tutti.yml'));
+  return { path, text, about: 'a workflow: it explores for ten minutes, and keeps the failures' };
+}
+
+function repositoryOf(folder: string): string | undefined {
+  if (exists(join(folder, '.git'))) return folder;
+  return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder));
+}
