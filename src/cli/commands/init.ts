@@ -113,16 +113,16 @@ function protocolStart(folder: string): Start {
 
 function programStart(folder: string): Start {
   const path = join(folder, 'tutti.yaml');
-  const copy = (name: string, about: string) => ({
+  const copy = (name: string, source: string, about: string) => ({
     path: join(folder, name),
-    text: shippedText(`programs/http-chat/${name}`),
+    text: shippedText(source),
     about,
   });
   return {
     templates: [
       { path, text: programScenarioTemplate, about: 'a scenario: who takes part, and what goes wrong' },
-      copy('server.mjs', 'a chat server: replace it with your own service'),
-      copy('client.mjs', 'a person who uses it'),
+      copy('server.mjs', 'programs/http-chat/server.mjs', 'a chat server: replace it with your own service'),
+      copy('client.mjs', 'libraries/clients/sse.mjs', 'a person who uses it'),
     ],
     next: `Run it, and see which message somebody misses:\n  npx tutti run ${shellQuoted(path)}`,
   };
