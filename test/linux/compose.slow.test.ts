@@ -14,12 +14,13 @@ services:
   Web_1:
     extends: { file: jobs.yaml, service: job }
     command: ['echo "[web starts]"; httpd -h /www; sleep 2; echo "[web is healthy]"; touch /up; exec sleep 9999']
-    healthcheck: { test: [CMD, test, -f, /up] }
+    healthcheck: { test: 'test -f /up -a \${PASSWORD}' }
     deploy: { replicas: 2 }
     volumes: ['./www:/www:ro', /www/lib]
     networks: { back: { aliases: [site] } }
     ports: ['80']
   early: { build: ., entrypoint: [echo, '[early starts]'], depends_on: [Web_1] }
+  late: { build: ., entrypoint: [echo, '[late starts]'], depends_on: { Web_1: { condition: service_healthy } } }
   debug: { image: absent, profiles: [debug] }
   proxy: { image: absent, volumes: ['/var/run/docker.sock:/var/run/docker.sock'] }
   db:
@@ -34,7 +35,7 @@ services:
     secrets: [key, token]
     volumes: ['data:/data']
     tmpfs: /scratch
-    depends_on: { Web_1: { condition: service_healthy }, job: { condition: service_completed_successfully } }
+    depends_on: { job: { condition: service_completed_successfully } }
 networks: { back: }
 volumes: { data: }
 configs: { db.sh: { file: db.sh } }
@@ -45,7 +46,7 @@ const jobs = `
 services:
   job:
     build: .
-    command: ['sleep 2; test -f /tried || { touch /tried; exit 1; }; echo "[job is done]"']
+    command: ['sleep 3; test -f /tried || { touch /tried; exit 1; }; echo "[job is done]"']
     restart: on-failure
 `;
 
@@ -64,6 +65,7 @@ programs: { proxy: { count: 0 }, db: { ready: test -f mark } }
 operations: []
 workload: { broadcasts: 0 }
 heal: { within: 20s }
+faults: [{ at: 1s, pause: web-1, for: 1s }, { at: 3s, power-loss: db, restart: 1s }]
 `;
 
 const instructions = `
@@ -87,6 +89,7 @@ function project() {
     'www/page': 'of the project',
     'www/lib/page': 'hidden by the volume',
     'test/tutti.yaml': scenario,
+    'test/unhealthy.yaml': scenario.replace('programs: {', 'programs: { web-1: { args: [sleep 9999] },'),
   });
   const folder = join(root, 'test');
   const names = ['XDG_CACHE_HOME', 'CONTAINERS_STORAGE_CONF', 'BUILDAH_ISOLATION'];
@@ -99,15 +102,15 @@ const hasPlugin = spawnSync('docker', ['compose', 'version']).status === 0;
 describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-compose'])], () => {
   it('runs, and its failure shrinks and replays without a secret in its file', async () => {
     const { folder, run } = project();
-    const faults = '[{ at: 1s, pause: web-1, for: 1s }, { at: 3s, power-loss: db, restart: 1s }]';
-    const first = await run('run', 'tutti.yaml', '--set', `faults=${faults}`, '--trace', 'trace.jsonl');
+    const first = await run('run', 'tutti.yaml', '--trace', 'trace.jsonl');
     expect(first.out + first.err).toMatch(/code 42.*networks back, default/s);
-    const lines = readFileSync(join(folder, 'trace.jsonl'), 'utf8').match(/(?<=\[)(web|early|job|db|of) [^\]]+/g)!;
+    const trace = readFileSync(join(folder, 'trace.jsonl'), 'utf8').split('\n');
+    const lines = trace.flatMap((entry) => /"printed".* prints: \[(.*?)\]/.exec(entry)?.[1] ?? []);
     const start = ['db is 70 on primary in development, with 2 copies', 'of the project, of the image'];
-    expect(lines.slice(0, 3).sort()).toEqual(['early starts', 'web starts', 'web starts']);
-    expect(lines.slice(3, 10)).toEqual(['web is healthy', 'web is healthy', 'job is done', ...start, ...start]);
+    const web = ['web starts', 'web starts', 'early starts', 'web is healthy', 'web is healthy', 'late starts'];
+    expect(lines).toEqual([...web, 'job is done', ...start, ...start]);
 
-    await run('shrink', 'tutti.yaml', '--set', `faults=${faults}`, '--out', 'failure.json');
+    await run('shrink', 'tutti.yaml', '--out', 'failure.json');
     const text = readFileSync(join(folder, 'failure.json'), 'utf8');
     expect(text).not.toContain('hunter');
     expect(JSON.parse(text)).toMatchObject({
@@ -115,6 +118,11 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
       schedule: { faults: [expect.anything()] },
     });
     expect(await run('replay', 'failure.json')).toMatchObject({ code: 1, out: expect.stringContaining('code 42') });
+
+    await run('shrink', 'unhealthy.yaml', '--out', 'stuck.json');
+    const stuck = readFileSync(join(folder, 'stuck.json'), 'utf8');
+    expect(stuck).toContain('not-ready');
+    expect(stuck).not.toContain('hunter');
 
     const outside = temporaryFolder({ 'compose.yaml': 'services: { a: { image: b } }', secret: '' });
     symlinkSync(outside, join(folder, 'link'));

@@ -106,7 +106,7 @@ export const serviceRules: Rules<Service> = {
   device_cgroup_rules: needsHost,
   gpus: needsHost,
   use_api_socket: needsHost,
-  runtime: needsHost,
+  runtime: unsupported(`only Linux programs run here; remove the key, or ${leaveOut}`),
   ipc: ownMachine,
   pid: ownMachine,
   uts: ownMachine,

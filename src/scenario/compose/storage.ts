@@ -87,7 +87,6 @@ export function addFile(draft: Draft, kind: 'configs' | 'secrets', { source, tar
   else {
     const place = draft.placeOf(file);
     if (!place.isInProject) reject(`is ${file}, which is outside of the project`, 'give it a file in the project');
-    else if (place.kind === undefined) reject(`is ${place.path}, which does not exist`, 'create the file');
     else draft.mounts[path] = place.path;
   }
 }

@@ -43,7 +43,7 @@ export function translate(file: string, input: Input): Translation {
   const project = { ...whole, services: Object.fromEntries(services) };
   const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf, textOf }));
   const warnings = [
-    ...unsetVariables.toSorted().map((name) => `the variable ${name} is not set, so Compose leaves it empty`),
+    ...unsetVariables.map((name) => `the variable ${name} is not set, so Compose leaves it empty`),
     ...networkWarnings(project),
     ...drafts.flatMap((draft) => draft.warnings),
   ];

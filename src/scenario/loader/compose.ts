@@ -79,13 +79,14 @@ function read(files: readonly string[]): Reading | Issue {
     output = execute([...compose, '--file', '-', ...config], JSON.stringify(override));
   }
   const { status, stdout, stderr, error } = output;
+  const unsetVariables = [...new Set(stderr.match(/\w+(?=\\?" variable is not set)/g))].sort();
   if (status !== 0) {
     const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !line.includes('level=warning'));
     const reason = lines.map((line) => line.trim()).join(' ') || error?.message;
-    const remedy = `correct it until this passes: ${compose.join(' ')} config`;
+    const action = unsetVariables.length > 0 ? `set ${unsetVariables.join(', ')} in .env, or correct it` : 'correct it';
+    const remedy = `${action} until this passes: ${compose.join(' ')} config`;
     return { problem: `Compose cannot read the file: ${reason}`, remedy };
   }
-  const unsetVariables = [...stderr.matchAll(/"(\w+)\\?" variable is not set/g)].map(([, name]) => name!);
   const envFiles = [join(dirname(files[0]!), '.env'), ...envFilesOf(compose)];
   return { project: parseProject(stdout), envFiles, unsetVariables };
 }

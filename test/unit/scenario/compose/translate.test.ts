@@ -44,7 +44,7 @@ const volume = (source?: string, more = {}) => ({ volumes: [{ type: 'volume', so
 
 const sections = {
   volumes: { data: { name: 'shop_data' }, same: { name: 'shop_data' }, old: { name: 'old', external: true } },
-  configs: { inline: { content: 'cost=$$5' }, absent: { file: '/shop/missing' } },
+  configs: { inline: { content: 'cost=$$5' } },
   secrets: {
     key: { file: '/shop/key.txt' },
     token: { environment: 'TOKEN' },
@@ -121,7 +121,6 @@ describe('a service', () => {
     [bind('/etc/ssl'), 'outside'],
     [volume('old'), 'outside'],
     [{ ...volume('data'), scale: 2 }, 'replicas'],
-    [{ configs: [{ source: 'absent' }] }, 'does not exist'],
     [{ secrets: [{ source: 'ssh' }] }, 'outside'],
     [{ secrets: [{ source: 'vault' }] }, 'external'],
   ])('with %j is an error with a remedy', (service, word) => {
