@@ -26,6 +26,8 @@ export class ProgramDiagnosis implements Diagnosis {
   readonly #nodes: readonly ProgramNode[];
   readonly #exitsBeforeStall = new Map<NodeId, number>();
   readonly #childCrashesBeforeStall = new Map<NodeId, number>();
+  /** Those that had not succeeded when the workload began. Any other that has succeeded is a job, and no cause. */
+  readonly #services = new Set<NodeId>();
   readonly #startupOutput = new Map<NodeId, readonly string[]>();
 
   /** `nodes` are in the order of their ids. */
@@ -35,7 +37,10 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 
   onWorkloadStart(): void {
-    for (const { id, status } of this.#programs) this.#startupOutput.set(id, status.output);
+    for (const { id, status } of this.#programs) {
+      this.#startupOutput.set(id, status.output);
+      if (!status.hasSucceeded) this.#services.add(id);
+    }
   }
 
   onProgress(): void {
@@ -121,14 +126,17 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 
   #findCause({ cause, nodes }: Symptom): Cause | undefined {
-    const looping = this.#programs.find((node) => this.#exitsOf(node) > 1);
+    const programs = this.#programs.filter(
+      ({ id, isClient, status }) => isClient || !status.hasSucceeded || this.#services.has(id),
+    );
+    const looping = programs.find((node) => this.#exitsOf(node) > 1);
     if (looping !== undefined) return crashLoopOf(looping);
     const parent = this.#programs.find(
       ({ id, status }) => status.childCrashCount - (this.#childCrashesBeforeStall.get(id) ?? 0) > 1,
     );
     if (parent !== undefined) return childCrashLoopOf(parent);
     const clients = this.#programs.filter(({ id }) => nodes.includes(id));
-    const suspects = [...clients, ...this.#programs.filter(({ isClient }) => !isClient)];
+    const suspects = [...clients, ...programs.filter(({ isClient }) => !isClient)];
     // If the clients have got messages, the system works without the unknown host.
     const hasWorked = clients.every(({ status }) => status.deliveredIds.size > 0);
     const misconfigured = hasWorked ? undefined : suspects.find(({ status }) => status.unknownHosts.size > 0);

@@ -58,6 +58,8 @@ export class Diagnostics implements ProgramStatus {
   /** The exit after which no supervisor starts it again. */
   finalExit: Crash | undefined;
   hasUsedNetwork = false;
+  /** Its latest process has ended with exit code 0, and no supervisor starts it again. */
+  hasSucceeded = false;
   isRunning = false;
   hasLoggedIn = false;
   hasCompleted = false;
@@ -67,7 +69,6 @@ export class Diagnostics implements ProgramStatus {
   readonly #isListening: (port?: number) => boolean;
   #checkFailure: string | undefined;
   #ioErrorUs: number | undefined;
-  #hasSucceeded = false;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
@@ -81,7 +82,7 @@ export class Diagnostics implements ProgramStatus {
 
   get isReady(): boolean {
     const check = this.readyCheck;
-    if (this.#hasSucceeded || this.hasPassedCheck) return true;
+    if (this.hasSucceeded || this.hasPassedCheck) return true;
     return (check === undefined || check.kind === 'port') && this.#isListening(check?.port);
   }
 
@@ -118,7 +119,7 @@ export class Diagnostics implements ProgramStatus {
     this.#ioErrorUs = undefined;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
-    this.#hasSucceeded = false;
+    this.hasSucceeded = false;
   }
 
   timerSet(durationUs: number): void {
@@ -148,7 +149,7 @@ export class Diagnostics implements ProgramStatus {
   }
 
   exited({ code, signal, error }: Exit, isRestarted: boolean, atUs: number): void {
-    this.#hasSucceeded = code === 0 && !isRestarted;
+    this.hasSucceeded = code === 0 && !isRestarted;
     this.hasCompleted ||= code === 0;
     this.isRunning = false;
     this.exitCount++;
