@@ -4,10 +4,14 @@ import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { UserRequest } from './user-messages.ts';
 
-/** The kinds of request that a client must handle, each with the words of its error message. */
+/** The kinds of request that a client must handle, each with the error if it does not. */
 const requiredListeners = new Map([
-  ['broadcast', { purpose: 'sends messages', alternative: 'list only the programs that send in `workload.senders`' }],
-  ['read', { purpose: 'reads history', alternative: 'request no reads' }],
+  [
+    'broadcast',
+    'cannot send messages; give defineClient a `send` and a `connect` that succeeds, ' +
+      "or call user.on('broadcast', …), or list only the programs that send in `workload.senders`",
+  ],
+  ['read', "cannot read history; call user.on('read', …), also beside defineClient, or request no reads"],
 ]);
 
 /**
@@ -46,7 +50,7 @@ export class RequestQueue {
   /** Delivers held requests only after the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
-    if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(describeMissingListener(kind));
+    if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(requiredListeners.get(kind)!);
     // Faults that slow down reads from the network must not delay this task.
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
   }
@@ -69,15 +73,10 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
-    const description = describeMissingListener(kind);
+    const description = requiredListeners.get(kind)!;
     const lastLine = this.#diagnostics.output.at(-1);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);
     else
       recordContractViolation('misused', description + (lastLine ? `. It last printed "${lastLine}"` : ''), undefined);
   }
-}
-
-function describeMissingListener(kind: string): string {
-  const { purpose, alternative } = requiredListeners.get(kind)!;
-  return `has no listener that ${purpose}; call user.on('${kind}', …) at its start, or ${alternative}. defineClient listens only after \`connect\` has succeeded`;
 }

@@ -26,7 +26,7 @@ ${last}
 describe('a mistake in the setup', () => {
   it.each([
     [{ workerRole: 'server' }, /queue.yaml:3:11: program worker: worker\d reports .*; add `role: client`/],
-    [{ sender: 'worker1' }, /queue.yaml:8:51: program worker: worker1 has no listener that sends .*`workload.senders`/],
+    [{ sender: 'worker1' }, /queue.yaml:8:51: program worker: worker1 cannot send .*`workload.senders`/],
   ])('ends an exploration with one error, and no finding: %j', async (mistake, error) => {
     const { terminal, printed, logged } = fakeTerminal();
     const out = join(temporaryFolder(), 'failures');
@@ -39,7 +39,7 @@ describe('a mistake in the setup', () => {
     const file = queueFile({ sender: 'worker1', last: 'faults: [{ at: 1s, crash: server, restart: 1s }]' });
     const { verdict, warnings } = simulate(file);
     expect(verdict).not.toBe('held');
-    expect(warnings).toEqual([expect.stringContaining('worker has no listener that sends messages')]);
+    expect(warnings).toEqual([expect.stringContaining('worker cannot send messages')]);
   });
 });
 
