@@ -3,7 +3,12 @@ name: jetstream-power-loss
 summary: JetStream confirms messages before it syncs them. Three replicas lose power together, and the messages are gone.
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
-  client: { run: ./client.mjs, role: client, count: 2, after: [nats] }
+  client:
+    run: ../../libraries/clients/nats.mjs
+    role: client
+    count: 2
+    after: [nats]
+    env: { SERVER: 'nats://nats1,nats://nats2,nats://nats3' }
 topology: { rooms: [general] }
 workload: { broadcasts: 20, every: 500ms }
 heal: { within: 15s }

@@ -7,8 +7,12 @@ programs:
     setup: |
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf
-      echo 'CREATE TABLE outbox (id serial PRIMARY KEY, text text UNIQUE)' | postgres --single -D /data postgres
-  client: { run: ./client.mjs, role: client, count: 3, after: [db], env: { LOCK: 'yes' } }
+  client:
+    run: ../../libraries/clients/postgres.mjs
+    role: client
+    count: 3
+    after: [db]
+    env: { SERVER: 'postgres://postgres@db' }
 topology: { rooms: [general] }
 network: { latency: wan }
 workload: { broadcasts: 60, every: 10ms }

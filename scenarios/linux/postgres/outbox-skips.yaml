@@ -8,9 +8,13 @@ programs:
     setup: |
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf
-      echo 'CREATE TABLE outbox (id serial PRIMARY KEY, text text UNIQUE)' | postgres --single -D /data postgres
-  # With `LOCK: 'yes'`, nothing is lost.
-  client: { run: ./client.mjs, role: client, count: 3, after: [db], env: { LOCK: 'no' } }
+  # Without `LOCK: 'no'`, nothing is lost.
+  client:
+    run: ../../libraries/clients/postgres.mjs
+    role: client
+    count: 3
+    after: [db]
+    env: { SERVER: 'postgres://postgres@db', LOCK: 'no' }
 topology: { rooms: [general] }
 network: { latency: wan }
 workload: { broadcasts: 60, every: 10ms }

@@ -3,7 +3,12 @@ name: redis-always
 summary: Redis syncs its log before each reply, and keeps every confirmed message through a power loss.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync always }
-  client: { run: ./client.mjs, role: client, count: 2, after: [redis] }
+  client:
+    run: ../../libraries/clients/redis.mjs
+    role: client
+    count: 2
+    after: [redis]
+    env: { SERVER: 'redis://redis' }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 heal: { within: 15s }

@@ -6,7 +6,12 @@ programs:
   redis:
     exec: redis-server --protected-mode no --appendonly yes --appendfsync everysec
     restart: 1s
-  client: { run: ./client.mjs, role: client, count: 2, after: [redis] }
+  client:
+    run: ../../libraries/clients/redis.mjs
+    role: client
+    count: 2
+    after: [redis]
+    env: { SERVER: 'redis://redis' }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }
 heal: { within: 15s }

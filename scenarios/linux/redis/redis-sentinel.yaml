@@ -14,7 +14,12 @@ programs:
         sentinel monitor chat primary 6379 2
         sentinel down-after-milliseconds chat 1000
         sentinel failover-timeout chat 2000
-  client: { run: ./client.mjs, role: client, count: 2, after: [sentinel], env: { SENTINELS: sentinel1 sentinel2 sentinel3 } }
+  client:
+    run: ../../libraries/clients/redis.mjs
+    role: client
+    count: 2
+    after: [sentinel]
+    env: { SERVER: 'redis://sentinel', SENTINEL_MASTER: chat }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 700ms }
 heal: { within: 15s }

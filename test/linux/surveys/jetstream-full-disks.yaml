@@ -2,7 +2,12 @@ summary: Disks fill up and reads fail. The survey drew this run from jetstream.y
 seed: 109
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
-  client: { run: ../../../scenarios/linux/nats/client.mjs, role: client, count: 2, after: [nats] }
+  client:
+    run: ../../../scenarios/libraries/clients/nats.mjs
+    role: client
+    count: 2
+    after: [nats]
+    env: { SERVER: "nats://nats1,nats://nats2,nats://nats3" }
 topology: { rooms: [general], clients: 2 }
 heal: { within: 1m }
 deadlines: { response: 2m }

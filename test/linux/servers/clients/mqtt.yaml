@@ -1,13 +1,10 @@
 programs:
   broker:
-    exec: mosquitto -c mosquitto.conf
+    exec: |
+      printf '%s\n' 'listener 1883' 'allow_anonymous true' 'max_queued_messages 0' "persistence $PERSISTENCE" > mosquitto.conf
+      exec mosquitto -c mosquitto.conf
+    env: { PERSISTENCE: "true" }
     restart: 1s
-    files:
-      mosquitto.conf: |
-        listener 1883
-        allow_anonymous true
-        persistence true
-        max_queued_messages 0
   client:
     run: ../../../../scenarios/libraries/clients/mqtt.mjs
     role: client

@@ -1,6 +1,7 @@
 programs:
   rabbit:
-    exec: rabbitmq-server
+    exec: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-ra wal_sync_method $SYNC" exec rabbitmq-server
+    env: { SYNC: datasync }
     user: rabbitmq
     ready: 5672
     restart: 1s

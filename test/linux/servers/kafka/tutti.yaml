@@ -5,7 +5,12 @@ programs:
     setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c server.properties
     exec: java -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -cp 'libs/*' kafka.Kafka server.properties
     ready: 9092
-  client: { run: ./client.mjs, role: client, count: 2, after: [kafka] }
+  client:
+    run: ../../../../scenarios/libraries/clients/kafka.mjs
+    role: client
+    count: 2
+    after: [kafka]
+    env: { SERVER: "kafka://kafka:9092" }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 500ms }
 guarantees: { delivery: at-least-once }

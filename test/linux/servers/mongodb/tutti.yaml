@@ -1,11 +1,16 @@
 name: mongodb
-summary: A replica set of one member, which first shuts down at SIGTERM and then loses its power. Clients follow a change stream.
+summary: A replica set of one member, which first shuts down at SIGTERM and then loses its power.
 programs:
   db:
     setup: mkdir -p /data/db
     exec: mongod --replSet chat --bind_ip_all
   init: { run: ./init.mjs, after: [db] }
-  client: { run: ./client.mjs, role: client, count: 2, after: [init] }
+  client:
+    run: ../../../../scenarios/libraries/clients/mongodb.mjs
+    role: client
+    count: 2
+    after: [init]
+    env: { SERVER: "mongodb://db/chat?replicaSet=chat" }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 200ms }
 faults:

@@ -2,7 +2,12 @@ name: nats
 summary: Three NATS servers keep every confirmed message through a crash and a power loss of one, at random times.
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, cwd: ../../../../scenarios/linux/nats, count: 3 }
-  client: { run: ../../../../scenarios/linux/nats/client.mjs, role: client, count: 2, after: [nats] }
+  client:
+    run: ../../../../scenarios/libraries/clients/nats.mjs
+    role: client
+    count: 2
+    after: [nats]
+    env: { SERVER: "nats://nats1,nats://nats2,nats://nats3" }
 topology: { rooms: [general] }
 workload: { broadcasts: 16, every: 500ms }
 faults:

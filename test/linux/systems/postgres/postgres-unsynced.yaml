@@ -6,9 +6,12 @@ programs:
     setup: |
       initdb -D /data -U postgres -A trust --locale=C --wal-segsize=1 --no-sync
       echo 'host all all all trust' >> /data/pg_hba.conf
-      echo 'CREATE TABLE outbox (id serial PRIMARY KEY, text text UNIQUE)' | postgres --single -D /data postgres
   client:
-    { run: ../../../../scenarios/linux/postgres/client.mjs, role: client, count: 2, after: [db], env: { LOCK: "yes" } }
+    run: ../../../../scenarios/libraries/clients/postgres.mjs
+    role: client
+    count: 2
+    after: [db]
+    env: { SERVER: "postgres://postgres@db" }
 topology: { rooms: [general] }
 disk: { latency: { p50: 500us, p90: 1ms, p99: 5ms, max: 10ms } }
 workload: { broadcasts: 60, every: 50ms }

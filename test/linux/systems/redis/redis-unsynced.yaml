@@ -2,7 +2,12 @@ name: redis-unsynced
 summary: Redis does not sync its log, so a power loss takes confirmed messages.
 programs:
   redis: { exec: redis-server --protected-mode no --appendonly yes --appendfsync no }
-  client: { run: ../../../../scenarios/linux/redis/client.mjs, role: client, count: 2, after: [redis] }
+  client:
+    run: ../../../../scenarios/libraries/clients/redis.mjs
+    role: client
+    count: 2
+    after: [redis]
+    env: { SERVER: "redis://redis" }
 topology: { rooms: [general] }
 workload: { broadcasts: 60, every: 100ms }
 faults:

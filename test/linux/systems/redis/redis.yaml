@@ -4,7 +4,12 @@ programs:
   redis:
     # After a crash, Redis does not sync the log that it loads. See ../README.md.
     exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always --auto-aof-rewrite-min-size 1kb
-  client: { run: ../../../../scenarios/linux/redis/client.mjs, role: client, count: 2, after: [redis] }
+  client:
+    run: ../../../../scenarios/libraries/clients/redis.mjs
+    role: client
+    count: 2
+    after: [redis]
+    env: { SERVER: "redis://redis" }
 topology: { rooms: [general] }
 # Syncs are slow, so that power losses often interrupt one.
 disk: { latency: { p50: 20ms, p90: 30ms, p99: 40ms, max: 50ms } }

@@ -1,0 +1,48 @@
+/**
+ * The clients of `scenarios/libraries/clients` against their servers. Each scenario in `clients` has the server's safest
+ * settings, and the classes of faults that it claims to survive. Only `npm run servers` runs these tests.
+ */
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+import { describeLinux } from '../compare.ts';
+
+interface Client {
+  readonly name: string;
+  readonly binary: string;
+  readonly seeds: number;
+  /** The setting, and the class of faults, with which the server loses a message. */
+  readonly unsafe: readonly [setting: string, faults: string];
+}
+
+const clients: readonly Client[] = [
+  { name: 'redis', binary: 'redis-server', seeds: 20, unsafe: ['redis.env.FSYNC=everysec', 'power-loss'] },
+  { name: 'mqtt', binary: 'mosquitto', seeds: 20, unsafe: ['broker.env.PERSISTENCE="false"', 'deploys'] },
+  { name: 'postgres', binary: 'postgres', seeds: 20, unsafe: ['db.env.SYNC="off"', 'power-loss'] },
+  { name: 'nats', binary: 'nats-server', seeds: 20, unsafe: ['nats.env.SYNC="2m"', 'power-loss'] },
+  { name: 'mongodb', binary: 'mongod', seeds: 20, unsafe: ['init.env.JOURNAL="no"', 'power-loss'] },
+  { name: 'kafka', binary: 'java', seeds: 8, unsafe: ['kafka.env.FLUSH="1000000"', 'power-loss'] },
+  { name: 'rabbitmq', binary: 'rabbitmq-server', seeds: 8, unsafe: ['rabbit.env.SYNC=none', 'power-loss'] },
+];
+const options = { timeout: 3_600_000 };
+
+describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
+  for (const { name, binary, seeds: count, unsafe } of clients) {
+    const file = join(import.meta.dirname, 'clients', `${name}.yaml`);
+    const seeds = Array.from({ length: count }, (_, nth) => nth + 1);
+
+    describeLinux(name, [binary], () => {
+      it.for(seeds)('holds with seed %i', options, (seed) => {
+        const { verdict, reason, violations } = simulate(file, { seed });
+        expect({ verdict, reason, violations }).toEqual({ verdict: 'held', reason: null, violations: [] });
+      });
+
+      it('catches a loss under unsafe settings', options, () => {
+        const set = [`programs.${unsafe[0]}`, `chaos=[${unsafe[1]}]`];
+        const loses = (seed: number) =>
+          simulate(file, { seed, set }).violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered');
+        expect(seeds.some(loses)).toBe(true);
+      });
+    });
+  }
+});
