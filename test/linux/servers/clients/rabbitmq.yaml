@@ -1,7 +1,6 @@
 programs:
   rabbit:
-    exec: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-ra wal_sync_method $SYNC" exec rabbitmq-server
-    env: { SYNC: datasync }
+    exec: rabbitmq-server
     user: rabbitmq
     ready: 5672
     restart: 1s
