@@ -37,7 +37,7 @@ export function withHostName(word: string, hostName: string): string {
 export function simpleCommandsOf(words: Command): readonly (readonly string[])[] {
   if (words[0] !== shell[0] || !/^-e?c$/.test(words[1] ?? '')) return [words];
   const parts = (words[shell.length] ?? '').replace(literalInQuotes, '').split(/[|&;()\n]/);
-  return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=\S*)*/, '').split(/\s+/))];
+  return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=(?:"[^"]*"|\S)*)*/, '').split(/\s+/))];
 }
 
 /** For a shell line, the name of its first command. */

@@ -21,7 +21,9 @@ it.each([[' '], [[]], [7], [['x', 7]]])('rejects %j', (given) => {
 });
 
 it('finds the binaries of a shell line', () => {
-  const names = simpleCommandsOf(command().parse(`A=1 initdb; echo 'a; b' | psql\nexec x`)).map(([name]) => name);
+  const names = simpleCommandsOf(command().parse(`A=1 initdb; echo 'a; b' | psql\nB="-c $C" exec x`)).map(
+    ([name]) => name,
+  );
   expect(names).toEqual(['/bin/sh', 'initdb', 'echo', 'psql', 'x']);
 });
 
