@@ -6,11 +6,11 @@ import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
 
-/** `field` has the text of a message that a client sends. A unique index of Postgres limits the size. */
+/** `field` has the text of a message that a client sends. */
 const systems = [
-  ['redis-server', 'scenarios/linux/redis/redis-always.yaml', 'redis', 'resp.bulk_string.value', '150KiB'],
-  ['postgres', 'scenarios/linux/postgres/outbox-locked.yaml', 'db', 'pgsql.val.data', '2000B'],
-  ['mosquitto', 'test/fixtures/mqtt/mqtt.yaml', 'broker', 'mqtt.msg', '150KiB'],
+  ['redis-server', 'scenarios/linux/redis/redis-always.yaml', 'redis', 'resp.bulk_string.value'],
+  ['postgres', 'scenarios/linux/postgres/outbox-locked.yaml', 'db', 'pgsql.val.data'],
+  ['mosquitto', 'test/fixtures/mqtt/mqtt.yaml', 'broker', 'mqtt.msg'],
 ] as const;
 
 const damage =
@@ -23,7 +23,7 @@ function tshark(folder: string, filter: string, field: string): string[] {
   return output.split(/[\n,]/).filter((value) => value !== '');
 }
 
-for (const [binary, file, server, field, maxSize] of systems) {
+for (const [binary, file, server, field] of systems) {
   const faults = [
     { at: '500ms', disconnect: 'c1', for: '400ms', silent: true },
     { at: '1200ms', crash: server, restart: '200ms' },
@@ -33,7 +33,7 @@ for (const [binary, file, server, field, maxSize] of systems) {
 
   async function run(folder: string, keys: object) {
     const all = {
-      workload: { broadcasts: 30, every: '100ms', size: `16B..${maxSize}` },
+      workload: { broadcasts: 30, every: '100ms', size: '16B..150KiB' },
       heal: { within: '60s' },
       ...keys,
     };

@@ -21,7 +21,7 @@ programs:
     after: [sentinel]
     env: { SERVER: 'redis://sentinel', SENTINEL_MASTER: chat }
 topology: { rooms: [general] }
-workload: { broadcasts: 30, every: 700ms }
+workload: { broadcasts: 30, every: 700ms, senders: [c1] }
 heal: { within: 15s }
 faults:
   - { at: 11s, partition: { isolate: [primary, c1] }, for: 7s }

@@ -22,7 +22,12 @@ const clients: readonly Client[] = [
   { name: 'nats', binary: 'nats-server', seeds: 20, unsafe: ['nats.env.SYNC="2m"', 'power-loss'] },
   { name: 'mongodb', binary: 'mongod', seeds: 20, unsafe: ['init.env.JOURNAL="no"', 'power-loss'] },
   { name: 'kafka', binary: 'java', seeds: 8, unsafe: ['kafka.env.FLUSH="1000000"', 'power-loss'] },
-  { name: 'rabbitmq', binary: 'rabbitmq-server', seeds: 8, unsafe: ['rabbit.env.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-ra wal_sync_method none"', 'power-loss'] },
+  {
+    name: 'rabbitmq',
+    binary: 'rabbitmq-server',
+    seeds: 8,
+    unsafe: ['rabbit.env.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-ra wal_sync_method none"', 'power-loss'],
+  },
 ];
 const options = { timeout: 3_600_000 };
 
