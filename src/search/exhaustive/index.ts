@@ -277,7 +277,7 @@ export function defaultOrder(prepared: PreparedScenario): DefaultOrder {
   const schedule = { base: 'defaults', overrides: [], healAtUs: lastUs + afterLastOperationUs } as const;
   const { simulator, checker } = execute({ ...options, schedule, keepGoing: false }, { tracer: { record } });
   return {
-    nodes: simulator.nodes.flatMap((node) => node?.name ?? []),
+    nodes: simulator.participants.map(({ name }) => name),
     workloadStartUs,
     lastEffectUs: lastEffectUs + 1,
     deliversNothing: checker.messages.deliveryCount === 0,

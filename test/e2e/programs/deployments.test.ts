@@ -5,6 +5,7 @@ import { prepareScenario } from '../../../src/api/inputs.ts';
 import { runOptionsOf, runPrepared } from '../../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { tutti } from '../../support/command.ts';
 import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { outputOf } from '../../support/trace.ts';
@@ -29,6 +30,10 @@ const sources = {
     const logIn = () => process.env.CONSUMES ? user.subscribed('general') : user.on('broadcast', () => console.log('sends'));
     setTimeout(logIn, Number(process.env.LOGIN_MS));
     setInterval(() => {}, 1e6);`,
+  'echo.cjs': `setTimeout(() => require('net').createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(80), 1000);`,
+  'never-reconnects.cjs': `const { user } = require('tutti/user');
+    const socket = require('net').connect(80, 'a', () => user.on('broadcast', ({ text }) => socket.write(text)));
+    socket.setEncoding('utf8').on('data', (text) => (user.accepted(text), user.delivered('general', text))).on('error', () => {});`,
   'api/package.json': '{}',
   'api/name.txt': 'package',
   'api/src/name.txt': 'source',
@@ -171,6 +176,18 @@ describe('the workload and the faults', () => {
     });
     expect(lines.slice(1, 3)).toEqual([`${second}s 2 sends`, `${second}s 1 handles SIGHUP`]);
   });
+});
+
+it('an exhaustive search begins its deviations with the workload', async () => {
+  const scenario = JSON.stringify({
+    programs: { a: { run: 'echo.cjs' }, client: { run: 'never-reconnects.cjs', role: 'client', after: ['a'] } },
+    topology: { rooms: ['general'] },
+    workload: { broadcasts: 1 },
+    guarantees: { persisted: false },
+  });
+  const folder = temporaryFolder({ ...sources, 'tutti.yaml': scenario });
+  const { out } = await tutti(folder, ['explore', 'tutti.yaml', '--exhaustive', '--deviations', '1', '--workers', '0']);
+  expect(out).toMatch(/a crashes \(1\.0.*without this: held/);
 });
 
 it.each([
