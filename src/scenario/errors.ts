@@ -26,12 +26,14 @@ export function formatError(error: ScenarioError): string {
     : `${location}: ${error.message}\n  ${error.remedy}`;
 }
 
-/** In characters. Needed because a message may quote a name of any length. */
-const maxMessageLength = 500;
+/** A message may quote a name of any length, or the output of tools. */
+const maxLineLength = 500;
+const maxLines = 40;
 
 export function errorAt(location: SourceLocation, description: string, remedy?: string): ScenarioError {
   const { file, line, column } = location;
-  const message = description.length > maxMessageLength ? `${description.slice(0, maxMessageLength)}…` : description;
+  const shortened = (text: string) => (text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text);
+  const message = description.split('\n', maxLines).map(shortened).join('\n');
   return remedy === undefined ? { file, line, column, message } : { file, line, column, message, remedy };
 }
 

@@ -98,7 +98,8 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
   });
 
   it('report why a build failed', () => {
-    expect(() => imageOf({ build: busyboxContext('COPY absent /') }, '.')).toThrow(/absent/);
+    const build = busyboxContext('RUN seq 50 >&2\nRUN echo $((6 * 111)); false');
+    expect(() => imageOf({ build }, '.')).toThrow(/666/);
   });
 
   it('may be compressed with zstd', () => {

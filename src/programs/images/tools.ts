@@ -64,7 +64,7 @@ function pulled(name: string): Image {
   const verifiesTls = !/^(localhost|127(\.\d+){3})(:\d+)?$/.test(host);
   const pullWith = (engine: Engine, options: readonly string[]) => {
     run(engine.name, ['pull', '--platform', platform, ...options, reference], `pulling ${name}`);
-    return exported(engine, run(engine.name, [...engine.printId, reference], `pulling ${name}`), name);
+    return exported(engine, query(engine, [...engine.printId, reference]) ?? reference, name);
   };
   const copy = (work: string) => {
     const options = verifiesTls ? [] : ['--src-tls-verify=false'];
@@ -134,11 +134,13 @@ function query({ name }: Engine, args: readonly string[]): string | undefined {
   return status === 0 ? stdout.trim() : undefined;
 }
 
-function run(tool: string, args: readonly string[], activity: string): string {
+function run(tool: string, args: readonly string[], activity: string): void {
   showProgress(`${activity} with ${tool}`);
-  const { status, signal, stdout, stderr, error } = spawnSync(tool, args, { encoding: 'utf8', maxBuffer: 2 ** 28 });
-  if (status === 0) return stdout.trim();
+  // With one pipe for both streams, the last lines are those of the step that failed.
+  const words = ['-c', 'exec "$@" 2>&1', 'sh', tool, ...args];
+  const { status, signal, stdout, error } = spawnSync('/bin/sh', words, { encoding: 'utf8', maxBuffer: 2 ** 28 });
+  if (status === 0) return;
   if (signal !== null) throw new ImageError(`${tool} was ended by ${signal}`, 'run tutti again');
-  const lines = (error?.message ?? `${stdout}\n${stderr}`).split('\n').filter((line) => line.trim() !== '');
+  const lines = (error?.message ?? stdout).split('\n').filter((line) => line.trim() !== '');
   throw new ToolFailure([`\`${tool} ${args[0]}\` failed:`, ...lines.slice(-quotedLines)].join('\n  '));
 }
