@@ -72,7 +72,7 @@ export class ReadyChecks {
     if (this.#request?.advance()) this.#endRequest();
   }
 
-  /** As in Kubernetes, a redirect is a success. */
+  /** A redirect is a success, as in Kubernetes. */
   #endRequest(): void {
     const { status, body, error } = this.#request!.close();
     this.stop();

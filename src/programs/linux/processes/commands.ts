@@ -14,7 +14,7 @@ import { environmentOf, execute } from './exec.ts';
 import { exitOf } from './exit.ts';
 import { ProcessTree } from './process-tree.ts';
 
-/** As in a shell. */
+/** A shell reports a missing command with this code. */
 const cannotStartCode = 127;
 
 export class Commands implements Subsystem {

@@ -111,7 +111,7 @@ export class Hosts {
     return serial;
   }
 
-  /** As in Docker, a name that several programs have resolves to all of them. */
+  /** A name that several programs have resolves to all of them, as in Docker. */
   #addAlias(alias: string, program: string): void {
     const name = alias.toLowerCase().replace(/\.$/, '');
     const addresses = [name, program].flatMap((each) => this.#addresses.get(each) ?? []);
