@@ -61,7 +61,7 @@ export function composeStart(compose: string, folder: string, wanted: string | u
   const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore --seeds 20'];
   const next = [
     ...ignoreFiles
-      .filter(({ path }) => exists(path))
+      .filter(({ path, text }) => exists(path) && !readText(path).split(/\r?\n/).includes(text.trim()))
       .map(({ path, text }) => `Add the line ${text.trim()} to ${path}.`),
     ...(plan.todo === undefined ? [] : [`To do: ${plan.todo}. Then delete the line todo in tutti.yaml.`]),
     `See what your system survives:\n  ${commands.flat().join(' && ')}`,
