@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { knownNamesOf } from '../../src/run/index.ts';
+import type { ComposeRequest } from '../../src/scenario/compose/merge.ts';
+import { parseProject } from '../../src/scenario/compose/project.ts';
+import { translate } from '../../src/scenario/compose/translate.ts';
 import { parseScenario } from '../../src/scenario/index.ts';
 import { registry } from '../../src/scenario/loader/registry.ts';
 import { readConfig } from '../../src/server/config.ts';
@@ -28,10 +31,23 @@ const programs = {
   client: { run: './client.js', role: 'client', count: 3 },
 };
 
+/** A compose file has these services. */
+function readCompose({ leftOut }: ComposeRequest) {
+  const services = Object.fromEntries(['api', 'db', 'adminer'].map((name) => [name, { image: name, command: null }]));
+  return translate('compose.yaml', {
+    project: parseProject(JSON.stringify({ services })),
+    placeOf: (path) => ({ path, isInProject: true, kind: 'file' }),
+    textOf: () => undefined,
+    leftOut,
+    envFiles: [],
+    unsetVariables: [],
+  });
+}
+
 function scenarioErrors(block: string): readonly string[] {
   const data = parse(block);
   const whole = 'protocol' in data || 'programs' in data ? block : `${block}\nprograms: ${JSON.stringify(programs)}`;
-  const options = { allowUnknownProtocol: data.protocol?.startsWith('./') };
+  const options = { allowUnknownProtocol: data.protocol?.startsWith('./'), readCompose };
   const parsed = parseScenario(whole, 'block.yaml', knownNamesOf(registry.values()), options);
   return 'errors' in parsed ? parsed.errors.map(({ message }) => message) : [];
 }
