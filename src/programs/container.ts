@@ -33,7 +33,8 @@ export function withImageDefaults(program: ProgramPlan, { config }: Image): Prog
   return {
     ...program,
     'stop-signal': program['stop-signal'] ?? signalNamed(config.stopSignal ?? 'SIGTERM', program),
-    ready: program.ready ?? (name === undefined ? undefined : { kind: 'command', command: [name, ...args] }),
+    ready:
+      program.ready !== undefined || name === undefined ? program.ready : { kind: 'command', command: [name, ...args] },
   };
 }
 

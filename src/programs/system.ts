@@ -81,7 +81,7 @@ export function programSystem(
       const hosts = new Hosts(names, programs);
       const usages = new Map(programs.map((program) => [program, new Usage()]));
       const nodes = copies.map(({ id, name, program }) => {
-        const check = program.ready && checkOnHost(program.ready, program.hostname ?? name);
+        const check = program.ready ? checkOnHost(program.ready, program.hostname ?? name) : undefined;
         const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
         return { id, name, isClient: program.role === 'client', status };
       });

@@ -1,7 +1,7 @@
 /** Parses the keys that order the starts of programs: `ready` and `after`. */
 
 import { type Command, command, withHostName } from './command.ts';
-import { count, isMapping, keyword, list, mapOf, oneOf, sortedKeys, text } from './values/fields.ts';
+import { count, isMapping, keyword, list, mapOf, oneOf, scalar, sortedKeys, text } from './values/fields.ts';
 import { quoteValue } from './values/wording.ts';
 
 export type ReadyCheck =
@@ -18,11 +18,14 @@ export interface Dependency {
 
 const maxPort = 65_535;
 
+/** Null: no check, not even that of the image. */
 export function readyCheck() {
   const port = count(1, maxPort).transform((port): ReadyCheck => ({ kind: 'port', port }));
   const url = text().transform((url): ReadyCheck => ({ kind: 'url', url }));
   const words = command().transform((command): ReadyCheck => ({ kind: 'command', command }));
-  return oneOf([port, url, words], (value) => {
+  const none = scalar<null>(() => ({ value: null }), { const: false });
+  return oneOf<ReadyCheck | null>([port, url, words, none], (value) => {
+    if (value === false) return none;
     if (typeof value === 'number') return port;
     if (Array.isArray(value)) return words;
     if (typeof value !== 'string')

@@ -21,6 +21,7 @@ services:
     ports: ['80']
   early: { build: ., entrypoint: [echo, '[early starts]'], depends_on: [Web_1] }
   late: { build: ., entrypoint: [echo, '[late starts]'], depends_on: { Web_1: { condition: service_healthy } } }
+  unchecked: { build: ., command: [sleep 9999], healthcheck: { disable: true } }
   debug: { image: absent, profiles: [debug] }
   proxy: { image: absent, volumes: ['/var/run/docker.sock:/var/run/docker.sock'] }
   db:
@@ -71,6 +72,7 @@ faults: [{ at: 1s, pause: web-1, for: 1s }, { at: 3s, power-loss: db, restart: 1
 const instructions = `
 COPY lib /www/lib
 RUN mkdir /data && chown 70:71 /data
+HEALTHCHECK CMD false
 ENTRYPOINT ["sh", "-ec"]`;
 
 /** Returns the folder of the scenario, and a function that runs tutti there. */
@@ -145,7 +147,7 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
 
     rmSync(join(folder, '../key.txt'));
     expect((await run('replay', 'failure.json')).err).toContain('key.txt');
-  }, 120_000);
+  }, 300_000);
 
   it('gets the error of Compose', async () => {
     const files = { 'tutti.yaml': 'compose: compose.yaml', 'compose.yaml': 'services: { a: { imgae: b } }' };

@@ -56,8 +56,8 @@ export const serviceRules: Rules<Service> = {
     if (mode !== 'bridge') useNames(draft, mode, `network_mode: ${mode}`);
   },
   healthcheck(draft, { test: [form, ...words] = [], disable }) {
-    if (disable || words.length === 0) return;
-    draft.keys.ready = form === 'CMD-SHELL' ? ['/bin/sh', '-c', words.join(' ')] : words;
+    if (disable || form === 'NONE') draft.keys.ready = false;
+    else if (words.length > 0) draft.keys.ready = form === 'CMD-SHELL' ? ['/bin/sh', '-c', words.join(' ')] : words;
   },
   restart(draft, policy) {
     if (draft.service.deploy?.restart_policy === undefined) setRestart(draft, policy);
