@@ -141,7 +141,9 @@ export class PossibleDeviations {
   /** In order of position. */
   get all(): readonly Deviation[] {
     const packets = this.#packets.flatMap((sent) => [lossOf(sent), ...this.#delayOf(sent)]);
-    return [...this.#outages, ...packets].filter(({ position: [atUs] }) => atUs >= this.#workloadStartUs).sort((one, other) => comparePositions(one.position, other.position));
+    return [...this.#outages, ...packets]
+      .filter(({ position: [atUs] }) => atUs >= this.#workloadStartUs)
+      .sort((one, other) => comparePositions(one.position, other.position));
   }
 
   /** The nth entry of the trace. */

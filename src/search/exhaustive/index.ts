@@ -78,12 +78,22 @@ export interface SearchResult {
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export async function searchExhaustively(prepared: PreparedScenario, options: SearchOptions): Promise<SearchResult> {
   const { keepsGoing, prunes = true, deadline, toolVersion } = options;
-  const { nodes, workloadStartUs, lastEffectUs: healAtUs, deliversNothing } = defaultOrder(withOutageFaults(prepared, []));
+  const {
+    nodes,
+    workloadStartUs,
+    lastEffectUs: healAtUs,
+    deliversNothing,
+  } = defaultOrder(withOutageFaults(prepared, []));
   const allOutages = nodes.flatMap((node) => (['crash', 'power-loss'] as const).map((verb) => ({ verb, node })));
   const searched = withOutageFaults(prepared, allOutages);
   const counts = new SearchCounts();
   const isOver = () => deadline.hasPassed || (counts.failing.size > 0 && !keepsGoing);
-  const branchOptions = () => ({ workloadStartUs, healAtUs, knownStates: prunes ? counts.knownStates() : undefined, keepsGoing });
+  const branchOptions = () => ({
+    workloadStartUs,
+    healAtUs,
+    knownStates: prunes ? counts.knownStates() : undefined,
+    keepsGoing,
+  });
   const input = { file: searched.file, text: JSON.stringify(searched.data), mutant: searched.mutant };
   const pool = openPool([{ kind: 'scenario', input, protocol: searched.protocolSpecifier }], options);
   try {
