@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
-import type { ProgramPlan } from '../scenario/types.ts';
+import type { ProgramPlan, ReadyCheck } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
 import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
@@ -25,7 +25,7 @@ import { type ClientAssignment, UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
-import { setupNodeId } from './setup/run-setup.ts';
+import type { Setup } from './setup/run-setup.ts';
 import { cachedSetupResult } from './setup/setup-cache.ts';
 
 interface Program extends ProgramPlan {
@@ -42,7 +42,7 @@ interface Copy {
   readonly name: string;
   readonly program: Program;
   readonly isFinalReader: boolean;
-  /** The files that the `setup` command has left. */
+  /** The files that the `setup` command or the first start has left. */
   readonly saved?: DiskImage['saved'];
   readonly assignment?: ClientAssignment | undefined;
 }
@@ -50,7 +50,7 @@ interface Copy {
 /** A run takes about a second, and `limits.events` could take days. */
 const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: true };
 
-/** Also runs the `setup` commands. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */
+/** Also runs setups and first starts. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */
 export function programSystem(
   plans: readonly ProgramPlan[],
   scenarioFolder: string,
@@ -81,7 +81,7 @@ export function programSystem(
       const hosts = new Hosts(names, programs);
       const usages = new Map(programs.map((program) => [program, new Usage()]));
       const nodes = copies.map(({ id, name, program }) => {
-        const check = program.ready ? checkOnHost(program.ready, program.hostname ?? name) : undefined;
+        const check = readyCheckOf(program, name);
         const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
         return { id, name, isClient: program.role === 'client', status };
       });
@@ -116,7 +116,7 @@ function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
   const mountTable = [...kept, ...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
   const program = { ...(unpacked ? withImageDefaults(plan, unpacked) : plan), paths, unpacked, mountTable, packages };
   // A wrong command or user must be an error of the scenario, and not of each run.
-  if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, setupNodeId));
+  if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, 1));
   return program;
 }
 
@@ -217,17 +217,35 @@ function guestOf({ run }: Program): MachineOptions['createGuest'] {
   return (processSpec, calls) => new (run === undefined ? LinuxGuest : NodeGuest)(processSpec, calls);
 }
 
-function filesAfterSetup({ name, program }: Copy): DiskImage['saved'] {
+function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | undefined {
+  return ready ? checkOnHost(ready, hostname ?? node) : undefined;
+}
+
+function filesAfterSetup({ id, name, program }: Copy): DiskImage['saved'] {
   const { setup, paths } = program;
-  if (setup === undefined) return undefined;
-  const asCommand = { ...program, exec: setup, args: [], paths: { ...paths, file: paths.setupFile! } };
-  const processSpec = processSpecOf(asCommand, name, setupNodeId);
+  const firstStart = firstStartOf(program, name);
+  if (setup === undefined && firstStart === undefined) return undefined;
+  const command = setup && { exec: setup, args: [], paths: { ...paths, file: paths.setupFile! } };
   return cachedSetupResult({
     program: program.name,
     node: name,
-    ...withUser(program, processSpec),
+    id,
+    firstStart,
+    ...withUser(program, processSpecOf({ ...program, ...command }, name, id)),
     createGuest: guestOf(program),
   });
+}
+
+/** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */
+function firstStartOf(program: Program, node: string): Setup['firstStart'] {
+  const { setup, role, after, unpacked, nodes, aliases } = program;
+  if (setup !== undefined || role === 'client' || after.length > 0 || !unpacked?.config.volumes.length)
+    return undefined;
+  return {
+    check: readyCheckOf(program, node),
+    stopSignal: program['stop-signal']!,
+    aliases: nodes.length === 1 ? aliases : [],
+  };
 }
 
 function nodeOf(

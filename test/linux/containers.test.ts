@@ -162,6 +162,20 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
       expect(runProgram(main, undefined, { seed, faults }).lines.at(-1)).toBe('/data/a /data/b /data/c /data/d');
   });
 
+  it.each([
+    ['stops cleanly', '', 0, '/data/made'],
+    ['fails to stop', '', 1, '/data/*'],
+    ['looks for a peer', 'busybox nc peer 1 2> /dev/null || true', 0, '/data/*'],
+  ])('begins with the disk of a first start only if that needs no help: it %s', (_, extra, code, line) => {
+    const exec = `echo /data/*; trap 'exit ${code}' TERM; ${extra}
+      echo > /data/made; sleep 1000 & wait`;
+    const main = { image: busyboxImage({ Volumes: { '/data': {} } }), exec, ready: 'stat /data/made' };
+    const folder = temporaryFolder();
+    const [cold, warm] = [runProgram(main, folder), runProgram(main, folder)];
+    expect(cold.lines[0]).toBe(line);
+    expect(warm.result.digest).toBe(cold.result.digest);
+  });
+
   it('has the same digest with another cache', () => {
     const exec = 'cat /proc/self/maps; stat /bin/ /bin/sh; echo /*';
     const [first, second] = ['a', 'a/longer/path'].map((path) => {

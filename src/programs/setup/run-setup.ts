@@ -1,8 +1,9 @@
 /**
- * Runs a program's `setup` command, such as `initdb`, in a simulation of its own: one machine, no faults, and the same
- * result each time.
+ * Prepares a program's disk in a simulation of its own: one machine, no faults, and the same result each time. It runs
+ * a `setup` command, such as `initdb`, or the first start of a server whose entrypoint does that work.
  */
-import type { ContractViolation } from '../../contract/index.ts';
+import type { ContractViolation, NodeId } from '../../contract/index.ts';
+import type { ReadyCheck } from '../../scenario/types.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
 import { Decisions, hashText } from '../../simulator/random/index.ts';
 import { Diagnostics } from '../machine/diagnostics.ts';
@@ -18,12 +19,25 @@ import { ProgramError } from '../program-error.ts';
 export type Setup = Pick<MachineOptions, 'processSpec' | 'diskImage' | 'createGuest'> & {
   readonly program: string;
   readonly node: string;
+  /** The same as in a run, because a server may store its address. */
+  readonly id: NodeId;
+  /** Defined if the process is the program itself, and not its `setup` command. */
+  readonly firstStart: FirstStart | undefined;
 };
 
-export const setupNodeId = 1;
+interface FirstStart {
+  readonly check: ReadyCheck | undefined;
+  readonly stopSignal: string;
+  /** The host names that mean only this machine, besides the name of its node. */
+  readonly aliases: readonly string[];
+}
 
 const maxMinutes = 10;
 const limits = { events: 10_000_000, virtualUs: maxMinutes * 60_000_000, handlerMs: 60_000 };
+/** After a port has opened, a script may still create users, and a member of a cluster may look for its peers. */
+const settleUs = 10_000_000;
+/** For the start, the settling and the stop together. */
+const maxFirstStartUs = 90_000_000;
 const latency = latencyDistribution({ minUs: 10, p50Us: 10, p90Us: 10, p99Us: 10, maxUs: 10 });
 const link = {
   latency,
@@ -35,31 +49,21 @@ const link = {
   bandwidth: undefined,
 };
 
-/** Returns the root of the file tree that the command leaves. @throws ProgramError unless its exit code is 0. */
-export function runSetup({ program, node, processSpec, diskImage, createGuest }: Setup): SavedNode {
-  const diagnostics = new Diagnostics(program, () => false);
-  let machineCalls: MachineCalls | undefined;
-  const violation = simulate({
-    processSpec,
-    diskImage,
-    diagnostics,
-    hosts: new Hosts([processSpec.hostName], []),
-    // Every machine needs one.
-    user: new UserAdapter(diagnostics, true),
-    preemptionBudget: new PreemptionBudget(false),
-    restartUs: undefined,
-    // The exit code is checked below.
-    mayExit: true,
-    reportsExceptions: false,
-    createGuest(_, calls) {
-      machineCalls = calls;
-      // The replicas of a program must not generate the same ids.
-      return createGuest({ ...processSpec, seed: hashText(node) }, calls);
-    },
-  });
-  const { isReady, exitReason, output } = diagnostics;
-  // Here `isReady` means that the command has ended with exit code 0.
-  if (isReady && violation === undefined) return machineCalls!.inodes.save();
+/**
+ * Returns the root of the file tree that the process leaves, or undefined for a first start that has failed.
+ * @throws ProgramError unless the exit code of a `setup` command is 0.
+ */
+export function runSetup(setup: Setup): SavedNode | undefined {
+  return setup.firstStart === undefined ? runCommand(setup) : runFirstStart(setup, setup.firstStart);
+}
+
+function runCommand(setup: Setup): SavedNode {
+  const { program } = setup;
+  const { simulator, diagnostics, violations, save } = loneMachine(setup);
+  simulator.run();
+  const violation = violations[0]?.description ?? simulator.exhaustedResource;
+  const { hasSucceeded, exitReason, output } = diagnostics;
+  if (hasSucceeded && violation === undefined) return save();
   const end =
     exitReason === undefined ? `does not end within ${maxMinutes} virtual minutes` : `ends with ${exitReason}`;
   const cause = violation === undefined ? end : `fails: ${violation}`;
@@ -68,24 +72,69 @@ export function runSetup({ program, node, processSpec, diskImage, createGuest }:
   throw new ProgramError(program, 'setup', `the setup of ${program} ${cause}${printed}`, remedy);
 }
 
-/** Runs until the program exits, or until a contract violation or a limit, which it then describes. */
-function simulate(options: MachineOptions): string | undefined {
-  const { diagnostics, processSpec } = options;
+/** The server must become ready, look for no other host, and answer its stop signal with exit code 0. */
+function runFirstStart(setup: Setup, { stopSignal }: FirstStart): SavedNode | undefined {
+  const { simulator, diagnostics, violations, save } = loneMachine(setup);
+  let wasReady = false;
+  let wasStopped = false;
+  const poll = () => {
+    if (diagnostics.unknownHosts.size > 0 || simulator.nowUs >= maxFirstStartUs) {
+      simulator.stop();
+      return;
+    }
+    if (wasReady && !wasStopped) {
+      wasStopped = true;
+      simulator.nodeControl.signal(setup.id, stopSignal, maxFirstStartUs);
+    }
+    wasReady = diagnostics.isReady;
+    simulator.schedule(simulator.nowUs + settleUs, poll);
+  };
+  simulator.schedule(settleUs, poll);
+  simulator.run();
+  const isClean = wasStopped && diagnostics.hasCompleted && violations.length + diagnostics.unknownHosts.size === 0;
+  return isClean ? save() : undefined;
+}
+
+/** The simulation ends when the process exits, or at a contract violation or a limit. */
+function loneMachine({ program, node: name, id, processSpec, diskImage, createGuest, firstStart }: Setup) {
+  // The nodes with lower ids stay powered off, and their names are no valid host names.
+  const names = [...Array.from({ length: id - 1 }, (_, index) => `#${index}`), name];
+  const aliases = [processSpec.hostName, ...(firstStart?.aliases ?? [])];
+  const hosts = new Hosts(names, [{ name, nodes: [name], balance: 'dns', aliases }]);
+  const diagnostics = new Diagnostics(program, (port) => hosts.isListening(id, port), undefined, firstStart?.check);
+  let machineCalls: MachineCalls | undefined;
+  const options: MachineOptions = {
+    processSpec,
+    diskImage,
+    diagnostics,
+    hosts,
+    // Every machine needs one.
+    user: new UserAdapter(diagnostics, true),
+    preemptionBudget: new PreemptionBudget(false),
+    restartUs: undefined,
+    // The caller checks the exit code.
+    mayExit: true,
+    reportsExceptions: false,
+    createGuest(_, calls) {
+      machineCalls = calls;
+      // The replicas of a program must not generate the same ids.
+      return createGuest({ ...processSpec, seed: hashText(name) }, calls);
+    },
+  };
   const violations: ContractViolation[] = [];
-  const node: ProgramNodeSpec<Packet> = {
-    name: processSpec.hostName,
+  const node: Omit<ProgramNodeSpec<Packet>, 'name'> = {
     role: 'server',
     program: diagnostics,
     after: [],
     powerOn: (host) => new ProgramMachine(host, options),
   };
   const simulator = new Simulator({
-    layout: [node],
+    layout: names.map((name) => ({ ...node, name })),
     enforcesHandlerLimit: true,
     codec,
     limits,
     // Every random choice takes its default (no fault), so no seed is needed.
-    decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => node.name }),
+    decisions: new Decisions({ base: 'defaults', overrides: [] }, { nameOf: () => name }),
     // The simulator needs a model for each pair of roles, although a single machine uses none.
     network: {
       'client-server': link,
@@ -105,12 +154,11 @@ function simulate(options: MachineOptions): string | undefined {
   });
   simulator.schedule(0, () => {
     // Timestamps that the command stores must be earlier than the start of a run.
-    simulator.clocks.step(setupNodeId, -limits.virtualUs);
+    simulator.clocks.step(id, -limits.virtualUs);
     // A node begins powered off, so this is its first boot.
-    simulator.nodeControl.restart(setupNodeId);
+    simulator.nodeControl.restart(id);
   });
-  simulator.run();
-  return violations[0]?.description ?? simulator.exhaustedResource;
+  return { simulator, diagnostics, violations, save: () => machineCalls!.inodes.save() };
 }
 
 function ignoringAllBut(observer: Partial<RunObserver>): RunObserver {

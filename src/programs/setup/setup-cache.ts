@@ -1,5 +1,5 @@
 /**
- * Caches the files that programs' `setup` commands (such as `initdb`) create, in memory and in the user's cache folder.
+ * Caches the files that programs' `setup` commands and first starts create, in memory and in the user's cache folder.
  * The key is the command, its environment and tutti's code. An entry is valid until a real file that the command
  * accessed changes.
  */
@@ -20,7 +20,8 @@ type Access = 'lstat' | 'readdir' | 'realpath';
 
 interface Entry {
   readonly inputs: readonly (readonly [access: Access, path: string, fingerprint: string])[];
-  readonly tree: SavedNode;
+  /** Undefined after a first start that has failed, so that it is tried only once. */
+  readonly tree: SavedNode | undefined;
 }
 
 const maxEntries = 32;
@@ -28,9 +29,9 @@ const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
 /** The root of the file tree after the command has run. @throws ProgramError */
-export function cachedSetupResult(setup: Setup): SavedNode {
+export function cachedSetupResult(setup: Setup): Entry['tree'] {
   codeHash ??= hashOfCode();
-  const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage]));
+  const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage, setup.firstStart]));
   const isValid = ({ inputs }: Entry) =>
     inputs.every(([access, path, known]) => fingerprintOf(setup, access, path) === known);
   const cached = entries.get(key) ?? load(key);
