@@ -333,6 +333,7 @@ func (r *runner[C]) fail(s *session, step string, reason error) {
 	defer r.mutex.Unlock()
 	if s.state == open {
 		fmt.Println(step, "failed:", reason) // The report of a stuck run quotes these lines.
+		r.report(report{"type": "failed", "step": step, "reason": fmt.Sprint(reason)})
 	}
 	r.end(s)
 }

@@ -268,6 +268,7 @@ class _Client:
         with self._changed:
             if session.state == "open":
                 print(f"{step} failed: {description}", flush=True)  # The report of a stuck run quotes these lines.
+                self._report(type="failed", step=step, reason=description)
             self._end(session)
 
     def _end(self, session):

@@ -315,8 +315,9 @@ function misused(description: string): void {
 /** The report of a stuck run quotes these lines. */
 function logFailure(step: string, reason: unknown): void {
   const { message, code, cause } = Object(reason);
-  const parts = [`${step} failed`, message || code || reason, cause?.message];
-  console.log(parts.filter((part) => typeof part === 'string').join(': '));
+  const text = [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
+  console.log(`${step} failed${text && `: ${text}`}`);
+  if (step !== 'close') simulation()?.report({ type: 'failed', step, reason: text });
 }
 
 function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {

@@ -94,6 +94,19 @@ export class ProgramDiagnosis implements Diagnosis {
     };
   }
 
+  /** A single failure proves nothing: the service may still be starting. */
+  findBrokenClient() {
+    for (const { name, status } of this.#programs) {
+      const copies = this.#nodes.filter((other) => other.status.name === status.name);
+      for (const [step, { count, reason }] of status.stepFailures) {
+        if (count < 2 || copies.some((copy) => copy.status.hasEverSucceededIn(step))) continue;
+        const message = `${step} has never worked in the program ${status.name}: it failed ${count} times in ${name}, last with "${reason}"`;
+        return { message, path: ['programs', status.name] };
+      }
+    }
+    return undefined;
+  }
+
   /** A program may exit and leave the retry to its supervisor. But an uncaught exception without an I/O error is a bug. */
   findFatalExit(): Violation | undefined {
     const violations = this.#programs.flatMap(({ id, name, isClient, status: { uncaught, finalExit } }) => {

@@ -157,7 +157,16 @@ function diskImageOf(program: Program, processSpec: MachineOptions['processSpec'
   );
   // Only Linux programs get the files of an operating system, such as /etc/passwd.
   const system = unpacked ? imageLayer(processSpec, unpacked) : packages && systemLayer(processSpec, packages);
-  return { sourceRoot, mountPoint, initialFiles, system: system && { ...system, volumes: mountTable } };
+  const mountModes = mountModesOf(program);
+  return { sourceRoot, mountPoint, initialFiles, mountModes, system: system && { ...system, volumes: mountTable } };
+}
+
+/** An empty folder of `files` counts as a mount, because it stands for a bind mount without a source. */
+function mountModesOf({ 'read-only': readOnly, mountTable, files, unpacked }: Program) {
+  if (readOnly.length === 0) return [];
+  const folders = files.filter(([path]) => path.endsWith('/'));
+  const mounts = ['/dev', ...(unpacked?.config.volumes ?? []), ...[...mountTable, ...folders].map(([path]) => path)];
+  return [...mounts.map((path) => [path, 'rw'] as const), ...readOnly.map((path) => [path, 'ro'] as const)];
 }
 
 /** The file, arguments and environment with which a copy starts. */

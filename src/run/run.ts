@@ -59,6 +59,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
   const { warnings, crashes } = execution.diagnosis.remarks();
+  const brokenClient = decided.verdict === 'held' ? undefined : execution.diagnosis.findBrokenClient();
   return {
     scenario: scenario.name,
     protocol: options.system.name,
@@ -70,7 +71,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     counts,
     persistence,
     stuck: decided.verdict === 'stuck' ? (phases.stuck?.details ?? null) : null,
-    warnings,
+    warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
     crashes,
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
@@ -109,7 +110,10 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
  * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
  * stays a violation: it may follow from a bug in the system.
  */
-export function rejectMisuse({ violations }: RunResult, { simulator, scenario, diagnosis }: Execution): void {
+export function rejectMisuse(result: RunResult, execution: Execution): void {
+  const { violations } = result;
+  const { simulator, scenario, diagnosis } = execution;
+  rejectBrokenClient(result, execution);
   const violation = violations.find(({ property }) => property === 'contract');
   const node = violation?.check === 'misused' ? simulator.nodes[violation.nodes[0] ?? 0] : undefined;
   if (violation === undefined || node === undefined) return;
@@ -119,6 +123,19 @@ export function rejectMisuse({ violations }: RunResult, { simulator, scenario, d
   const isListed = typeof senders !== 'string' && senders.includes(clientNumber(node.name, scenario.programs));
   const mistake = diagnosis.explainMisuse(node.id, violation.description, isListed);
   if (mistake !== undefined) throw new SetupError(mistake.message, mistake.path);
+}
+
+/** A client that has never worked tests nothing. But a fault, a crash or a server that is not ready may be the cause. */
+function rejectBrokenClient({ verdict, violations, stuck, crashes }: RunResult, execution: Execution): void {
+  const hasOtherCause =
+    Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
+    crashes.length > 0 ||
+    violations.some(({ kind }) => kind === undefined) ||
+    ['crash-loop', 'exited', 'not-ready'].includes(stuck?.cause ?? '');
+  const mistake = verdict === 'held' || hasOtherCause ? undefined : execution.diagnosis.findBrokenClient();
+  if (mistake === undefined) return;
+  const remedy = 'The run had no fault, so check the client, and the address and credentials that it uses';
+  throw new SetupError(`${mistake.message}. ${remedy}`, mistake.path);
 }
 
 function quantilesOf(durations: Histogram): Percentiles {

@@ -143,6 +143,9 @@ const programSchema = mapping({
   tmpfs: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
     .describe('With exec or image: folders in memory. They have no disk faults, and are empty after each restart.'),
+  'read-only': list('paths', textMatching('an absolute path such as /data', /^\//))
+    .prefault([])
+    .describe('With exec or image: paths in which each write fails with EROFS. Other mounts below them stay writable.'),
   restart: quantity(duration)
     .optional()
     .describe('Delay before a supervisor restarts the program after it has exited by itself. Default: never.'),
@@ -217,8 +220,16 @@ function commandProblem(
   if (other !== undefined) return `a program has run or ${other}, and this one has both`;
   if (program.ready?.kind === 'command')
     return `a command in ready needs exec; give a port or a URL, or write exec: node ${run}`;
-  const linuxKeys = { user: program.user, setup: program.setup, mounts: sortedKeys(mounts)[0], tmpfs: tmpfs[0] };
-  const key = (['user', 'setup', 'mounts', 'tmpfs'] as const).find((each) => linuxKeys[each] !== undefined);
+  const linuxKeys = {
+    user: program.user,
+    setup: program.setup,
+    mounts: sortedKeys(mounts)[0],
+    tmpfs: tmpfs[0],
+    'read-only': program['read-only'][0],
+  };
+  const key = (['user', 'setup', 'mounts', 'tmpfs', 'read-only'] as const).find(
+    (each) => linuxKeys[each] !== undefined,
+  );
   return key && `${key} needs exec; write exec: node ${run}`;
 }
 

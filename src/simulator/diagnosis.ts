@@ -19,6 +19,12 @@ export interface NodeOutput {
   readonly lines: readonly string[];
 }
 
+interface Mistake {
+  readonly message: string;
+  /** The key to correct. */
+  readonly path: readonly string[];
+}
+
 export interface Diagnosis {
   onWorkloadStart(): void;
   /** Earlier exits are no part of a crash loop. */
@@ -30,12 +36,10 @@ export interface Diagnosis {
   lastOutput(): readonly NodeOutput[];
   /** The name of the code on a node, and the error that it last ended with. */
   lastExitOf(node: string | undefined): { readonly name: string; readonly error: string } | undefined;
-  /** If a misuse of tutti's API by this node is a mistake in the scenario: the message, and the key to correct. */
-  explainMisuse(
-    node: NodeId,
-    description: string,
-    isListedSender: boolean,
-  ): { readonly message: string; readonly path: readonly string[] } | undefined;
+  /** Undefined unless a misuse of tutti's API by this node is a mistake in the scenario. */
+  explainMisuse(node: NodeId, description: string, isListedSender: boolean): Mistake | undefined;
+  /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
+  findBrokenClient(): Mistake | undefined;
   /** An exit that fails the run although every message arrived. */
   findFatalExit(): Violation | undefined;
   remarks(): Remarks;
@@ -69,6 +73,7 @@ export const noDiagnosis: Diagnosis = {
   lastOutput: () => [],
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
+  findBrokenClient: () => undefined,
   findFatalExit: () => undefined,
   usage: () => [],
   remarks: () => ({ warnings: [], crashes: [] }),

@@ -140,6 +140,8 @@ describeLinux('defineClient', ['node'], () => {
     ['{ async send() {}, retry: 3 }', 'pass a boolean'],
     ['{ async send({ text }) {} }', 'the first is the connection'],
     ['{ async send() { txet } }', 'txet is not defined'],
+    ['{ async send(_, message) { message.a.b } }', 'send has never worked'],
+    ['{ async send() {}, async receive(_, room) { room.a.b } }', 'receive has never worked'],
     ['{ send() {} }', 'make it async'],
     ['{ receive() {} }', 'async *receive'],
     ["{ async *receive() { yield { text: Buffer.from('c1-1') } } }", 'String(body)'],
@@ -153,6 +155,7 @@ describeLinux('run_client', ['python3'], () => {
   it.each([
     ['send=lambda message: None', 'send(connection, message)'],
     ['send=lambda connection, message: txet', 'wrong.py:1'],
+    ['send=lambda connection, message: message.txet', 'send has never worked'],
     ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
   ])('says what to change in %s', (parameters, remedy) => {
     writeFileSync(join(folder, 'wrong.py'), `import tutti; tutti.run_client(${parameters})`);

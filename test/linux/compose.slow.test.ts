@@ -1,8 +1,9 @@
 /** Compose files, parsed by the real Compose, with an image that buildah builds. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { prepare } from '../../src/scenario/loader/prepare.ts';
 import { tutti } from '../support/command.ts';
 import { busyboxContext, imageTools, isolateImages } from '../support/images.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -144,6 +145,15 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
         err: expect.stringContaining('may not use'),
       });
     }
+
+    const fingerprintAfterChanging = (...names: string[]) => {
+      for (const name of names) appendFileSync(join(folder, '..', name), '\n');
+      const prepared = prepare({ file: join(folder, 'tutti.yaml'), text: scenario });
+      return 'errors' in prepared ? prepared : prepared.fingerprint;
+    };
+    writeFileSync(join(folder, '../.env'), 'PASSWORD=other\nTOKEN=other');
+    expect(fingerprintAfterChanging('key.txt')).toBe(JSON.parse(text).fingerprint);
+    expect(fingerprintAfterChanging('compose.yaml')).not.toBe(JSON.parse(text).fingerprint);
 
     rmSync(join(folder, '../key.txt'));
     expect((await run('replay', 'failure.json')).err).toContain('key.txt');

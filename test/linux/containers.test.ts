@@ -89,6 +89,8 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     [{}, 'has no command'],
     [{ exec: 'id', user: 'nobody' }, 'no user "nobody"'],
     [{ exec: 'id', mounts: { '/a': './rael' } }, 'no file ./rael'],
+    [{ exec: ['absent'] }, 'cannot start absent'],
+    [{ exec: ['/var/secret'] }, 'chmod +x'],
     [{ image: 'oci:absent' }, 'absent'],
   ])('with %j is an error of the scenario', (keys, message) => {
     expect(() => runProgram({ image: busyboxImage(), ...keys })).toThrow(message);
@@ -119,6 +121,29 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     const { lines } = runProgram({ ...(hasImage && { image: busyboxImage() }), exec, mounts }, folder);
     expect(lines).toEqual(['/app/a /app/echo /app/link', 'a', 'c', 'main', 'b']);
     expect(readFileSync(join(folder, 'conf/a'), 'utf8')).toBe('a\n');
+  });
+
+  it.each([
+    ['/mnt', ['/app/new', '/mnt/run/new', '/data/new', '/dev/null']],
+    ['/', ['/mnt/a', '/mnt/new', '/mnt/run/new', '/data/new', '/dev/null']],
+  ])('with a read-only %s writes only elsewhere, also after a power loss', (path, writable) => {
+    const exec = `for f in /app/new /mnt/a /mnt/new /mnt/run/new /data/new /dev/null; do
+      (echo > $f) 2> /dev/null && echo $f; done; sleep 1000`;
+    const image = busyboxImage({ Volumes: { '/data': {} } });
+    const main = { image, exec, mounts: { '/mnt': '.' }, tmpfs: ['/mnt/run'], 'read-only': [path] };
+    const faults = [{ at: '1s', 'power-loss': 'main', restart: '1s' }];
+    expect(runProgram(main, temporaryFolder({ a: '' }), { faults }).lines).toEqual([...writable, ...writable]);
+  });
+
+  it('cannot change a read-only mount in any other way', () => {
+    const changes = ['rm a', 'mv a b', 'mkdir b', 'ln -s a b', 'chmod 600 a', 'touch a', 'truncate -s 1 a', 'mkfifo b'];
+    const exec = [...changes.map((change) => `busybox ${change}`), 'busybox ln a /app/a', 'cat a'].join(' || ');
+    const main = { image: busyboxImage(), exec, cwd: '/mnt', mounts: { '/mnt': '.' }, 'read-only': ['/mnt'] };
+    expect(runProgram(main, temporaryFolder({ a: 'old\n' })).lines).toEqual([
+      ...changes.map(() => expect.stringContaining('Read-only file system')),
+      expect.stringContaining('cross-device'),
+      'old',
+    ]);
   });
 
   it.each(['crash', 'power-loss'])('keeps its disk and the result of setup through a %s, but no tmpfs', (fault) => {

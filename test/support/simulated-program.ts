@@ -33,6 +33,7 @@ export function simulatedProgram(
     files: [],
     mounts: {},
     volumes: [],
+    'read-only': [],
     tmpfs: [],
     addons: [],
     cpus: 2,

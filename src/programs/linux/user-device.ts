@@ -28,6 +28,7 @@ const reportSchema = z.discriminatedUnion('type', [
     texts: z.array(text),
     length: optional(z.coerce.number()),
   }),
+  z.strictObject({ type: z.literal('failed'), step: text, reason: text }),
   z.strictObject({ type: z.literal('sometimes'), name: text }),
   z.strictObject({ type: z.enum(['unreachable', 'misused']), description: text }),
 ]);

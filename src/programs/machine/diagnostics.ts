@@ -62,6 +62,9 @@ export class Diagnostics implements ProgramStatus {
   hasSucceeded = false;
   isRunning = false;
   hasLoggedIn = false;
+  hasConfirmation = false;
+  /** By step of a client library: how often it has failed, and the latest reason. */
+  readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
   hasCompleted = false;
   /** The URL or the command of `readyCheck` has succeeded for the current process. */
   hasPassedCheck = false;
@@ -120,6 +123,15 @@ export class Diagnostics implements ProgramStatus {
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
     this.hasSucceeded = false;
+  }
+
+  stepFailed(step: string, reason: string): void {
+    this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
+  }
+
+  hasEverSucceededIn(step: string): boolean {
+    if (step === 'send') return this.hasConfirmation;
+    return step === 'receive' ? this.deliveredIds.size > 0 : this.hasLoggedIn;
   }
 
   timerSet(durationUs: number): void {

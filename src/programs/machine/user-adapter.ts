@@ -74,6 +74,7 @@ export class UserAdapter {
 
   report(report: UserReport, observe: Observer): void {
     if (report.type === 'listens' || report.type === 'subscribed') this.#diagnostics.hasLoggedIn = true;
+    if (report.type === 'accepted') this.#diagnostics.hasConfirmation = true;
     switch (report.type) {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);
@@ -91,6 +92,9 @@ export class UserAdapter {
       }
       case 'returned':
         this.#returned(report, observe);
+        break;
+      case 'failed':
+        this.#diagnostics.stepFailed(report.step, report.reason);
         break;
       case 'sometimes':
         observe.sometimes(report.name);

@@ -32,6 +32,7 @@ export interface Draft extends Context {
   readonly mounts: Record<string, string>;
   readonly volumes: string[];
   readonly tmpfs: string[];
+  readonly readOnly: string[];
   readonly issues: Issue[];
   readonly warnings: string[];
 }

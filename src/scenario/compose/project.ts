@@ -46,6 +46,7 @@ export interface Service {
   readonly volumes?: readonly Mount[];
   /** `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
+  readonly read_only?: boolean;
   readonly configs?: readonly FileUse[];
   readonly secrets?: readonly FileUse[];
 }

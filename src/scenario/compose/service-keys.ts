@@ -70,6 +70,9 @@ export const serviceRules: Rules<Service> = {
     for (const mount of mounts) addMount(draft, mount);
   },
   tmpfs: (draft, entries) => draft.tmpfs.push(...entries.map((entry) => entry.replace(/:.*/, ''))),
+  read_only(draft, isReadOnly) {
+    if (isReadOnly) draft.readOnly.push('/');
+  },
   configs(draft, uses) {
     for (const use of uses) addFile(draft, 'configs', use);
   },
@@ -93,7 +96,7 @@ export const serviceRules: Rules<Service> = {
   // Limits of resources and of privileges are not simulated.
   ...ignored(`cpus cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpuset mem_limit
     mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit shm_size blkio_config ulimits
-    cap_drop security_opt read_only`),
+    cap_drop security_opt`),
 
   // Most services run without these. A system call that needs them fails, and has a warning of its own.
   cap_add: warn,

@@ -8,6 +8,7 @@ import { entriesOf, type FileSource, type FileUse, type Mount, type Project, rep
 
 export function addMount(draft: Draft, mount: Mount): void {
   const { type, target } = mount;
+  if (mount.read_only) draft.readOnly.push(target);
   if (type === 'tmpfs') draft.tmpfs.push(target);
   else if (type === 'volume') addVolume(draft, mount);
   else if (type === 'bind') addBindMount(draft, mount);
@@ -82,6 +83,8 @@ export function addFile(draft: Draft, kind: 'configs' | 'secrets', { source, tar
   const text = environment === undefined ? content : draft.project['x-variables']?.[environment];
   const reject = (problem: string, remedy: string) =>
     void draft.issues.push({ problem: `${kind}.${source} ${problem}`, remedy });
+  // Compose mounts a file, but copies a text into the container.
+  if (text === undefined) draft.readOnly.push(path);
   if (text !== undefined) draft.files[path] = text;
   else if (file === undefined) reject('is external', 'give it a file in the project');
   else {

@@ -19,6 +19,8 @@ export interface TranslatedService {
 export interface Translation {
   /** The compose file, for messages. */
   readonly file: string;
+  /** All that were merged, as absolute paths. */
+  readonly composeFiles: readonly string[];
   /** They may hold secrets, so they are never saved. */
   readonly programs: readonly TranslatedService[];
   /** The secrets and environment files that exist, from the folder of the scenario. */
@@ -32,6 +34,7 @@ interface Input extends Context {
   readonly leftOut: readonly string[];
   /** Absolute paths. */
   readonly envFiles: readonly string[];
+  readonly composeFiles?: readonly string[];
   readonly unsetVariables: readonly string[];
 }
 
@@ -51,6 +54,7 @@ export function translate(file: string, input: Input): Translation {
   const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
   return {
     file,
+    composeFiles: input.composeFiles ?? [],
     programs: drafts.map((draft) => ({
       name: programNameOf(draft.name),
       service: draft.name,
@@ -77,6 +81,7 @@ function draftOf(name: string, service: Service, context: Context): Draft {
     aliases: [name, ...linksTo(name, context.project)],
     volumes: [],
     tmpfs: [],
+    readOnly: [],
     issues: [],
     warnings: [],
   };
@@ -106,7 +111,7 @@ function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, .
     dependencies.map(([other, { condition }]) => [programNameOf(other), conditions[condition]]),
   );
   const aliases = [...new Set(draft.aliases)].filter((alias) => alias !== programNameOf(name));
-  const collections = entriesOf<object>({ after, aliases, files, mounts, volumes, tmpfs });
+  const collections = entriesOf<object>({ after, aliases, files, mounts, volumes, tmpfs, 'read-only': draft.readOnly });
   return {
     ...keys,
     // Docker's DNS returns the addresses of all replicas.

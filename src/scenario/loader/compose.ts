@@ -47,7 +47,7 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
       return undefined;
     }
   };
-  return translate(stated[0]!, { ...reading, placeOf, textOf, leftOut });
+  return translate(stated[0]!, { ...reading, placeOf, textOf, leftOut, composeFiles: files });
 }
 
 const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [

@@ -1,6 +1,6 @@
 /** Hashes of protocol code, to report that it has changed since a failure was recorded. Packages are left out. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../../programs/index.ts';
 import type { Translation } from '../compose/translate.ts';
@@ -25,11 +25,15 @@ export function builtInProtocolFingerprint(name: string): string {
   return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
 }
 
-/** For programs: a hash of their files and of everything that these import by a relative path, and of the services. */
+/**
+ * For programs: a hash of their files, of everything that these import by a relative path, and of the compose files.
+ * Secrets and the values of variables are left out, because a hash lets its reader test guesses of a password.
+ */
 export function programsFingerprint(programs: readonly ProgramPlan[], folder: string, services?: Translation): string {
   const sources = new Map<string, string>();
+  const secrets = services?.secretFiles.map((path) => realpathSync(resolve(realpathSync(folder), path))) ?? [];
   const add = (path: string) => {
-    if (sources.has(path)) return;
+    if (sources.has(path) || secrets.includes(realpathSync(path))) return;
     const text = readFileSync(path, 'utf8');
     sources.set(path, text);
     for (const [, specifier = ''] of text.matchAll(relativeImport)) {
@@ -38,7 +42,7 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
     }
   };
   for (const file of programs.flatMap((program) => entryFilesOf(program, folder))) add(file);
-  if (services !== undefined) sources.set(folder, JSON.stringify(services.programs));
+  for (const file of services?.composeFiles ?? []) add(file);
   return fingerprintOf([...sources].map(([file, text]) => [relative(folder, file), text]));
 }
 

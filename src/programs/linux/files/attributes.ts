@@ -3,7 +3,7 @@ import { type Attributes, S_ISGID } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CAP_CHOWN, isCapable, ownerOf } from '../kernel/credentials.ts';
-import { fail } from '../kernel/errno.ts';
+import { fail, orFail } from '../kernel/errno.ts';
 import { array, i64, timespec, timeval } from '../kernel/struct.ts';
 import { idArgument } from '../processes/user-calls.ts';
 import { AT_EMPTY_PATH, lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
@@ -35,7 +35,7 @@ export const attributeCalls: CallTable = {
 
 /** For pipes and sockets the call succeeds without effect. */
 function set({ kernel }: Call, target: ResolvedFile, attributes: Partial<Attributes>): Result {
-  return target instanceof Inode ? kernel.machine.inodes.setAttributes(target, attributes) : 0;
+  return target instanceof Inode ? orFail(kernel.machine.inodes.setAttributes(target, attributes)) : 0;
 }
 
 /** chmod(2). A symbolic link has no mode of its own. */

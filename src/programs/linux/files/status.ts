@@ -14,6 +14,7 @@ import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './p
 import { emptyStatus } from './synthetic.ts';
 
 const X_OK = 1;
+const W_OK = 2;
 const STATX_BASIC_STATS = 0x7ff;
 const STATX_BTIME = 0x800;
 const NAME_MAX = 255;
@@ -148,8 +149,9 @@ function statfs(call: Call, target: ResolvedFile): Result {
   return 0;
 }
 
-/** access(2). Only the permission to execute is enforced. */
+/** access(2). Only read-only mounts and the permission to execute are enforced. */
 function access(call: Call, target: ResolvedFile, mode: number): Result {
+  if (mode & W_OK && target instanceof Inode && target.isReadOnly) fail('EROFS');
   return mode & X_OK && !isExecutable(statusOf(call, target)) ? fail('EACCES') : 0;
 }
 

@@ -120,7 +120,7 @@ function nameOf(failure: Failure): ErrnoName {
  * message is printed after the program's name: "has more than 256 processes".
  */
 export class ProgramViolation extends Error {
-  readonly kind: 'banned' | 'limit-exceeded';
+  readonly kind: 'banned' | 'limit-exceeded' | 'misused';
 
   constructor(kind: ProgramViolation['kind'], message: string) {
     super(message);

@@ -27,11 +27,21 @@ export const execCalls: CallTable = {
   execveat: 'ENOSYS',
 };
 
-/** The first execve(2) of a machine's process. A failure ends the run with the violation `banned`. */
+const startFailures: Readonly<Record<string, string>> = {
+  ENOENT:
+    'its machine lacks this command, or the interpreter or loader that it names; correct the command or the image',
+  EACCES: 'it is no executable file; run chmod +x, or name an interpreter before it',
+  ENOEXEC: 'it is neither a binary for x86-64 nor a script with a #! line',
+};
+
+/** The first execve(2) of a machine's process. Before the first fault, a failure is a mistake in the scenario. */
 export function startProgram(call: Call): Result {
   const { file, args } = call.kernel.processSpec;
   const failure = (cause: string | undefined) =>
-    new ProgramViolation('banned', `cannot start: execve of ${file} fails with ${cause}`);
+    new ProgramViolation(
+      'misused',
+      `cannot start ${file}: ${startFailures[cause ?? ''] ?? `execve fails with ${cause}`}`,
+    );
   try {
     const path = findOnPath(call.process, file, call.kernel.processSpec.env.PATH);
     const result = execute(call, path, [file, ...args], environmentOf(call.kernel.processSpec));

@@ -157,6 +157,7 @@ export class FileSystem {
     if (isFailure(at)) return at;
     if (at.hasFinalSlash) return { errno: 'EISDIR' };
     if (at.node !== undefined) return flags & O_EXCL ? { errno: 'EEXIST' } : this.#openExisting(at.node, flags);
+    if (at.directory.isReadOnly) return { errno: 'EROFS' };
     return this.#directories.create(
       at,
       () => this.#directories.allocate(at, 'file', mode, owner),
@@ -169,6 +170,7 @@ export class FileSystem {
     if (node.kind === 'symlink') return { errno: 'ELOOP' };
     if (node.kind === 'socket') return { errno: 'ENXIO' };
     if (node.kind === 'directory' && flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) return { errno: 'EISDIR' };
+    if (node.kind === 'file' && flags & (O_WRONLY | O_RDWR | O_TRUNC) && node.isReadOnly) return { errno: 'EROFS' };
     const open = new OpenFile(node, flags, this.#overlay, this.#changes);
     if (node.kind === 'file' && flags & O_TRUNC) return open.truncate(0, () => this.#register(open));
     if (node.kind === 'file' && flags & (O_WRONLY | O_RDWR)) this.#overlay.markChanged(node);
@@ -228,7 +230,8 @@ export class FileSystem {
     return isFailure(at) ? at : posix.join(at.directory.path, at.name);
   }
 
-  #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 {
+  #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | Failure {
+    if (node.isReadOnly) return { errno: 'EROFS' };
     Object.assign(node.metadata, attributes);
     this.#overlay.ext4.addAttributeChange(node);
     this.#overlay.markChanged(node);

@@ -25,7 +25,7 @@ export interface InodeCalls {
   opened(file: number): Pick<OpenFile, 'node' | 'position' | 'flags'>;
   /** A file in memory without a link, for memfd_create(2). */
   createAnonymous(name: string, owner: Owner): Inode;
-  setAttributes(node: Inode, attributes: Partial<Attributes>): 0;
+  setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | Failure;
   watch(node: Inode, listener: InodeListener): number;
   mkfifo(path: string, mode: number, owner: Owner): Answer<0>;
   /** The file of a Unix socket. Returns the inode number. */

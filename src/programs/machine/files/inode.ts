@@ -4,6 +4,8 @@ import type { FileContent } from '../../../simulator/disk/file-content.ts';
 import type { FileKind, FileStatus } from './calls.ts';
 import { childPath, type SourceNode } from './source-tree.ts';
 
+export type MountMode = 'ro' | 'rw';
+
 export class Inode {
   readonly kind: FileKind;
   /** A directory has one link, as on Btrfs and OverlayFS. `size` is only valid without `content`. */
@@ -24,6 +26,8 @@ export class Inode {
   readonly durableEntries = new Map<string, Inode | undefined>();
   /** Each open file reports a failed sync once (errseq_t in Linux). */
   failedSyncs = 0;
+  /** Only for the root of a mount. */
+  mountMode: MountMode | undefined;
 
   constructor(status: FileStatus, source?: SourceNode) {
     this.kind = status.kind;
@@ -38,6 +42,10 @@ export class Inode {
 
   get isOnTmpfs(): boolean {
     return this.source?.isTmpfs === true || (this.parent !== this && this.parent.isOnTmpfs);
+  }
+
+  get isReadOnly(): boolean {
+    return this.mountMode === undefined ? this.parent !== this && this.parent.isReadOnly : this.mountMode === 'ro';
   }
 
   get status(): FileStatus {

@@ -76,7 +76,7 @@ export class DirectoryCalls {
     if (isFailure(node)) return node;
     const at = this.#freeName(path);
     if (isFailure(at)) return at;
-    if (node.isOnTmpfs !== at.directory.isOnTmpfs) return { errno: 'EXDEV' };
+    if (areOnDifferentMounts(node, at.directory)) return { errno: 'EXDEV' };
     return node.kind === 'directory' ? { errno: 'EPERM' } : this.create(at, () => node, succeed);
   }
 
@@ -101,7 +101,7 @@ export class DirectoryCalls {
     if (isFailure(from)) return from;
     const to = locate(this.#overlay, toPath, false);
     if (isFailure(to)) return to;
-    if (from.directory.isOnTmpfs !== to.directory.isOnTmpfs) return { errno: 'EXDEV' };
+    if (areOnDifferentMounts(from.directory, to.directory)) return { errno: 'EXDEV' };
     if ([from, to].some(({ name }) => name === '.' || name === '..')) return { errno: 'EBUSY' };
     const { node } = from;
     if (node === undefined) return { errno: 'ENOENT' };
@@ -128,11 +128,14 @@ export class DirectoryCalls {
     const at = locate(this.#overlay, path, false);
     if (isFailure(at)) return at;
     if (at.node !== undefined) return { errno: 'EEXIST' };
-    return at.hasFinalSlash ? { errno: 'ENOENT' } : at;
+    if (at.hasFinalSlash) return { errno: 'ENOENT' };
+    return at.directory.isReadOnly ? { errno: 'EROFS' } : at;
   }
 
   #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): Plan<0> {
-    if (edits.some(({ directory, name }) => directory.entries.get(name)?.source?.isTmpfs)) return { errno: 'EBUSY' };
+    if (edits.some(({ directory }) => directory.isReadOnly)) return { errno: 'EROFS' };
+    const replaced = edits.map(({ directory, name }) => directory.entries.get(name));
+    if (replaced.some((node) => node?.source?.isTmpfs || node?.isReadOnly)) return { errno: 'EBUSY' };
     return new DiskWork<0>(kind, edits.map(pathOf), (operationId) => this.#edit(operationId, edits));
   }
 
@@ -147,6 +150,10 @@ export class DirectoryCalls {
 }
 
 const succeed = (): 0 => 0;
+
+function areOnDifferentMounts(one: Inode, other: Inode): boolean {
+  return one.isOnTmpfs !== other.isOnTmpfs || one.isReadOnly !== other.isReadOnly;
+}
 
 function pathOf({ directory, name }: EntryEdit): string {
   return childPath(directory.path, name);

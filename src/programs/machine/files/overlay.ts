@@ -21,7 +21,7 @@ import type { Device, Volume } from '../../../simulator/disk/volume.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
 import type { DirectoryEntry, FileKind, Owner } from './calls.ts';
 import { Ext4Journal } from './ext4.ts';
-import { applyEdit, type EntryEdit, Inode } from './inode.ts';
+import { applyEdit, type EntryEdit, Inode, type MountMode } from './inode.ts';
 import { Mappings } from './mappings.ts';
 import { find, locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
@@ -35,6 +35,8 @@ export interface DiskImage {
   readonly initialFiles: readonly (readonly [path: string, text: string])[];
   /** The files of the operating system, outside the project. */
   readonly system?: SystemLayer | undefined;
+  /** A mode covers the files below its path, down to the next mount. Of two for one path, the later counts. */
+  readonly mountModes?: readonly (readonly [path: string, mode: MountMode])[];
   /** The files after the program's `setup` command. They include `initialFiles`. */
   readonly saved?: SavedNode | undefined;
   /** Owns the files of the image, except the installed files of the system. Default: root. */
@@ -87,6 +89,10 @@ export class Overlay implements Volume {
     if (saved !== undefined) restoreTree(this, saved);
     else for (const [path, text] of initialFiles) this.#install(path, path.endsWith('/') ? undefined : text);
     this.journal.commit(this.journal.lastSequence);
+    for (const [path, mode] of image.mountModes ?? []) {
+      const node = find(this, path, true);
+      if (node instanceof Inode) node.mountMode = mode;
+    }
   }
 
   child(directory: Inode, name: string): Inode | undefined {

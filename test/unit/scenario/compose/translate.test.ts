@@ -95,7 +95,12 @@ describe('a service', () => {
     [bind('/shop/missing'), { files: { '/mnt/': '' } }],
     [{ tmpfs: ['/run:size=1m'], volumes: [{ type: 'tmpfs', target: '/tmp' }] }, { tmpfs: ['/run', '/tmp'] }],
     [{ configs: [{ source: 'inline' }] }, { files: { '/inline': 'cost=$5' } }],
-    [{ secrets: [{ source: 'key', target: 'db' }] }, { mounts: { '/run/secrets/db': '../key.txt' } }],
+    [
+      { secrets: [{ source: 'key', target: 'db' }] },
+      { mounts: { '/run/secrets/db': '../key.txt' }, 'read-only': ['/run/secrets/db'] },
+    ],
+    [bind('/shop/conf', { read_only: true }), { mounts: { '/mnt': '../conf' }, 'read-only': ['/mnt'] }],
+    [{ read_only: true }, { 'read-only': ['/'] }],
     [{ secrets: [{ source: 'token', target: '/token' }] }, { files: { '/token': 'hunter2' } }],
   ])('with %j becomes a valid program', (service, keys) => {
     const translation = translated({ web: service }, sections);
