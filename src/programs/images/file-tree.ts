@@ -19,9 +19,10 @@ type Entries = Map<string, { readonly inode: Inode; layer: number }>;
 
 const whiteoutPrefix = '.wh.';
 const opaqueWhiteout = '.wh..wh..opq';
-/** The first two bounds are MAXSYMLINKS and PATH_MAX of Linux. */
+/** The first three bounds are MAXSYMLINKS, PATH_MAX and NAME_MAX of Linux. */
 const maxSymlinks = 40;
 const maxPathLength = 4_096;
+const maxNameBytes = 255;
 const maxDepth = 256;
 const maxEntries = 2_000_000;
 
@@ -129,6 +130,7 @@ export class FileTree {
   }
 
   #set(entries: Entries, name: string, inode: Inode): void {
+    if (Buffer.byteLength(name) > maxNameBytes) throw new DamagedImage(`the name ${quoted(name)} is too long`);
     if (!entries.has(name) && ++this.#entryCount > maxEntries)
       throw new DamagedImage(`it has more than ${maxEntries} files`);
     entries.set(name, { inode, layer: this.#layer });

@@ -117,6 +117,11 @@ describe('a hostile layer', () => {
     ['a loop of links', [[symlink('a', 'b'), symlink('b', 'a'), file('a/c')]], /symbolic links/],
     ['a link as the root', [[symlink('.', '/etc')]], /root/],
     ['a sparse file', [[{ path: 'a', type: 'SparseFile' }]], /SparseFile/],
+    [
+      'a name that is too long',
+      [[{ ...file('name', 'n'.repeat(256)), type: 'NextFileHasLongPath' }, file('n')]],
+      /too long/,
+    ],
   ])('is refused for %s', (_, layers, message) => expectRefusal(withLayers(...layers), message));
 
   it('is refused as a bomb', () => {
