@@ -96,17 +96,19 @@ export class RunPhases {
       this.#startChaos();
       return;
     }
-    // Nothing heals during the startup, so a program that exits on disk errors would count as stuck.
-    const allowDiskFaults = (isAllowed: boolean) => {
-      for (const node of simulator.nodes) node?.disk.allowRandomFaults(isAllowed);
+    // Nothing heals during the startup, so a program that exits on disk errors would count as stuck. So would
+    // one that creates its database on a slow disk.
+    const setStartup = (isStartup: boolean) => {
+      simulator.links.allowRandomFaults(!isStartup);
+      for (const node of simulator.nodes) node?.disk.setStartup(isStartup);
     };
-    allowDiskFaults(false);
+    setStartup(true);
     simulator.schedule(0, () => {
       this.#bootNewNodes();
       this.#afterStartup(() =>
         awaitLogins(simulator, () => {
           for (const node of simulator.nodes) node?.machine?.kernel.endStartup?.();
-          allowDiskFaults(true);
+          setStartup(false);
           this.#startChaos();
         }),
       );

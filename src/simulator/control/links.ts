@@ -41,6 +41,10 @@ export class LinkControl {
     this.#endFault(fault);
   }
 
+  allowRandomFaults(isAllowed: boolean): void {
+    this.#network.allowRandomFaults(isAllowed);
+  }
+
   /** Ends all random packet faults, and all link faults except on links of retired nodes. */
   heal(retired: ReadonlySet<NodeId>): void {
     this.#network.disableRandomFaults();

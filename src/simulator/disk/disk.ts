@@ -6,7 +6,7 @@
 
 import type { Disk } from '../../contract/index.ts';
 import { hashAppend, hashString } from '../digest/value-hash.ts';
-import type { LatencyDistribution } from '../engine/latency.ts';
+import { type LatencyDistribution, latencyDistribution } from '../engine/latency.ts';
 import type { LostData, OperationKind } from '../engine/trace.ts';
 import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../random/index.ts';
 import type { DiskContext, FileSystemModel, PowerLoss } from './context.ts';
@@ -71,6 +71,7 @@ export class SimDisk {
   /** Created on first use: most clients never touch their disk. */
   #created: Device | undefined;
   #volume: Volume | undefined;
+  #speedup = 1;
   #hasNoRandomFaults = false;
   /** Whether all data is permanently lost. */
   isWiped = false;
@@ -173,14 +174,21 @@ export class SimDisk {
     };
   }
 
-  allowRandomFaults(isAllowed: boolean): void {
+  /** During the startup of a run, the disk has no random faults, and is at least as fast as an SSD. */
+  setStartup(isStartup: boolean): void {
+    this.#allowRandomFaults(!isStartup);
+    this.#speedup = isStartup ? Math.max(1, this.#model.latency.medianUs / latencyDistribution('ssd').medianUs) : 1;
+    if (this.#created !== undefined) this.#created.operations.speedup = this.#speedup;
+  }
+
+  #allowRandomFaults(isAllowed: boolean): void {
     this.#hasNoRandomFaults = !isAllowed;
     this.#created?.faultInjector.setFaults((isAllowed && this.#model.faults) || noFaults);
   }
 
   /** Ends all faults, random or not. */
   heal(): void {
-    this.allowRandomFaults(false);
+    this.#allowRandomFaults(false);
     if (this.#created === undefined) return;
     this.#created.isFull = false;
     this.#created.operations.resume();
@@ -271,6 +279,7 @@ export class SimDisk {
     const { latency, sectorBytes, faults = noFaults } = this.#model;
     const faultInjector = new DiskFaultInjector(this.#node, this.#hasNoRandomFaults ? noFaults : faults, this.#context);
     const operations = new DiskOperations(this.#node, latency, this.#context, faultInjector);
+    operations.speedup = this.#speedup;
     this.#created = { sectorBytes, operations, faultInjector, isFull: false };
     return this.#created;
   }

@@ -72,6 +72,8 @@ const latencyHalves: Readonly<Record<OperationKind, number>> = {
 const readOnlyKinds: ReadonlySet<OperationKind> = new Set(['list', 'size', 'read']);
 
 export class DiskOperations {
+  /** Divides each latency. */
+  speedup = 1;
   readonly #node: DiskOwner;
   readonly #latency: LatencyDistribution;
   readonly #context: DiskContext;
@@ -121,7 +123,7 @@ export class DiskOperations {
       };
     };
     const completion: DiskCompletion = { incarnation, requestHash, complete };
-    this.#context.completions.schedule(this.#node.id, delayUs, completion, operationId);
+    this.#context.completions.schedule(this.#node.id, Math.trunc(delayUs / this.speedup), completion, operationId);
   }
 
   /** The id for a change that takes effect at once. */

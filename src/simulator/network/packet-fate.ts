@@ -142,6 +142,10 @@ export class Network {
     this.hasBandwidthLimit = this.#links.hasBandwidthLimit;
   }
 
+  allowRandomFaults(isAllowed: boolean): void {
+    this.#hasNoRandomFaults = !isAllowed;
+  }
+
   /** Ends random faults and bandwidth limits. Latency and link faults stay. */
   disableRandomFaults(): void {
     this.#hasNoRandomFaults = true;

@@ -9,6 +9,8 @@ import { classesOfSeed, seedsPerRound } from '../../../src/search/chaos/index.ts
 import type { TraceEntry } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
+import { runAlone } from '../../support/single-program.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function drawn(folder: string, rounds: number): Scenario[] {
   const prepared = prepareScenario(join(folder, 'chat.yaml'), {});
@@ -219,4 +221,23 @@ it('a list of classes also limits the faults of a protocol', () => {
   const scenarios = [...'123456789'].map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(scenarios.flatMap(classesIn))]));
   expect(scenarios.flatMap(classesIn)).toContain('crashes');
+});
+
+it.each([
+  { network: { loss: '100%' } },
+  { disk: { latency: { min: '5s', p50: '5s', p90: '5s', p99: '5s', max: '5s' } } },
+])('%j does not hold up the startup', (keys) => {
+  const folder = temporaryFolder({
+    'db.cjs': `require('fs').writeFileSync('data', 'x', { flush: true });
+        require('net').createServer((socket) => socket.end()).listen(1);`,
+    'job.cjs': "require('net').connect(1, 'db').resume();",
+    'main.cjs': "console.log('started');",
+  });
+  const programs = {
+    db: { run: './db.cjs' },
+    job: { run: './job.cjs', after: ['db'] },
+    main: { run: './main.cjs', after: { job: 'completed' } },
+  };
+  const { lines } = runAlone(folder, '', { scenario: { programs, heal: { within: '5s' }, ...keys } });
+  expect(lines.join()).toContain('started');
 });
