@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../scenario.schema.json
-seed: 3
+seed: 4
 summary: A chat writes a new JSON file with each message, syncs it, and renames it. No power loss takes a message.
 programs:
   server: { run: ./saved-chat/replace.mjs }
