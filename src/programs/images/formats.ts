@@ -69,7 +69,7 @@ export function readSkopeoFolder(folder: string): PackedImage {
 }
 
 export function readDockerArchive(file: string, tag: string | undefined, work: string, label: string): PackedImage {
-  const tree = unpack([{ path: file }], work, `the archive of ${label}`);
+  const tree = unpack([{ path: file }], work, label);
   const contentOf = (name: string) => tree.contentOf(name) ?? missing(name);
   const images = readJson(contentOf('manifest.json'), archiveSchema, 'its manifest').value;
   const shortName = (name: string) => name.replace(/^docker\.io\/(library\/)?/, '');
