@@ -13,6 +13,8 @@ interface Client {
   readonly seeds: number;
   /** The setting, and the class of faults, with which the server loses a message. */
   readonly unsafe: readonly [setting: string, faults: string];
+  /** Faults of each unsafe run, if the drawn ones rarely find a message waiting. */
+  readonly faults?: string;
 }
 
 const clients: readonly Client[] = [
@@ -26,13 +28,14 @@ const clients: readonly Client[] = [
     name: 'rabbitmq',
     binary: 'rabbitmq-server',
     seeds: 8,
-    unsafe: ['rabbit.env.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-ra wal_sync_method none"', 'power-loss'],
+    unsafe: ['rabbit.tmpfs=[/var/lib/rabbitmq/mnesia]', 'power-loss'],
+    faults: '[{ at: 500ms, disconnect: c2, for: 10s }, { at: 5s, power-loss: rabbit, restart: 200ms }]',
   },
 ];
 const options = { timeout: 3_600_000 };
 
 describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
-  for (const { name, binary, seeds: count, unsafe } of clients) {
+  for (const { name, binary, seeds: count, unsafe, faults } of clients) {
     const file = join(import.meta.dirname, 'clients', `${name}.yaml`);
     const seeds = Array.from({ length: count }, (_, nth) => nth + 1);
 
@@ -43,7 +46,7 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
       });
 
       it('catches a loss under unsafe settings', options, () => {
-        const set = [`programs.${unsafe[0]}`, `chaos=[${unsafe[1]}]`];
+        const set = [`programs.${unsafe[0]}`, `chaos=[${unsafe[1]}]`, ...(faults ? [`faults=${faults}`] : [])];
         const loses = (seed: number) =>
           simulate(file, { seed, set }).violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered');
         expect(seeds.some(loses)).toBe(true);
