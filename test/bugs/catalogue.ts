@@ -28,8 +28,8 @@ function fixedIn(...programs: string[]): string[] {
 /** These classes restart no server. */
 const withoutRestarts: readonly Row[] = ['no faults', 'network', 'disconnects'];
 
-/** The chaos generator is tuned on these and on the planted bugs. */
-const known: readonly Bug[] = [
+/** Public bugs of npm packages. */
+const packages: readonly Bug[] = [
   {
     name: 'aedes-1060',
     reference: 'https://github.com/moscajs/aedes/issues/1060',
@@ -93,10 +93,6 @@ const known: readonly Bug[] = [
     fixed: fixedIn('client'),
     kinds: ['stuck', 'not-delivered'],
   },
-];
-
-/** These were chosen without the generator, so their first search shows how well it generalizes. */
-const unseen: readonly Bug[] = [
   {
     name: 'graphql-ws-99',
     reference: 'https://github.com/enisdenjo/graphql-ws/issues/99',
@@ -158,4 +154,49 @@ function variant(name: string): string[] {
   return [`programs.server.env.VARIANT=${name}`, `programs.client.env.VARIANT=${name}`];
 }
 
-export const groups: Readonly<Record<string, readonly Bug[]>> = { known, unseen, planted };
+/** Mistakes that need a large value or a rare input. Each differs from the variant `ok` in one place. */
+const limits: readonly Bug[] = [
+  'clock-back-cursor',
+  'leave-during-talk',
+  'message-1000',
+  'newline-or-quote',
+  'rejoin',
+  'restart-with-log-1m',
+  'retention-1d',
+  'rotate-at-10m',
+  'same-text-twice',
+  'session-expires-10m',
+  'size-100k',
+  'slow-consumer-8m',
+].map((name) => ({
+  name,
+  folder: 'limits',
+  buggy: [`programs.server.env.VARIANT=${name}`],
+  fixed: ['programs.server.env.VARIANT=ok'],
+}));
+
+/** Bugs that need traffic or a fault in step with a timer of the programs. */
+const timers: readonly Bug[] = [
+  {
+    name: 'bullmq-4585',
+    reference: 'https://github.com/taskforcesh/bullmq/issues/4585',
+    fixed: fixedIn('producer', 'worker'),
+    kinds: ['stuck', 'not-delivered', 'lost'],
+  },
+  {
+    name: 'go-redis-3295',
+    reference: 'https://github.com/redis/go-redis/pull/3295',
+    fixed: fixedIn('client'),
+  },
+  { name: 'idle-close-race', kinds: ['lost', 'not-delivered'] },
+  { name: 'sequence-gap', kinds: ['lost', 'not-delivered'] },
+];
+
+/**
+ * The generator is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
+ * `tuned` once a change of the generator has used it.
+ */
+export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
+  tuned: { packages, planted, limits, timers },
+  unseen: {},
+};

@@ -1,14 +1,14 @@
 /**
  * `npm run bugs`: the processor time that `chaos: everything` needs to find each bug of the catalogue. Progress goes to
- * stderr, and a Markdown table to stdout.
+ * stderr, and Markdown tables to stdout: one for tuned bugs, and one for unseen bugs.
  *
- * Arguments after `--`: names of bugs or groups, `--starts 3` searches from so many places,
+ * Arguments after `--`: names of bugs or groups, `tuned` or `unseen`. `--starts 3` searches from so many places,
  * `--seconds 60` limits each search, `--first 1` is the first seed.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { type Bug, groups } from './catalogue.ts';
+import { type Bug, catalogue } from './catalogue.ts';
 import { type Attempt, attempts, kindsWith } from './search.ts';
 
 const { values, positionals } = parseArgs({
@@ -29,25 +29,36 @@ interface Search {
   readonly seed?: number;
 }
 
-function select(names: readonly string[]): readonly Bug[] {
-  const all = Object.values(groups).flat();
-  if (names.length === 0) return all;
-  return names.flatMap((name) => {
-    const bugs = groups[name] ?? all.filter((bug) => bug.name === name);
-    if (bugs.length > 0) return bugs;
-    const known = [...Object.keys(groups), ...all.map((bug) => bug.name)];
-    throw new Error(`there is no bug or group "${name}"; the names are ${known.join(', ')}`);
-  });
+const entries = Object.entries(catalogue).flatMap(([section, groups]) =>
+  Object.entries(groups).flatMap(([group, bugs]) => bugs.map((bug) => ({ bug, names: [section, group, bug.name] }))),
+);
+
+function select(section: string): readonly Bug[] {
+  const isNamed = (names: string[]) => positionals.length === 0 || names.some((name) => positionals.includes(name));
+  return entries.filter(({ names }) => names[0] === section && isNamed(names)).map(({ bug }) => bug);
 }
 
 function folderOf(bug: Bug): string {
   return `test/bugs/${bug.folder ?? bug.name}`;
 }
 
-function install(folder: string): void {
+function installPackages(folder: string): void {
   if (!existsSync(`${folder}/package.json`) || existsSync(`${folder}/node_modules`)) return;
   const flags = ['--workspaces=false', '--legacy-peer-deps', '--no-package-lock', '--ignore-scripts', '--no-audit'];
   execFileSync('npm', ['install', ...flags], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+}
+
+/** Runs the folder's `install.sh` once, in the new folder `installed`. */
+function installPrograms(folder: string): void {
+  const cwd = `${folder}/installed`;
+  if (!existsSync(`${folder}/install.sh`) || existsSync(cwd)) return;
+  mkdirSync(cwd);
+  try {
+    execFileSync('sh', ['-e', '../install.sh'], { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
+  } catch (error) {
+    rmSync(cwd, { recursive: true });
+    throw error;
+  }
 }
 
 /** Of all threads, and on Linux also of the child processes that have ended. */
@@ -103,16 +114,26 @@ function rowOf(bug: Bug, searches: readonly Search[]): string {
   return `| ${bug.name} | ${reference} | ${times.join(', ')} | \`npx tutti ${command}${settings}\` |`;
 }
 
-const bugs = select(positionals);
-const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
-for (const bug of bugs) install(folderOf(bug));
-
-console.log('| Bug | Reference | Time to find, from each start | Command |\n|---|---|---|---|');
-let found = 0;
-for (const bug of bugs) {
-  const searches: Search[] = [];
-  for (const first of starts) searches.push(await search(bug, first));
-  console.log(rowOf(bug, searches));
-  if (searches.filter(({ seconds }) => Number.isFinite(seconds)).length > starts.length / 2) found++;
+async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
+  const starts = Array.from({ length: Number(values.starts) }, (_, nth) => Number(values.first) + nth * stride);
+  console.log(`## ${section}\n\n| Bug | Reference | Time to find, from each start | Command |\n|---|---|---|---|`);
+  let found = 0;
+  for (const bug of bugs) {
+    installPackages(folderOf(bug));
+    installPrograms(folderOf(bug));
+    const searches: Search[] = [];
+    for (const first of starts) searches.push(await search(bug, first));
+    console.log(rowOf(bug, searches));
+    if (searches.filter(({ seconds }) => Number.isFinite(seconds)).length > starts.length / 2) found++;
+  }
+  console.log(`\n${found} of ${bugs.length} ${section} bugs found within ${values.seconds} s, from most starts\n`);
 }
-console.log(`\n${found} of ${bugs.length} found within ${values.seconds} s, from most starts`);
+
+const allNames = new Set(entries.flatMap(({ names }) => names));
+const unknown = positionals.find((name) => !allNames.has(name));
+if (unknown) throw new Error(`there is no bug or group "${unknown}"; the names are ${[...allNames].join(', ')}`);
+
+for (const section of Object.keys(catalogue)) {
+  const bugs = select(section);
+  if (bugs.length > 0) await measure(section, bugs);
+}
