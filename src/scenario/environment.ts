@@ -311,7 +311,11 @@ export const clocksSchema = mapping({
 
 export const limitsSchema = mapping({
   events: count(1, 1_000_000_000).prefault(20_000_000).describe('Largest number of events.'),
-  virtual: quantity(duration).prefault('30m').describe('Longest virtual time.'),
+  virtual: quantity(duration).prefault('30m').describe('Longest virtual time. Unless it is stated, chaos raises it.'),
+  absence: quantity(duration)
+    .prefault('14d')
+    .describe('For chaos with programs: longest time that a node is offline, down, paused or cut off.'),
+  'clock-step': quantity(duration).prefault('14d').describe('For chaos with programs: largest step of a wall clock.'),
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')
     .prefault('10s')
@@ -319,5 +323,7 @@ export const limitsSchema = mapping({
 }).transform((input) => ({
   events: input.events,
   virtualUs: input.virtual,
+  absenceUs: input.absence,
+  clockStepUs: input['clock-step'],
   handlerMs: input.handler / 1_000,
 }));

@@ -119,7 +119,7 @@ export const sections = {
     .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
-  limits: limitsSchema.prefault({}).describe('Limits that end a run.'),
+  limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])
     .describe('Rare events of the protocol that must happen, by name. Else the run is vacuous.'),
@@ -141,7 +141,7 @@ export function scenarioSchema(): JsonSchema {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'A scenario of tutti',
     description:
-      'Durations are written 250us, 20ms, 1.5s, 2m, 1h; fractions 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
+      'Durations are written 250us, 20ms, 1.5s, 2m, 1h, 7d; fractions 1%, 0.05%, 200ppm; sizes 16B, 4KiB; ranges 1ms..5ms.',
     ...jsonSchemaOf(fileSchema),
     $defs: definitions,
   };

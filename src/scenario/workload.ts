@@ -78,9 +78,11 @@ export const workloadSchema = mapping({
     .prefault('even')
     .describe('Who broadcasts: even, skewed (a few clients send most messages), or a list of clients or programs.'),
   size: quantityRange(size).prefault('16B..200B').describe("Size of a message's body."),
-  alphabet: keyword(['ascii', 'unicode'])
+  alphabet: keyword(['ascii', 'unicode', 'punctuation', 'multiline'])
     .prefault('ascii')
-    .describe('Of generated bodies. unicode: characters of one to four bytes in UTF-8.'),
+    .describe(
+      'Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
+    ),
   reads: count(0, 1_000_000).prefault(0).describe('Number of history reads, spread over the same time.'),
   'read-limit': countRange()
     .refine((range) => range.min > 0, 'a read asks for at least 1 message')

@@ -1,4 +1,7 @@
-/** The text of generated messages. It has no line breaks and no final space: many services split at those, or trim. */
+/**
+ * The text of generated messages. It ends with no white space, and no line begins with a space: many services trim.
+ * Its only line break is LF, because server-sent events and forms rewrite CR.
+ */
 
 import type { WorkloadPlan } from '../../scenario/types.ts';
 import { mix32 } from '../../simulator/random/index.ts';
@@ -9,24 +12,34 @@ function wordsOf(text: string): readonly { readonly text: string; readonly sizeB
   return text.split(' ').map((word) => ({ text: `${word} `, sizeBytes: encoder.encode(word).length + 1 }));
 }
 
-/** Most bytes of `unicode` belong to multi-byte characters, so a partial read is likely to split a character. */
+/** Most bytes belong to multi-byte characters, so a partial read is likely to split a character. */
+const unicode = 'più größer музыка موسيقى संगीत 音楽会 음악 🎻🎺🎹 👩‍🎤 𝄞𝅘𝅥𝅮';
+
+/** Characters with a meaning in JSON, SQL, CSV, HTML, URLs, format strings and replacement patterns. */
+const punctuation = String.raw`"it's" l'arco "forte" C:\new\ \"solo\" <b>&amp; 100%s a+b=c;d,e $&{0}`;
+
 const vocabularies = {
   ascii: wordsOf('dolce forte largo mezzo piano presto rubato tacet tenuto vivace'),
-  unicode: wordsOf('più größer музыка موسيقى संगीत 音楽会 음악 🎻🎺🎹 👩‍🎤 𝄞𝅘𝅥𝅮'),
+  unicode: wordsOf(unicode),
+  punctuation: wordsOf(`${punctuation} ${unicode}`),
+  multiline: wordsOf(`da\ncapo al\n\nfine ${punctuation} ${unicode}`),
 };
 
 /** Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments, not on the seed. */
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];
+  const isHarsh = alphabet === 'punctuation' || alphabet === 'multiline';
+  // Even a short body has a quote or a line break. A third of the bodies of one size are equal.
+  let hash = mix32(isHarsh && number % 3 === 0 ? 0 : number);
+  let word = words[isHarsh ? 0 : (hash >>> 0) % words.length]!;
   let body = '';
   let leftBytes = sizeBytes;
-  for (let hash = mix32(number); ; hash = mix32(hash + 1)) {
-    const word = words[(hash >>> 0) % words.length]!;
-    if (word.sizeBytes > leftBytes) {
-      const whole = body + (alphabet === 'ascii' ? word.text.slice(0, leftBytes) : '.'.repeat(leftBytes));
-      return whole.endsWith(' ') ? `${whole.slice(0, -1)}.` : whole;
-    }
+  while (word.sizeBytes <= leftBytes) {
     body += word.text;
     leftBytes -= word.sizeBytes;
+    hash = mix32(hash + 1);
+    word = words[(hash >>> 0) % words.length]!;
   }
+  const whole = body + (alphabet === 'ascii' ? word.text.slice(0, leftBytes) : '.'.repeat(leftBytes));
+  return whole.endsWith(' ') ? `${whole.slice(0, -1)}.` : whole;
 }

@@ -39,9 +39,10 @@ export const duration: QuantityKind = {
     ['s', 1_000_000],
     ['m', 60_000_000],
     ['h', 3_600_000_000],
+    ['d', 86_400_000_000],
   ]),
-  examples: 'durations are written 250us, 20ms, 1.5s, 2m or 1h',
-  max: 86_400_000_000,
+  examples: 'durations are written 250us, 20ms, 1.5s, 2m, 1h or 7d',
+  max: 100 * 86_400_000_000,
   format: formatDuration,
 };
 
@@ -64,7 +65,7 @@ export const size: QuantityKind = {
     ['MiB', 1_048_576],
   ]),
   examples: 'sizes are written 16B, 4KiB or 1MiB',
-  max: 1_048_576,
+  max: 16 * 1_048_576,
   format: formatSize,
 };
 
@@ -114,11 +115,12 @@ export function readCountRange(value: unknown): ReadResult<Range> {
   );
 }
 
-/** `0s`, `250us`, `20.5ms`, `1.5s`, `2m`. {@link readQuantity} reads the result back as the same number. */
+/** `0s`, `250us`, `20.5ms`, `1.5s`, `2m`, `7d`. {@link readQuantity} reads the result back as the same number. */
 export function formatDuration(us: number): string {
   if (us !== 0 && us < 1_000) return `${us}us`;
   if (us !== 0 && us < 1_000_000) return `${decimal(us, 1_000, 3)}ms`;
-  return us !== 0 && us % 60_000_000 === 0 ? `${us / 60_000_000}m` : `${decimal(us, 1_000_000, 6)}s`;
+  const unit = ['d', 'h', 'm'].find((name) => us !== 0 && us % duration.units.get(name)! === 0);
+  return unit === undefined ? `${decimal(us, 1_000_000, 6)}s` : `${us / duration.units.get(unit)!}${unit}`;
 }
 
 /** `0%`, `50ppm`, `0.05%`, `1%`. */

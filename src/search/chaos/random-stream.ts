@@ -79,9 +79,9 @@ export function roundToTwoDigits(value: number): number {
 }
 
 /** The longest duration that a scenario may have. */
-const dayUs = 86_400_000_000;
+const maxDurationUs = 100 * 86_400_000_000;
 
 /** A round duration, as scenario files write it. */
 export function duration(us: number): string {
-  return formatDuration(Math.min(roundToTwoDigits(us), dayUs));
+  return formatDuration(Math.min(roundToTwoDigits(us), maxDurationUs));
 }

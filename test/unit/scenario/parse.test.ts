@@ -69,7 +69,13 @@ describe('a scenario file', () => {
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       eventOrder: 'fifo',
       heal: { mode: 'all', withinUs: 10_000_000 },
-      limits: { events: 20_000_000, virtualUs: 1_800_000_000, handlerMs: 10_000 },
+      limits: {
+        events: 20_000_000,
+        virtualUs: 1_800_000_000,
+        absenceUs: 14 * 86_400e6,
+        clockStepUs: 14 * 86_400e6,
+        handlerMs: 10_000,
+      },
       sometimes: [],
       atLeast: {},
       expect: { kind: 'held' },
@@ -217,7 +223,7 @@ it('disks, clocks, limits and heal are read in their units', () => {
     tearPpm: 60_000,
   });
   expect(told.clocks).toEqual({ skewUs: 100_000, driftPpm: 50 });
-  expect(told.limits).toEqual({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
+  expect(told.limits).toMatchObject({ events: 9, virtualUs: 60_000_000, handlerMs: 1_500 });
   expect(told.heal).toEqual({ mode: 'quorum', withinUs: 3_000_000 });
   expect(told.deadlines).toEqual({ responseUs: 2_000_000, deliveryUs: 800_000, hasDeliveryDeadline: true });
 });

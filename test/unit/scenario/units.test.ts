@@ -39,8 +39,8 @@ describe('a duration', () => {
     [true, 'expected a duration, found true'],
     [null, 'expected a duration, found nothing'],
     [[], 'expected a duration, found a list'],
-    ['1441m', '"1441m" is more than 1440m, the limit'],
-    [`${'9'.repeat(400)}s`, `"${'9'.repeat(40)}…" is more than 1440m, the limit`],
+    ['2401h', '"2401h" is more than 100d, the limit'],
+    [`${'9'.repeat(400)}s`, `"${'9'.repeat(40)}…" is more than 100d, the limit`],
   ])('cannot be %j', (text, problem) => {
     expect(readQuantity(duration, text)).toMatchObject({ problem });
   });
@@ -108,7 +108,7 @@ describe('a size', () => {
   it.each([
     ['1kB', 'unknown unit "kB" in "1kB"'],
     ['0.5B', '"0.5B" is finer than 1B'],
-    ['2MiB', '"2MiB" is more than 1MiB, the limit'],
+    ['17MiB', '"17MiB" is more than 16MiB, the limit'],
   ])('cannot be %j', (text, problem) => {
     expect(readQuantity(size, text)).toMatchObject({ problem });
   });

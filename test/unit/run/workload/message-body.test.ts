@@ -16,6 +16,15 @@ describe('message bodies', () => {
     expect(new Set(Array.from(messageBody(3, 1000, 'unicode'), sizeOf))).toEqual(new Set([1, 2, 3, 4]));
   });
 
+  it('have quotes, backslashes and equal bodies, and line breaks only on request', () => {
+    const bodies = Array.from({ length: 10 }, (_, index) => messageBody(index, 200, 'punctuation'));
+    for (const character of `"'\\`) expect(bodies.join()).toContain(character);
+    expect(bodies.join()).not.toContain('\n');
+    expect(new Set(bodies).size).toBeLessThan(bodies.length);
+    expect(messageBody(1, 16, 'multiline')).toContain('\n');
+    for (let size = 0; size < 99; size++) expect(messageBody(size, size, 'multiline')).not.toMatch(/\s$|\n /);
+  });
+
   it('differ from message to message', () => {
     const bodies = Array.from({ length: 100 }, (_, index) => messageBody(index + 1, 40));
     expect(new Set(bodies).size).toBeGreaterThan(98);
