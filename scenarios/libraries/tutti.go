@@ -38,11 +38,13 @@ type Client[C any] struct {
 	Send func(ctx context.Context, connection C, message Message) error
 	// Receive runs once per room and connection. Its end counts as the loss of the connection.
 	Receive func(ctx context.Context, connection C, subscription Subscription) error
+	// Command performs an operator's command, between two sends. After an error it is not tried again.
+	Command func(ctx context.Context, connection C, command Command) error
 	// Close defaults to the connection's own method Close.
 	Close func(connection C) error
 	// Retry sends a message again until it is confirmed or refused.
 	Retry bool
-	// Timeout limits each Connect, Send and Close. The default is 5 seconds.
+	// Timeout limits each Connect, Send, Command and Close. The default is 5 seconds.
 	Timeout time.Duration
 }
 
@@ -56,6 +58,12 @@ type Login struct {
 
 // Message is the argument of Send. ID is the first word of Text. It is unique, and the same in each retry.
 type Message struct{ Room, ID, Text string }
+
+// Command is the argument of Command.
+type Command struct {
+	Name      string
+	Arguments map[string]any
+}
 
 // Subscription is the argument of Receive.
 type Subscription struct {
@@ -105,6 +113,12 @@ type session struct {
 	subscribedRooms map[string]bool
 }
 
+// A request is one line from tutti.
+type request struct {
+	Kind, Room, Text string
+	Command
+}
+
 type report map[string]string
 
 type runner[C any] struct {
@@ -122,6 +136,7 @@ type runner[C any] struct {
 	}
 	cursors  map[string]string
 	outbox   []Message
+	commands []Command
 	isOnline bool
 	session  *session
 }
@@ -164,8 +179,8 @@ func (r *runner[C]) serve(s *session, login Login) {
 		}
 	}
 	r.listens.Do(r.listen)
-	for message, ok := r.next(s); ok; message, ok = r.next(s) {
-		r.send(ctx, s, connection, message)
+	for work := r.next(ctx, s, connection); work != nil; work = r.next(ctx, s, connection) {
+		work()
 	}
 	cancel() // The Close of a pool waits until Receive has released its connection.
 	if err := r.inTime(r.closerOf(connection), nil); err != nil {
@@ -219,6 +234,9 @@ func (r *runner[C]) listen() {
 	if r.Send != nil {
 		kinds = append(kinds, "broadcast")
 	}
+	if r.Command != nil {
+		kinds = append(kinds, "command")
+	}
 	var reports []report
 	for _, kind := range kinds {
 		reports = append(reports, report{"type": "listens", "kind": kind})
@@ -228,20 +246,23 @@ func (r *runner[C]) listen() {
 	must(err)
 	go func() {
 		for requests := json.NewDecoder(input); ; {
-			var request struct{ Kind, Room, Text string }
-			must(requests.Decode(&request))
-			r.handle(request.Kind, request.Room, request.Text)
+			var next request
+			must(requests.Decode(&next))
+			r.handle(next)
 		}
 	}()
 }
 
-func (r *runner[C]) handle(kind, room, text string) {
+func (r *runner[C]) handle(next request) {
+	kind, room, text := next.Kind, next.Room, next.Text
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	switch kind {
 	case "broadcast":
 		id, _, _ := strings.Cut(text, " ")
 		r.outbox = append(r.outbox, Message{Room: room, ID: id, Text: text})
+	case "command":
+		r.commands = append(r.commands, next.Command)
 	case "connect":
 		r.isOnline = true
 	case "disconnect":
@@ -257,17 +278,29 @@ func (r *runner[C]) handle(kind, room, text string) {
 	r.changed.Signal()
 }
 
-// next waits for the outbox's first message. It returns false when the session ends.
-func (r *runner[C]) next(s *session) (Message, bool) {
+// next waits for a command or the outbox's first message, and returns that work. It returns nil when the session ends.
+func (r *runner[C]) next(ctx context.Context, s *session, connection C) func() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for s.state == open {
+		if len(r.commands) > 0 {
+			command := r.commands[0]
+			r.commands = r.commands[1:]
+			return func() { r.perform(ctx, s, connection, command) }
+		}
 		if len(r.outbox) > 0 {
-			return r.outbox[0], true
+			message := r.outbox[0]
+			return func() { r.send(ctx, s, connection, message) }
 		}
 		r.changed.Wait()
 	}
-	return Message{}, false
+	return nil
+}
+
+func (r *runner[C]) perform(ctx context.Context, s *session, connection C, command Command) {
+	if err := r.inTime(func() error { return r.Command(ctx, connection, command) }, nil); err != nil {
+		r.fail(s, "command "+command.Name, err)
+	}
 }
 
 // send ignores an answer after the time limit.

@@ -20,7 +20,7 @@ __all__ = ["Abandoned", "Refused", "run_client"]
 
 _DEVICE = "/dev/tutti"
 _RECONNECT_DELAY = 0.2
-_SIGNATURES = "connect(login), send(connection, message) and receive(connection, subscription)"
+_SIGNATURES = "connect(login), send(connection, message), receive(connection, subscription) and command(connection, command)"
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
 Login = collections.namedtuple("Login", "name rooms lost")
@@ -28,6 +28,8 @@ Login.__doc__ = "`lost(reason)` reports that the connection has failed. After a 
 
 Message = collections.namedtuple("Message", "room id text")
 Message.__doc__ = "`id` is the first word of `text`. It is unique, and the same in each retry."
+
+Command = collections.namedtuple("Command", "name arguments")
 
 Subscription = collections.namedtuple("Subscription", "room after subscribed deliver closed")
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
@@ -45,17 +47,18 @@ class Abandoned(Exception):
     """Raised by `deliver` if the connection is abandoned. The message is not reported, so do not acknowledge it."""
 
 
-def run_client(*, connect=None, send=None, receive=None, close=None, retry=False, timeout=5.0):
+def run_client(*, connect=None, send=None, receive=None, command=None, close=None, retry=False, timeout=5.0):
     """Sends one message at a time, and reports outcomes and deliveries. Never returns, except outside tutti.
 
     `receive` runs once per room and connection. If it ends, or after an error or a timeout, the client closes the
     connection and connects again. `close` defaults to `connection.close()`. With `retry`, a message is sent again until
-    it is confirmed or refused. `timeout` limits each `connect`, `send` and `close`, in seconds.
+    it is confirmed or refused. `command(connection, command)` performs an operator's command, between two sends.
+    `timeout` limits each `connect`, `send`, `command` and `close`, in seconds.
     """
     if not os.path.exists(_DEVICE):
         return
-    client = _Client(connect, send, receive, close, retry, timeout)
-    for name, function in dict(connect=connect, send=send, receive=receive, close=close).items():
+    client = _Client(connect, send, receive, command, close, retry, timeout)
+    for name, function in dict(connect=connect, send=send, receive=receive, command=command, close=close).items():
         if getattr(getattr(function, "__code__", None), "co_flags", 0) & _ASYNC_FLAGS:
             return client.misused(f"has an async `{name}`; write a plain function that blocks")
     if "TUTTI_CLIENT" not in os.environ:
@@ -111,9 +114,9 @@ class _Session:
 
 
 class _Client:
-    def __init__(self, connect, send, receive, close, retry, timeout):
+    def __init__(self, connect, send, receive, command, close, retry, timeout):
         self._connect, self._send, self._receive, self._close = connect, send, receive, close
-        self._retry, self._timeout = retry, timeout
+        self._command, self._retry, self._timeout = command, retry, timeout
         self._device = os.open(_DEVICE, os.O_WRONLY)
         self._is_listening = False
         self._was_tried = False  # An earlier attempt of the outbox's first message may have reached the service.
@@ -121,6 +124,7 @@ class _Client:
         self._rooms = []
         self._cursors = {}
         self._outbox = collections.deque()
+        self._commands = collections.deque()
         self._is_online = True
         self._session = None
 
@@ -163,10 +167,13 @@ class _Client:
         self._listen()
         while True:
             with self._changed:
-                self._changed.wait_for(lambda: self._outbox or session.state != "open")
+                self._changed.wait_for(lambda: self._commands or self._outbox or session.state != "open")
                 if session.state != "open":
                     break
-            self._send_first(session, connection)
+            if self._commands:
+                self._perform(session, connection, self._commands.popleft())
+            else:
+                self._send_first(session, connection)
         session.closed.set()  # `close` may wait for `receive`.
         try:
             _Call(self._close_connection, connection).result(self._timeout)
@@ -178,7 +185,7 @@ class _Client:
         if self._is_listening:
             return
         self._is_listening = True
-        kinds = ["join", "leave"] + (["broadcast"] if self._send else [])
+        kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
         # A client without a connection cannot log out, so its machine loses the network instead.
         kinds += ["disconnect", "connect"] if self._connect else []
         os.write(self._device, "".join(json.dumps(dict(type="listens", kind=kind)) + "\n" for kind in kinds).encode())
@@ -190,9 +197,11 @@ class _Client:
                 self._handle(**json.loads(line))
                 self._changed.notify()
 
-    def _handle(self, kind, room=None, text=None):
+    def _handle(self, kind, room=None, text=None, name=None, arguments=None):
         if kind == "broadcast":
             self._outbox.append(Message(room, text.split(" ", 1)[0], text))
+        elif kind == "command":
+            self._commands.append(Command(name, arguments))
         elif kind == "connect":
             self._is_online = True
         elif kind == "disconnect":
@@ -218,6 +227,12 @@ class _Client:
             self._report(type="unknown", text=message.text)
         self._was_tried = False
         self._outbox.popleft()
+
+    def _perform(self, session, connection, command):
+        try:
+            _Call(self._command, connection, command).result(self._timeout)
+        except Exception as error:
+            self._fail(session, f"command {command.name}", error)
 
     def _follow(self, session, connection, room, after):
         def subscribed():

@@ -219,6 +219,8 @@ export interface OutgoingMessage {
   readonly signal: AbortSignal;
 }
 
+export type OperatorCommand = UserRequests['command'] & Pick<OutgoingMessage, 'signal'>;
+
 export interface IncomingMessage<Cursor> {
   readonly text: string;
   /** The next connection gets the latest cursor as `after`. */
@@ -253,11 +255,13 @@ export interface ClientDefinition<Connection, Cursor> {
         subscription: Subscription<Cursor>,
       ) => AsyncIterable<IncomingMessage<Cursor>> | PromiseLike<unknown>)
     | undefined;
+  /** Performs an operator's command, between two sends. After an error it is not tried again. */
+  command?: ((connection: Connection, command: OperatorCommand) => PromiseLike<unknown>) | undefined;
   /** Default: `connection.close()`. */
   close?: ((connection: Connection) => unknown) | undefined;
   /** Whether to send a message again until it is confirmed or refused. Default: false. */
   retry?: boolean | undefined;
-  /** The time limit of each `connect`, `send` and `close`. Default: 5000. */
+  /** The time limit of each `connect`, `send`, `command` and `close`. Default: 5000. */
   timeoutMs?: number | undefined;
 }
 
@@ -291,6 +295,7 @@ const definitionTypes = new Map([
   ['connect', 'function'],
   ['send', 'function'],
   ['receive', 'function'],
+  ['command', 'function'],
   ['close', 'function'],
   ['retry', 'boolean'],
   ['timeoutMs', 'number'],
@@ -349,6 +354,7 @@ class Client<Connection, Cursor> {
   readonly #cursors = new Map<string, Cursor>();
   /** `wasTried`: an earlier attempt may have reached the service. */
   readonly #outbox: { readonly room: string; readonly text: string; wasTried: boolean }[] = [];
+  readonly #commands: UserRequests['command'][] = [];
   #session: Session | undefined;
   #isOnline = true;
   #isListening = false;
@@ -378,7 +384,10 @@ class Client<Connection, Cursor> {
     const connection = await this.#connect(session);
     this.#listen();
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
-    while (session.state === 'open') await (this.#outbox.length > 0 ? this.#send(session, connection) : this.#change());
+    while (session.state === 'open') {
+      if (this.#commands.length > 0) await this.#command(session, connection);
+      else await (this.#outbox.length > 0 ? this.#send(session, connection) : this.#change());
+    }
     await this.#close(connection);
   }
 
@@ -410,6 +419,12 @@ class Client<Connection, Cursor> {
     if (this.#definition.send !== undefined) {
       user.on('broadcast', ({ room, text }) => {
         this.#outbox.push({ room, text, wasTried: false });
+        this.#wake();
+      });
+    }
+    if (this.#definition.command !== undefined) {
+      user.on('command', (command) => {
+        this.#commands.push(command);
         this.#wake();
       });
     }
@@ -446,6 +461,15 @@ class Client<Connection, Cursor> {
       else user.refused(text, (error as Refused).message);
     }
     this.#outbox.shift();
+  }
+
+  async #command(session: Session, connection: Connection): Promise<void> {
+    const command = this.#commands.shift()!;
+    try {
+      await this.#inTime(this.#definition.command!(connection, { ...command, signal: session.signal }));
+    } catch (error) {
+      this.#fail(session, `command ${command.name}`, error);
+    }
   }
 
   async #receive(session: Session, connection: Connection, room: string): Promise<void> {

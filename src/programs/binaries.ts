@@ -1,4 +1,4 @@
-/** Finds a program's binaries on the real machine: those of `exec`, `setup` and `ready`. */
+/** Finds a program's binaries on the real machine: those of `exec`, `setup`, `ready` and `commands`. */
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { simpleCommandsOf } from '../scenario/command.ts';
@@ -33,7 +33,7 @@ export function isInstalled(binary: string): boolean {
   return binary === process.execPath || binary.startsWith('/usr/') || folders.includes(dirname(binary));
 }
 
-/** Maps each command name in `exec`, `setup` and `ready` to its installed binary. */
+/** Maps each command name in `exec`, `setup`, `ready` and `commands` to its installed binary. */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
   const cwd = hostDirectoryOf(program, scenarioFolder);
   return new Map(
@@ -80,10 +80,11 @@ export function hostDirectoryOf({ image, cwd = '.' }: ProgramPlan, scenarioFolde
 }
 
 /** The commands that name files of the host. */
-export function commandsOf({ image, exec, setup, ready }: ProgramPlan): readonly (readonly string[])[] {
+export function commandsOf({ image, exec, setup, ready, commands }: ProgramPlan): readonly (readonly string[])[] {
   if (image !== undefined) return [];
   const check = ready?.kind === 'command' ? ready.command : undefined;
-  return [exec, setup, check].flatMap((command) => (command === undefined ? [] : simpleCommandsOf(command)));
+  const all = [exec, setup, check, ...commands.map(({ words }) => words)];
+  return all.flatMap((command) => (command === undefined ? [] : simpleCommandsOf(command)));
 }
 
 export function installationRemedy(name: string): string {

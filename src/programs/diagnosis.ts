@@ -124,11 +124,14 @@ export class ProgramDiagnosis implements Diagnosis {
   remarks(): Remarks {
     const programs = this.#programs;
     const warnings = programs.flatMap(({ status }) => Array.from(status.warnings, (text) => `${status.name} ${text}`));
+    const failedCommands = programs.flatMap(({ status }) =>
+      Array.from(status.commandFailures, ([step, reason]) => `the ${step} of ${status.name} failed: ${reason}`),
+    );
     const crashes = programs.flatMap(({ status }) =>
       Array.from(status.crashReasons, (reason) => ({ program: status.name, reason })),
     );
     return {
-      warnings: [...unknownHostsOf(programs), ...new Set(warnings)],
+      warnings: [...unknownHostsOf(programs), ...new Set([...warnings, ...failedCommands])],
       crashes: [...new Map(crashes.map((crash) => [`${crash.program} ${crash.reason}`, crash])).values()],
     };
   }

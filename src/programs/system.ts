@@ -274,6 +274,10 @@ function nodeOf(
     restartUs,
     restartsOnlyOnFailure: program['restart-on'] === 'failure',
     stopSignal: program['stop-signal'],
+    commands: program.commands.map((command) => ({
+      ...command,
+      words: command.words?.map((word) => withHostName(word, processSpec.hostName)),
+    })),
     mayExit: isFinalReader,
     reportsExceptions: program.run !== undefined,
     createGuest: guestOf(program),

@@ -96,7 +96,7 @@ const sometimesName = (name: string) =>
 /** A scenario may also name a file. */
 const ownProtocolHint = ', or one of your own: ./my-protocol.ts';
 
-/** Programs declare no names: they may report any `sometimes` name, and take any command. */
+/** Programs may report any `sometimes` name. `checkPrograms` checks their commands. */
 const namesOfPrograms: ProtocolNames = { sometimes: undefined, settings: new Map(), mutants: [] };
 
 class NameChecker {

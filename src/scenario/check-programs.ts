@@ -31,7 +31,7 @@ interface ProgramScenario extends UncheckedScenario {
 }
 
 export function checkPrograms(
-  { programs, topology, heal, network, faults }: ProgramScenario,
+  { programs, topology, heal, network, faults, operations }: ProgramScenario,
   source: SourceDocument,
 ): readonly ScenarioError[] {
   if (programs === undefined) return [];
@@ -56,6 +56,15 @@ export function checkPrograms(
       const problem = targetProblem(target, programs);
       if (problem !== undefined) addError(['faults', index, ...at], problem, targetRemedy(programs));
     }
+  }
+  for (const [index, planned] of operations.entries()) {
+    if (planned?.operation.kind !== 'command') continue;
+    const { name } = planned.operation;
+    const declared =
+      programs.find(({ nodes }) => nodes.includes(planned.node))?.commands.map((each) => each.name) ?? [];
+    if (declared.length === 0 || declared.includes(name)) continue;
+    const remedy = `the commands of ${planned.node} are ${joinShortened(declared)}`;
+    addError(['operations', index, 'command'], `unknown command "${name}"${didYouMean(name, declared)}`, remedy);
   }
   for (const { name, members } of network?.regions ?? []) {
     for (const [index, member] of members.entries()) {

@@ -1,10 +1,13 @@
-/** Parses the commands of `exec:` and of `setup:`. As in make(1), a line goes to the shell only if it needs one. */
+/** Parses command lines, such as that of `exec:`. As in make(1), a line goes to the shell only if it needs one. */
 
 import { list, oneOf, text } from './values/fields.ts';
 import { quoteValue } from './values/wording.ts';
 
 /** The name or path of a binary, and its arguments. */
 export type Command = readonly [string, ...string[]];
+
+/** Of an operator's command. */
+export const commandNamePattern = /^[a-z][a-z0-9-]*$/;
 
 /** `-e` stops a script at the first command that fails. */
 const shell = ['/bin/sh', '-ec'] as const;
@@ -34,7 +37,7 @@ export function withHostName(word: string, hostName: string): string {
 }
 
 /** The words of each command in a shell line, roughly: enough to find binaries and scripts. */
-export function simpleCommandsOf(words: Command): readonly (readonly string[])[] {
+export function simpleCommandsOf(words: readonly string[]): readonly (readonly string[])[] {
   if (words[0] !== shell[0] || !/^-e?c$/.test(words[1] ?? '')) return [words];
   const parts = (words[shell.length] ?? '').replace(literalInQuotes, '').split(/[|&;()\n]/);
   return [shell, ...parts.map((part) => part.replace(/^(?:\s|exec\s|\w+=(?:"[^"]*"|\S)*)*/, '').split(/\s+/))];

@@ -2,8 +2,9 @@
 
 import { isMap } from 'yaml';
 import type { z } from 'zod';
+import type { CommandSpec } from '../contract/index.ts';
 import type { FaultRule } from '../faults/kinds/index.ts';
-import { command } from './command.ts';
+import { command, commandNamePattern } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
 import { dependencies, readyCheck } from './readiness.ts';
 import { mapTargets } from './rule-targets.ts';
@@ -72,6 +73,12 @@ const imageSource = oneOf<string | z.output<typeof imageBuild>>([imageName, imag
   isMapping(value) ? imageBuild : imageName,
 );
 
+const commandLine = command();
+const request = scalar<undefined>(() => ({ value: undefined }), { const: 'request' });
+const lineOrRequest = oneOf<readonly string[] | undefined>([commandLine, request], (value) =>
+  value === 'request' ? request : commandLine,
+);
+
 const programSchema = mapping({
   run: text()
     .optional()
@@ -121,6 +128,11 @@ const programSchema = mapping({
     .describe(
       'A port, an http URL, or with exec a command, that shows when it is ready. Default: any port. Exit code 0 always counts.',
     ),
+  commands: mapOf('commands', lineOrRequest)
+    .prefault({})
+    .describe(
+      "Commands of operators, by name, for operations and chaos. Each is a line to execute on the program's machine, or the word request.",
+    ),
   hostname: hostName(maxHostNameLength)
     .optional()
     .describe('The name that the program sees for its machine, and one more alias. Default: the name of its node.'),
@@ -162,8 +174,14 @@ const programSchema = mapping({
 
 type StatedProgram = z.output<typeof programSchema>;
 
+interface ProgramCommand extends Pick<CommandSpec, 'name'> {
+  /** Undefined for a request through `tutti/user`. */
+  readonly words: readonly string[] | undefined;
+}
+
 /** A program that runs on one node, or on several. It has `run`, or else `exec`, `image` or both. */
-export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'files' | 'restart' | 'reliable'>> {
+export interface ProgramPlan
+  extends Readonly<Omit<StatedProgram, 'commands' | 'count' | 'files' | 'restart' | 'reliable'>> {
   /** Its host name. */
   readonly name: string;
   /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients always have a number. */
@@ -172,6 +190,7 @@ export interface ProgramPlan extends Readonly<Omit<StatedProgram, 'count' | 'fil
   readonly finalReader: string | undefined;
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];
+  readonly commands: readonly ProgramCommand[];
   readonly restartUs: number | undefined;
   readonly isReliable: boolean;
 }
@@ -202,6 +221,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
         role,
         env: Object.fromEntries(sortedKeys(env).map((key) => [key, env[key] ?? ''])),
         files: sortedKeys(files).map((path) => [path, files[path] ?? ''] as const),
+        commands: sortedKeys(program.commands).map((name) => ({ name, words: program.commands[name] })),
         restartUs: restart,
         isReliable: reliable,
       };
@@ -211,7 +231,9 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
 function commandProblem(
   program: Omit<StatedProgram, 'count' | 'env' | 'files' | 'role' | 'reliable'>,
 ): string | undefined {
-  const { run, exec, image, mounts, tmpfs } = program;
+  const { run, exec, image, mounts, tmpfs, commands } = program;
+  const badName = sortedKeys(commands).find((name) => !commandNamePattern.test(name));
+  if (badName !== undefined) return `commands: expected a name of the form [a-z][a-z0-9-]*, found "${badName}"`;
   const badPath = sortedKeys(mounts).find((path) => !absolutePath.test(path));
   if (badPath !== undefined) return `mounts: expected an absolute path such as /data, found "${badPath}"`;
   if (image === undefined && program.volumes.length > 0) return 'volumes needs image; files makes an empty folder';
@@ -220,6 +242,8 @@ function commandProblem(
   if (other !== undefined) return `a program has run or ${other}, and this one has both`;
   if (program.ready?.kind === 'command')
     return `a command in ready needs exec; give a port or a URL, or write exec: node ${run}`;
+  if (sortedKeys(commands).some((name) => commands[name] !== undefined))
+    return `a line in commands needs exec; write request in its place, or exec: node ${run}`;
   const linuxKeys = {
     user: program.user,
     setup: program.setup,

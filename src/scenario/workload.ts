@@ -2,6 +2,7 @@
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
 import { clientNumber, clientSchema } from './clients.ts';
+import { commandNamePattern } from './command.ts';
 import { nodesOfProgram, type ProgramPlan } from './programs.ts';
 import { type SourceDocument, setDefault } from './source.ts';
 import { anyRoomName } from './topology.ts';
@@ -193,7 +194,7 @@ const argument = scalar<string | number | boolean>(
 const command: z.ZodType<PlannedOperation> = mapping({
   at,
   node: nodeName().describe('The node that gets the command.'),
-  command: textMatching('the name of a command, of the form [a-z][a-z0-9-]*', /^[a-z][a-z0-9-]*$/).describe(
+  command: textMatching('the name of a command, of the form [a-z][a-z0-9-]*', commandNamePattern).describe(
     'Name of the command.',
   ),
   arguments: mapOf('arguments', argument).prefault({}).describe('Arguments of the command, by name.'),

@@ -107,6 +107,19 @@ function suite(command: object): void {
     expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
   });
 
+  it('performs commands between its sends, and reports one that fails', () => {
+    const operations = ['ban', 'kick'].map((name, nth) => ({
+      at: `${100 + 100 * nth}ms`,
+      node: 'c1',
+      command: name,
+      arguments: { room: 'admin' },
+    }));
+    const result = run(command, 'refuses', { operations });
+    expect(outcomeOf(result)).toBe('held');
+    expect(Object.fromEntries(result.sometimes)).toMatchObject({ ban: 1, kick: 1 });
+    expect(result.warnings).toEqual([expect.stringContaining('command ban'), expect.stringContaining('command kick')]);
+  });
+
   it('says what to change after a wrong use', () => {
     expect(() => run(command, 'no-send no-receive')).toThrow(/without `send` and `receive`/i);
     expect(() => run(command, 'no-close')).toThrow(/without a method `close`/i);

@@ -36,6 +36,7 @@ export function simulatedProgram(
     'read-only': [],
     tmpfs: [],
     addons: [],
+    commands: [],
     cpus: 2,
     isReliable: false,
     finalReader: undefined,

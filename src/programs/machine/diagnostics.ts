@@ -65,6 +65,8 @@ export class Diagnostics implements ProgramStatus {
   hasConfirmation = false;
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
+  /** By step, such as `command failover`: the latest reason. */
+  readonly commandFailures = new Map<string, string>();
   hasCompleted = false;
   /** The URL or the command of `readyCheck` has succeeded for the current process. */
   hasPassedCheck = false;
@@ -126,7 +128,9 @@ export class Diagnostics implements ProgramStatus {
   }
 
   stepFailed(step: string, reason: string): void {
-    this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
+    if (step.startsWith('command ')) this.commandFailures.set(step, quotable(reason));
+    else
+      this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
   }
 
   hasEverSucceededIn(step: string): boolean {

@@ -73,6 +73,8 @@ export interface ProcessCalls {
 export interface CommandEvent {
   readonly type: 'command';
   readonly words: readonly string[];
+  /** In addition to the program's variables. */
+  readonly env: Readonly<Record<string, string>>;
   /** After this time, the command and its child processes are killed. */
   readonly timeoutUs: number;
   print(text: string): void;

@@ -3,6 +3,7 @@
  * decides what the exit of a process means: a restart, a finished job, or a failure of the run.
  */
 import type { NodeId, Operation } from '../../contract/index.ts';
+import type { ProgramPlan } from '../../scenario/types.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
@@ -26,6 +27,7 @@ import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { RequestQueue } from './request-queue.ts';
+import { commandEvent } from './run-command.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
 /** These objects survive a power loss. */
@@ -41,6 +43,7 @@ export interface MachineOptions {
   readonly restartsOnlyOnFailure?: boolean;
   /** A deploy stops the program with this signal. */
   readonly stopSignal?: string | undefined;
+  readonly commands?: ProgramPlan['commands'];
   readonly mayExit: boolean;
   /** Whether an exit has the guest's uncaught exception. Otherwise only its output can show one. */
   readonly reportsExceptions: boolean;
@@ -187,7 +190,25 @@ export class ProgramMachine implements Machine<Packet> {
     this.#options.preemptionBudget.onOperation(this.#host.nowUs());
     if (operation.kind === 'disconnect') this.#disconnect(operation.isSilent === true);
     else if (operation.kind === 'connect') this.#connect();
+    else if (operation.kind === 'command') this.#command(operation);
     else this.#request(operation);
+  }
+
+  /** A command may fail because of a fault, so its failure is no finding. */
+  #command(operation: Extract<Operation, { kind: 'command' }>): void {
+    const { commands = [], diagnostics } = this.#options;
+    const declared = commands.find(({ name }) => name === operation.name);
+    const onEnd = (failure: string | undefined) => {
+      if (failure === undefined) return;
+      this.#host.observe.printed(`command ${operation.name} failed: it ${failure}\n`);
+      diagnostics.stepFailed(`command ${operation.name}`, `it ${failure}`);
+    };
+    if (declared?.words !== undefined) {
+      const env = Object.fromEntries(Object.entries(operation.arguments).map(([name, value]) => [name, `${value}`]));
+      this.#process?.notify(commandEvent({ words: declared.words, env }, onEnd));
+    } else if (declared !== undefined && !diagnostics.handledRequests.has('command')) {
+      onEnd("has no listener; give defineClient a `command`, or call user.on('command', …)");
+    } else this.#request(operation);
   }
 
   /**

@@ -9,12 +9,12 @@ import type { MachineEvent } from './guest.ts';
 import { HttpRequest } from './http-request.ts';
 import { LastWords } from './last-words.ts';
 import type { SocketCalls } from './network/calls.ts';
+import { commandEvent, timeoutSeconds, withOutput } from './run-command.ts';
 
 const timer = 'ready';
 const minDelayUs = 100_000;
-/** Docker's defaults for `start_interval` and `timeout`. */
+/** Docker's default for `start_interval`. */
 const maxDelayUs = 5_000_000;
-const timeoutSeconds = 30;
 const timeoutUs = timeoutSeconds * 1_000_000;
 
 interface CheckContext {
@@ -58,7 +58,7 @@ export class ReadyChecks {
 
   #attempt(): void {
     if (this.#check.kind === 'url') this.#startRequest(this.#check.url);
-    else this.#runCommand(this.#check.command);
+    else this.#context.notifyProcess(commandEvent({ words: this.#check.command, env: {} }, (why) => this.#ended(why)));
   }
 
   #startRequest(url: string): void {
@@ -78,29 +78,13 @@ export class ReadyChecks {
     this.stop();
     const output = new LastWords();
     output.add(body, 0);
-    if (status === undefined) this.#failed(error ?? `gets no answer within ${timeoutSeconds}s`, output);
-    else if (status >= 400) this.#failed(`gets the status ${status}`, output);
-    else this.#context.diagnostics.checked(undefined);
+    if (status === undefined) this.#ended(withOutput(error ?? `gets no answer within ${timeoutSeconds}s`, output));
+    else this.#ended(status >= 400 ? withOutput(`gets the status ${status}`, output) : undefined);
   }
 
-  #runCommand(words: readonly string[]): void {
-    const output = new LastWords();
-    this.#context.notifyProcess({
-      type: 'command',
-      words,
-      timeoutUs,
-      print: (text) => output.add(text, 0),
-      onEnd: (exit) => {
-        if (exit === 'timeout') this.#failed(`does not end within ${timeoutSeconds}s`, output);
-        else if (exit.code !== 0) this.#failed(`ends with ${exit.signal ?? `exit code ${exit.code}`}`, output);
-        else this.#context.diagnostics.checked(undefined);
-      },
-    });
-  }
-
-  #failed(cause: string, output: LastWords): void {
-    const lines = output.quote();
-    this.#context.diagnostics.checked(lines.length === 0 ? cause : `${cause}: "${lines.join(' / ')}"`);
+  #ended(failure: string | undefined): void {
+    this.#context.diagnostics.checked(failure);
+    if (failure === undefined) return;
     this.#context.host.setTimer(timer, this.#delayUs, () => this.#attempt());
     this.#delayUs = Math.min(2 * this.#delayUs, maxDelayUs);
   }

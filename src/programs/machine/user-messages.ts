@@ -37,6 +37,6 @@ export type UserReport =
       /** The number of messages in the whole room. */
       readonly length: number | undefined;
     }
-  /** `step`: `connect`, `send`, `receive` or `the connection`. */
+  /** `step`: `connect`, `send`, `receive`, `the connection` or `command NAME`. */
   | { readonly type: 'failed'; readonly step: string; readonly reason: string }
   | { readonly type: 'sometimes'; readonly name: string };

@@ -11,9 +11,9 @@ interface MissingPart {
   readonly remedy: string;
 }
 
-/** The first folder, file or binary of the program that is missing. `setup` may build the binaries of `exec` and `ready`. */
+/** The first folder, file or binary of the program that is missing. `setup` may build the other binaries. */
 export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
-  const { run, exec, image, setup, ready, cwd, mounts } = program;
+  const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = hostDirectoryOf(program, folder);
   if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
@@ -32,7 +32,8 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
   return (
     missingAfterSetup('exec', exec[0]) ??
     (setup && missingBinary('setup', setup[0], directory)) ??
-    (ready?.kind === 'command' ? missingAfterSetup('ready', ready.command[0]) : undefined)
+    (ready?.kind === 'command' ? missingAfterSetup('ready', ready.command[0]) : undefined) ??
+    commands.map(({ words }) => words && missingAfterSetup('commands', words[0]!)).find(Boolean)
   );
 }
 

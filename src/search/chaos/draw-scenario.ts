@@ -2,6 +2,7 @@
 import { catalogue, classOfFault, randomFaultRates } from '../../faults/index.ts';
 import { allowedClasses, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import { allowedClassesOfSeed } from './classes.ts';
+import { drawProgramCommands } from './commands.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { withAcceptedTexts } from './programs/accepted-texts.ts';
 import { measurePrograms, type ProgramProfile } from './programs/profile.ts';
@@ -50,7 +51,9 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
   );
   // `at-least: 0`: the run is valid even if a generated fault never happens.
   const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
-  return withDrawn(stated, { ...withAcceptedTexts(input, profile, drawn), 'at-least': Object.fromEntries(optional) });
+  const accepted = withAcceptedTexts(input, profile, drawn);
+  const operations = drawProgramCommands(RandomStream.ofSeed(seed).fork('commands'), scenario, accepted);
+  return withDrawn(withDrawn(stated, accepted), { operations, 'at-least': Object.fromEntries(optional) });
 }
 
 /** The generator for protocols mixes all classes in each run, so this removes those that are not allowed. */

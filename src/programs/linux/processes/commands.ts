@@ -26,7 +26,7 @@ export class Commands implements Subsystem {
   }
 
   /** The first call of a new process. */
-  start(call: Call, { words, timeoutUs, print, onEnd }: CommandEvent): Result {
+  start(call: Call, { words, env, timeoutUs, print, onEnd }: CommandEvent): Result {
     const { process } = call;
     const { clock } = this.#kernel;
     Object.assign(this.#kernel.get(ProcessTree).of(process), { groupId: process.pid, sessionId: process.pid });
@@ -41,7 +41,7 @@ export class Commands implements Subsystem {
       clock.cancel(timer);
       onEnd(hasTimedOut ? 'timeout' : exitOf(status));
     });
-    const error = executeFromPath(call, words);
+    const error = executeFromPath(call, words, env);
     if (error === undefined) return 0;
     print(`execve of ${words[0]} fails with ${error}`);
     this.#kernel.terminate(process, { code: cannotStartCode });
@@ -61,11 +61,11 @@ export class Commands implements Subsystem {
 }
 
 /** Returns the name of the error, if any. */
-function executeFromPath(call: Call, words: readonly string[]): string | undefined {
+function executeFromPath(call: Call, words: readonly string[], env: CommandEvent['env']): string | undefined {
   const { processSpec } = call.kernel;
   try {
     const path = findOnPath(call.process, words[0]!, processSpec.env.PATH);
-    const result = execute(call, path, words, environmentOf(processSpec));
+    const result = execute(call, path, words, environmentOf({ ...processSpec, env: { ...processSpec.env, ...env } }));
     return result < 0 ? errorName(result) : undefined;
   } catch (failure) {
     if (failure instanceof CallFailure) return failure.errno;

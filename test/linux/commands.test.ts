@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import { runAlone } from '../support/single-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+import { describeLinux } from './compare.ts';
+
+function runWith(commands: object, operation: object = {}) {
+  const programs = { main: { exec: 'touch state; sleep 2; cat state; sleep 1000', env: { KEY: 'word' }, commands } };
+  const operations = [
+    { at: '1s', node: 'main', command: 'work', ...operation },
+    { at: '40s', node: 'main', command: 'end' },
+  ];
+  return runAlone(temporaryFolder(), '', { scenario: { programs, operations } });
+}
+
+describeLinux("an operator's command", [], () => {
+  it("runs on the program's machine, with its arguments as variables", () => {
+    const run = () => runWith({ work: 'echo $KEY $HOSTNAME $keep > state', end: 'sync' }, { arguments: { keep: 7 } });
+    const { lines, result } = run();
+    expect([lines, result.warnings]).toEqual([['word main 7'], []]);
+    expect(run().result.digest).toBe(result.digest);
+  });
+
+  it.each([
+    ['echo no leader >&2; exit 3', /command work.*exit code 3: "no leader"/],
+    ['sleep 1000', /command work.*does not end/],
+    ['request', /command work.*no listener/],
+  ])('is in the trace and in the report if it fails: %s', (work, reason) => {
+    const { lines, result } = runWith({ work, end: 'sync' });
+    expect(lines.join()).toMatch(reason);
+    expect(result.warnings).toEqual([expect.stringMatching(reason)]);
+  });
+
+  it.each([
+    [{ work: 'no-such-tool -q', end: 'sync' }, 'no-such-tool is not on the PATH'],
+    [{ works: 'sync', end: 'sync' }, 'did you mean "works"?'],
+    [{ Work: 'sync' }, 'found "Work"'],
+  ])('is an error of the scenario in %j', (commands, message) => {
+    expect(() => runWith(commands)).toThrow(message);
+  });
+});
