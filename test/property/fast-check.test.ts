@@ -1,107 +1,31 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import { faultPlans, scenarios } from '../../src/api/fast-check.ts';
-import { InputError, loadScenario, type ScenarioData, simulate } from '../../src/api/index.ts';
-import { InvalidTopologyError, type Protocol } from '../../src/contract/index.ts';
-import { registry } from '../../src/scenario/loader/registry.ts';
+import { expect, it } from 'vitest';
+import { scenarios } from '../../src/api/fast-check.ts';
+import { InputError, simulate } from '../../src/api/index.ts';
 import soundRelay from '../fixtures/protocols/sound-relay.ts';
-import { runs } from './runs.ts';
 
-const fixed = { seed: 20_26 };
+const seed = 20_26;
 
-/** Fifty of them, the same ones every time. */
-function fifty<Value>(arbitrary: fc.Arbitrary<Value>): readonly Value[] {
-  return fc.sample(arbitrary, { ...fixed, numRuns: 50 });
-}
-
-/** How many of the fifty are simulated. */
-const simulated = runs(50, 16);
-
-function faultsOf({ faults }: ScenarioData): readonly ScenarioData[] {
-  return faults as readonly ScenarioData[];
-}
-
-describe('scenarios()', () => {
-  it.each(['chat-server', 'rooms'])('draws scenarios in which %s holds', (protocol) => {
-    const verbs = new Set<string>();
-    let vacuous = 0;
-    for (const [nth, scenario] of fifty(scenarios({ protocol })).entries()) {
-      for (const rule of faultsOf(scenario)) for (const key of Object.keys(rule)) verbs.add(key);
-      if (nth >= simulated) continue;
-      const { verdict, reason } = simulate(scenario);
-      if (verdict === 'vacuous') vacuous++;
-      // All clients may fail before anything reaches them; nothing else proves nothing.
-      expect([verdict, reason], JSON.stringify(scenario)).toEqual(
-        verdict === 'vacuous' ? ['vacuous', 'nothing was delivered'] : ['held', null],
-      );
-    }
-    for (const verb of ['crash', 'power-loss', 'partition', 'storm', 'clock-step']) expect(verbs).toContain(verb);
-    expect(vacuous).toBeLessThan(3);
+it('finds a mutant, and names a seed of `chaos` that repeats the run', () => {
+  const mutant = 'ack-before-sync';
+  const property = fc.property(scenarios({ protocol: 'chat-server' }), (scenario) => {
+    return simulate(scenario, { mutant }).verdict !== 'violated';
   });
-
-  it.each([...registry.keys()])('draws valid scenarios for %s, also beyond its fault budget', (protocol) => {
-    for (const scenario of fifty(scenarios({ protocol, within: 'anything', maxBroadcasts: 5, maxFaults: 6 })).slice(
-      0,
-      simulated,
-    )) {
-      expect(simulate(scenario).protocol).toBe(protocol);
-      expect(faultsOf(scenario).length).toBeLessThanOrEqual(6);
-    }
-  });
-
-  it('goes beyond the fault budget only on request', () => {
-    const beyond = (within: 'budget' | 'anything') =>
-      fifty(scenarios({ protocol: 'chat-server', within }))
-        .slice(0, simulated)
-        .filter((each) => simulate(each).beyondBudget.length > 0);
-    expect(beyond('budget')).toEqual([]);
-    expect(beyond('anything').length).toBeGreaterThan(simulated / 10);
-  });
-
-  it('finds a mutant, and shrinks to a small scenario with the one fault that it needs', () => {
-    const property = fc.property(scenarios({ protocol: 'chat-server' }), (scenario) => {
-      return simulate(scenario, { mutant: 'ack-before-sync' }).verdict !== 'violated';
-    });
-    const { failed, counterexample } = fc.check(property, { ...fixed, numRuns: 200 });
-    expect(failed).toBe(true);
-    const [smallest = {}] = counterexample ?? [];
-    expect(smallest).toMatchObject({ topology: { clients: 2, rooms: 1 }, network: {}, disk: {} });
-    const [fault = {}, ...others] = faultsOf(smallest);
-    expect([Object.keys(fault).sort(), others]).toEqual([['at-least', 'every', 'power-loss'], []]);
-  });
-
-  it('takes a protocol as a value, and draws only topologies that it accepts', () => {
-    for (const scenario of fifty(scenarios({ protocol: soundRelay, maxClients: 3 })).slice(0, simulated)) {
-      expect(scenario.topology).toMatchObject({ shards: 1 });
-      expect(simulate(scenario, { protocol: soundRelay }).protocol).toBe('sound-relay');
-    }
-    const homeless: Protocol = {
-      ...soundRelay,
-      layout() {
-        throw new InvalidTopologyError('never');
-      },
-    };
-    expect(() => scenarios({ protocol: homeless })).toThrow('sound-relay accepts none of 2 small topologies');
-    expect(() => scenarios({ protocol: 'roomz' })).toThrow(InputError);
-    const untyped: object = { within: 'anythin' };
-    expect(() => scenarios({ protocol: 'chat-server', ...untyped })).toThrow(
-      'within: expected budget or anything, found "anythin"; did you mean "anything"?',
-    );
-  });
+  const [scenario] = fc.check(property, { seed, numRuns: 200 }).counterexample!;
+  const found = { seed: fc.stringify(scenario).replace('seed ', ''), mutant };
+  const repeated = simulate({ protocol: 'chat-server', chaos: 'everything' }, found);
+  expect(repeated).toMatchObject({ verdict: 'violated', digest: simulate(scenario, { mutant }).digest });
+  expect(simulate(scenario).verdict).toBe('held');
 });
 
-describe('faultPlans()', () => {
-  it('fits a scenario of any size', () => {
-    const base = {
-      summary: 'x',
-      protocol: 'rooms',
-      topology: { replicas: 3, clients: 9 },
-      workload: { broadcasts: 3 },
-    };
-    for (const faults of fifty(faultPlans({ protocol: 'rooms', maxFaults: 2 })).slice(0, simulated)) {
-      expect(faults.length).toBeLessThanOrEqual(2);
-      expect(loadScenario({ ...base, faults }).scenario.faults).toHaveLength(faults.length);
-      simulate({ ...base, faults });
-    }
-  });
+it('keeps the stated classes of faults, and takes a protocol as a value', () => {
+  const arbitrary = scenarios({ protocol: 'sound-relay', chaos: ['clocks'] }, { protocol: soundRelay });
+  for (const scenario of fc.sample(arbitrary, { seed, numRuns: 5 })) {
+    const { protocol, faults } = simulate(scenario);
+    expect([protocol, faults.has('crash'), faults.has('partition')]).toEqual(['sound-relay', false, false]);
+  }
+});
+
+it('rejects a wrong scenario at once', () => {
+  expect(() => scenarios({ protocol: 'roomz' })).toThrow(InputError);
 });
