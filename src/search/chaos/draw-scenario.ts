@@ -1,5 +1,5 @@
 /** Generates a random scenario from a seed, for the scenario key `chaos`. Every value that the user states is kept. */
-import { catalogue, classOfFault, randomFaultRates } from '../../faults/index.ts';
+import { randomFaultRates } from '../../faults/index.ts';
 import { allowedClasses, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import { allowedClassesOfSeed } from './classes.ts';
 import { drawProgramCommands } from './commands.ts';
@@ -26,14 +26,8 @@ export function classesForSeeds(scenario: Scenario): readonly FaultClass[] | und
 
 function generatorOf({ programs }: Scenario) {
   return programs === undefined
-    ? { draw: drawForProtocol, picksClassesBySeed: false }
+    ? { draw: drawProtocolRun, picksClassesBySeed: false }
     : { draw: drawForPrograms, picksClassesBySeed: true };
-}
-
-function drawForProtocol(input: ChaosInput, seed: string, allowed: readonly FaultClass[]): ScenarioFragment {
-  const { chaos = 'everything' } = input.scenario;
-  const drawn = drawProtocolRun(input, seed);
-  return chaos === 'everything' ? drawn : withoutOtherClasses(drawn, input.data, allowed);
 }
 
 /** By scenario, the measured timing of its programs. Cached, because measuring costs as much as a run. */
@@ -54,33 +48,4 @@ function drawForPrograms(input: ChaosInput, seed: string, allowed: readonly Faul
   const accepted = withAcceptedTexts(input, profile, drawn);
   const operations = drawProgramCommands(RandomStream.ofSeed(seed).fork('commands'), scenario, accepted);
   return withDrawn(withDrawn(stated, accepted), { operations, 'at-least': Object.fromEntries(optional) });
-}
-
-/** The generator for protocols mixes all classes in each run, so this removes those that are not allowed. */
-function withoutOtherClasses(
-  drawn: ScenarioFragment,
-  stated: ScenarioFragment,
-  allowed: readonly FaultClass[],
-): ScenarioFragment {
-  const statedRules = (stated.faults ?? []) as readonly ScenarioFragment[];
-  const isAllowed = (rule: ScenarioFragment, index: number) =>
-    index < statedRules.length || allowed.some((name) => faultsOf(rule).every((key) => classOfFault(key) === name));
-  const kept: Record<string, unknown> = {
-    ...drawn,
-    faults: ((drawn.faults ?? []) as ScenarioFragment[]).filter(isAllowed),
-  };
-  const otherClasses = catalogue.filter(({ chaosClass }) => chaosClass !== undefined && !allowed.includes(chaosClass));
-  for (const path of otherClasses.flatMap(({ keys = [] }) => keys)) {
-    const [section = '', key = ''] = path.split('.');
-    const { [key]: _, ...others } = (kept[section] ?? {}) as ScenarioFragment;
-    kept[section] = { ...others, ...(stated[section] as ScenarioFragment) };
-  }
-  return kept;
-}
-
-/** The keys of a rule that name a fault, such as `crash`. */
-function faultsOf(rule: ScenarioFragment): readonly string[] {
-  return Object.keys(rule)
-    .sort()
-    .filter((key) => classOfFault(key) !== undefined);
 }

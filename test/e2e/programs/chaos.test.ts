@@ -221,6 +221,7 @@ it('a list of classes also limits the faults of a protocol', () => {
   const scenarios = [...'123456789'].map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(scenarios.flatMap(classesIn))]));
   expect(scenarios.flatMap(classesIn)).toContain('crashes');
+  expect(scenarios.filter(({ faults }) => faults.length === 0)).toEqual([]);
 });
 
 it.each([

@@ -27,9 +27,10 @@ const overloadedDisk = { p50: '200us', p90: '3ms', p99: '100ms', max: '200ms' };
 export function drawNetwork(
   random: RandomStream,
   profile: Profile,
-  { features }: SwarmConfig,
+  { features, allows }: SwarmConfig,
   stated: ScenarioFragment,
 ): ScenarioFragment {
+  if (!allows('drop')) return {};
   const { protocol, failoverUs } = profile;
   // Bits can flip only in encoded packets.
   const isEncoded = random.chance(10) && protocol.codec !== undefined && stated.wire !== 'plain';
@@ -66,8 +67,8 @@ export function drawDisk(random: RandomStream, { usesDisks }: Profile, { feature
   };
 }
 
-export function drawClocks(random: RandomStream, { features }: SwarmConfig): ScenarioFragment {
-  return random.chance(features.has('clocks') ? 70 : 20)
+export function drawClocks(random: RandomStream, { features, allows }: SwarmConfig): ScenarioFragment {
+  return allows('clock-skew') && random.chance(features.has('clocks') ? 70 : 20)
     ? { skew: duration(random.logUniform(1_000, 60_000_000)), drift: random.percentFromPpm(10, 10_000) }
     : {};
 }

@@ -3,7 +3,7 @@
  * seed, and a few of any kind. Most bugs need a second fault before the protocol has recovered from the first.
  */
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
-import { type RuleContext, RuleGenerator } from './rules.ts';
+import { type RuleContext, RuleGenerator, verbOf } from './rules.ts';
 import type { Feature } from './swarm.ts';
 
 /** By feature, the rules that it adds. The other features change only the workload or the environment. */
@@ -29,5 +29,5 @@ export function drawFaults(random: RandomStream, context: RuleContext): readonly
   const count = Math.max(0, random.integer(1, 3) - featureRules.length);
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   // `at-least: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...featureRules, ...others].map((rule) => ({ ...rule, 'at-least': 0 }));
+  return [...featureRules, ...others].filter(verbOf).map((rule) => ({ ...rule, 'at-least': 0 }));
 }

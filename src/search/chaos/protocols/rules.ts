@@ -2,6 +2,7 @@
  * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples of the
  * profile's `failoverUs` or `broadcastUs`.
  */
+import { classOfFault } from '../../../faults/index.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
 import type { SwarmConfig, TargetRole } from './swarm.ts';
@@ -27,6 +28,11 @@ function around(us: number): string {
   return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
 }
 
+/** Undefined if the rule has no fault. */
+export function verbOf(rule: ScenarioFragment): string | undefined {
+  return Object.keys(rule).sort().find(classOfFault);
+}
+
 export interface RuleContext {
   readonly profile: Profile;
   readonly swarm: SwarmConfig;
@@ -44,13 +50,15 @@ export class RuleGenerator {
   readonly #commands: readonly FrequentCommand[];
   readonly #powerLossPercent: number;
   readonly #isReplicated: boolean;
+  readonly #allows: SwarmConfig['allows'];
 
-  constructor(random: RandomStream, { profile, swarm: { role, features }, durationUs, commands }: RuleContext) {
+  constructor(random: RandomStream, { profile, swarm: { role, features, allows }, durationUs, commands }: RuleContext) {
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
     this.#commands = commands;
+    this.#allows = allows;
     // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
     this.#isReplicated = isReplicated(profile);
@@ -76,7 +84,7 @@ export class RuleGenerator {
     const length = around(Math.max(2 * minLinkUs, random.logUniform(gapUs / 3, 1.2 * gapUs)));
     const isSplit = this.#role === 'replica' && this.#isReplicated && random.chance(40);
     const cut = isSplit ? { split: 'replicas' } : this.#cut(this.#target());
-    const fault = random.weighted<ScenarioFragment>([
+    const fault = this.#oneFault([
       [6, { partition: cut, for: length }],
       [2, { clog: cut, for: length }],
       [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', for: around(gapUs / 3) }],
@@ -89,7 +97,7 @@ export class RuleGenerator {
     const gapUs = this.#gapUs(0.5, 3);
     const target = this.#target();
     const length = around(this.#random.logUniform(gapUs / 4, 1.5 * gapUs));
-    const fault = this.#random.weighted<ScenarioFragment>([
+    const fault = this.#oneFault([
       [2, { pause: target, for: length }],
       [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: length }],
       [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: length }],
@@ -143,7 +151,9 @@ export class RuleGenerator {
       : undefined;
     const nodeKey = after && ('sent' in after ? 'from' : 'received' in after && 'to');
     const restart = random.durations(failoverUs / 1_000, failoverUs / 30);
-    const fault = random.chance(60) ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
+    const canRestart = this.#allows('crash') || this.#allows('power-loss');
+    const fault =
+      random.chance(60) && canRestart ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
     const wait = random.chance(40) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs / 2))}` };
     const event = { ...after, ...(onlyNode && nodeKey && { [nodeKey]: onlyNode }) };
     return [{ after: event, nth: random.logUniform(1, 6), times: random.logUniform(8, 80), ...wait, ...fault }];
@@ -158,14 +168,15 @@ export class RuleGenerator {
     const { failoverUs, broadcastUs } = this.#profile;
     const cutUs = random.logUniform(failoverUs, 2 * failoverUs);
     const replicated = this.#isReplicated ? 1 : 0;
-    const fault = random.weighted<ScenarioFragment>([
+    const fault = this.#oneFault([
       [4 * replicated, { partition: { between: ['leader', 'replicas'] }, for: around(cutUs) }],
       [2 * replicated, { partition: { split: 'replicas' }, for: around(cutUs) }],
       [2, { [this.#crashVerb()]: this.#target(), restart: random.durations(failoverUs / 100, failoverUs / 2) }],
       [1, this.#anyFault(false, failoverUs)],
     ]);
     const longestWaitUs = random.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
-    const cutsMinority = random.chance(75) && this.#commands.some(({ minority }) => minority !== undefined);
+    const cutsMinority =
+      random.chance(75) && this.#allows('partition') && this.#commands.some(({ minority }) => minority !== undefined);
     const rules: ScenarioFragment[] = [];
     let recoveredUs = 0;
     for (const { atUs: commandUs, minority } of this.#commands) {
@@ -185,7 +196,11 @@ export class RuleGenerator {
     const crash = this.#random.oneOf(['replica', 'majority', 'replicas']);
     return [
       { every: around(gapUs / 3), rot: 'replica' },
-      { every: around(crash === 'replica' ? gapUs : 2 * gapUs), crash, restart: around(failoverUs / 30) },
+      {
+        every: around(crash === 'replica' ? gapUs : 2 * gapUs),
+        ...(this.#allows('crash') && { crash }),
+        restart: around(failoverUs / 30),
+      },
     ];
   }
 
@@ -199,15 +214,18 @@ export class RuleGenerator {
     const gapUs = random.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
     const length = around(random.logUniform(0.7 * failoverUs, gapUs));
     const replicated = this.#isReplicated ? 1 : 0;
-    const stop = { [usesDisks ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server' };
-    const fault = random.weighted<ScenarioFragment>([
+    const stop = {
+      [usesDisks && this.#allows('power-loss') ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server',
+    };
+    const fault = this.#oneFault([
       [2, { ...stop, restart: random.durations(failoverUs / 100, gapUs / 3) }],
       [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: length }],
       [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
       [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
     ]);
     const stall = { 'disk-stall': this.#server(), for: around(2 * gapUs) };
-    const second = usesDisks && random.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
+    const second =
+      usesDisks && this.#allows('disk-stall') && random.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
     const faults = random.chance(50) ? [fault] : [fault, second];
     if (faults.length === 1) return [{ every: around(gapUs), ...fault }];
     const every = duration(1.5 * gapUs);
@@ -232,7 +250,7 @@ export class RuleGenerator {
     const others = random.weighted<ScenarioFragment[]>([
       [1, []],
       [1, [this.#anyFault(false, failoverUs)]],
-      [usesDisks ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
+      [usesDisks && this.#allows('disk-stall') ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
     ]);
     const faults = [{ partition, for: around(cutUs) }, ...others];
     return faults.map((fault) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...fault }));
@@ -270,7 +288,13 @@ export class RuleGenerator {
   }
 
   #crashVerb(): string {
-    return this.#profile.usesDisks && this.#random.chance(this.#powerLossPercent) ? 'power-loss' : 'crash';
+    const losesPower = this.#profile.usesDisks && this.#random.chance(this.#powerLossPercent);
+    return (losesPower && this.#allows('power-loss')) || !this.#allows('crash') ? 'power-loss' : 'crash';
+  }
+
+  /** One of the faults whose class the scenario allows. Empty if there is none. */
+  #oneFault(faults: readonly (readonly [weight: number, fault: ScenarioFragment])[]): ScenarioFragment {
+    return this.#random.weighted(faults.filter(([, fault]) => this.#allows(verbOf(fault) ?? ''))) ?? {};
   }
 
   /** Selects one or more nodes of the role that the seed aims at. */
@@ -310,7 +334,7 @@ export class RuleGenerator {
     const brief = random.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
     const cost = random.durations(failoverUs / 1_000, failoverUs / 100);
     const disks = usesDisks ? 1 : 0;
-    return random.weighted<ScenarioFragment>([
+    return this.#oneFault([
       [10, { crash: node, restart: short }],
       [14 * disks, { 'power-loss': node, restart: short }],
       [3, { pause: node, for: long }],

@@ -5,6 +5,7 @@
 import { randomFaultRates } from '../../../faults/index.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../../run/layout.ts';
+import type { FaultClass } from '../../../scenario/index.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
 import { duration, RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
@@ -19,9 +20,9 @@ import { drawOperations, drawWorkload } from './workload.ts';
  *
  * @throws SetupError if the stated scenario does not fit the protocol.
  */
-export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragment {
+export function drawProtocolRun(input: ChaosInput, seed: string, classes: readonly FaultClass[]): ScenarioFragment {
   const random = RandomStream.ofSeed(seed);
-  const swarm = drawSwarmConfig(random.fork('swarm'), input.system);
+  const swarm = drawSwarmConfig(random.fork('swarm'), input.system, classes);
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
   const { workload, durationUs } = drawWorkload(
@@ -38,7 +39,9 @@ export function drawProtocolRun(input: ChaosInput, seed: string): ScenarioFragme
   // These get `at-least: 0`: the run is valid even if they never happen.
   const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
-    random.fork('quorum').chance(swarm.features.has('lost-nodes') ? 50 : 10) && survivesLostReplicas(profile);
+    swarm.allows('retire') &&
+    random.fork('quorum').chance(swarm.features.has('lost-nodes') ? 50 : 10) &&
+    survivesLostReplicas(profile);
   return withDrawn(data, {
     network,
     disk: drawDisk(random.fork('disk'), profile, swarm),

@@ -4,6 +4,8 @@
  * Groce et al., ISSTA 2012).
  */
 import { type CommandSpec, roles } from '../../../contract/index.ts';
+import { classOfFault } from '../../../faults/index.ts';
+import type { FaultClass } from '../../../scenario/index.ts';
 import type { SystemUnderTest } from '../../../simulator/index.ts';
 import type { RandomStream } from '../random-stream.ts';
 
@@ -55,6 +57,22 @@ const needs: Partial<Record<Feature, readonly Feature[]>> = {
   'late-packets': ['restarts', 'failovers', 'short-terms'],
 };
 
+/** A feature needs the class of one of its faults. */
+const faultsOf: Partial<Record<Feature, readonly string[]>> = {
+  restarts: ['crash', 'power-loss'],
+  cuts: ['partition', 'disconnect'],
+  stalls: ['pause', 'disk-stall', 'stop-reading'],
+  clocks: ['clock-step'],
+  failovers: ['crash', 'power-loss', 'partition'],
+  'short-terms': ['partition'],
+  'slow-links': ['grey'],
+  'late-packets': ['straggler'],
+  loss: ['drop'],
+  'disk-errors': ['failed-sync'],
+  rot: ['rot'],
+  'lost-nodes': ['wipe'],
+};
+
 /** Each of these often makes a cluster unavailable. Two of them seldom leave it the time to accept a message. */
 const disruptive: readonly Feature[] = ['restarts', 'cuts', 'stalls', 'failovers', 'short-terms'];
 
@@ -63,9 +81,16 @@ export interface SwarmConfig {
   readonly features: ReadonlySet<Feature>;
   /** The commands that are given often. */
   readonly commands: readonly CommandSpec[];
+  /** Whether the scenario allows the class of this fault, which has its name from the catalogue. */
+  allows(fault: string): boolean;
 }
 
-export function drawSwarmConfig(random: RandomStream, protocol: SystemUnderTest): SwarmConfig {
+export function drawSwarmConfig(
+  random: RandomStream,
+  protocol: SystemUnderTest,
+  classes: readonly FaultClass[],
+): SwarmConfig {
+  const allows = (fault: string) => classes.some((name) => name === classOfFault(fault));
   const role = random.weighted<TargetRole>([
     [13, 'replica'],
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
@@ -73,21 +98,27 @@ export function drawSwarmConfig(random: RandomStream, protocol: SystemUnderTest)
   ]);
   const column = ['replica', 'gateway', 'client'].indexOf(role);
   const weighted = (features: readonly Feature[]) =>
-    features.map((feature) => [isPossible(feature, protocol) ? (weights[feature][column] ?? 0) : 0, feature] as const);
+    features
+      .filter((feature) => faultsOf[feature]?.some(allows) ?? true)
+      .map((feature) => [isPossible(feature, protocol) ? (weights[feature][column] ?? 0) : 0, feature] as const);
   const all = Object.keys(weights).sort() as Feature[];
   const features = new Set<Feature>();
+  const addOneOf = (candidates: readonly Feature[]) => {
+    const feature: Feature | undefined = random.weighted(weighted(candidates));
+    if (feature !== undefined) features.add(feature);
+  };
   for (let left = random.integer(2, 4); left > 0; left--) {
     const isDisrupted = disruptive.some((feature) => features.has(feature)) && random.chance(70);
     const excluded = isDisrupted ? disruptive : [];
     const candidates = all.filter((feature) => !features.has(feature) && !excluded.includes(feature));
-    features.add(random.weighted(weighted(candidates)));
+    addOneOf(candidates);
   }
   for (const feature of [...features]) {
     const needed = needs[feature];
-    if (needed?.every((other) => !features.has(other))) features.add(random.weighted(weighted(needed)));
+    if (needed?.every((other) => !features.has(other))) addOneOf(needed);
   }
   const commands = features.has('commands') ? drawCommands(random.fork('commands'), protocol, role) : [];
-  return { role, features, commands };
+  return { role, features, commands, allows };
 }
 
 function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
