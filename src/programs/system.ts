@@ -27,6 +27,7 @@ import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import type { Setup } from './setup/run-setup.ts';
 import { cachedSetupResult } from './setup/setup-cache.ts';
+import { sometimesNamesOf } from './sometimes-names.ts';
 
 interface Program extends ProgramPlan {
   readonly paths: ProgramPaths;
@@ -61,6 +62,7 @@ export function programSystem(
   const system: SystemUnderTest = {
     name: 'programs',
     cost,
+    sometimesInSource: sometimesNamesOf(plans, scenarioFolder),
     topologyOptions: [],
     codec,
     observes: ['readReturned', 'subscribed', 'unsubscribed'],

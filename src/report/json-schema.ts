@@ -228,8 +228,16 @@ const runSchema = z.strictObject({
   outcomes: z.strictObject({ accepted: countSchema, refused: countSchema, unknown: countSchema }),
   faults: countsSchema,
   bounds: z
-    .strictObject({ messageBytes: countSchema, offlineUs: countSchema, clockStepUs: countSchema })
-    .describe('the largest message, the longest time that a client was offline, and the largest step of a clock'),
+    .strictObject({
+      messageBytes: countSchema,
+      hasQuotes: z.boolean(),
+      hasLineBreaks: z.boolean(),
+      silenceUs: countSchema,
+      faultUs: countSchema,
+      offlineUs: countSchema,
+      clockStepUs: countSchema,
+    })
+    .describe('the largest message, the longest silence, fault and absence of a client, and the largest clock step'),
   sometimes: countsSchema,
   unreachedCoveragePoints: z.array(z.string()),
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),

@@ -5,6 +5,7 @@
 import { findingKinds } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { Survival } from '../search/survival.ts';
+import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, columnWidths, formatCount, pluralize } from './format.ts';
@@ -79,32 +80,10 @@ export function resultTable(survival: Survival, out: string, unwritten: Readonly
     facts: [
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: [checkedText(runs)] },
-      { label: 'tried', lines: boundsLines(runs.filter(({ verdict }) => verdict !== 'vacuous')) },
+      { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict !== 'vacuous')) },
     ],
     advice: adviceOf(survival).slice(0, maxAdvice),
   };
-}
-
-const sizeUnits = { MB: 1e6, kB: 1e3, bytes: 1 };
-const timeUnits = { d: 86_400e6, h: 3_600e6, min: 60e6, s: 1e6, ms: 1e3, us: 1 };
-
-function boundsLines(runs: readonly RunResult[]): string[] {
-  if (runs.length === 0) return [];
-  const most = (of: (run: RunResult) => number) => runs.reduce((max, run) => Math.max(max, of(run)), 0);
-  const bound = (key: keyof RunResult['bounds'], units: Record<string, number>, words: (amount: string) => string) => {
-    const value = most(({ bounds }) => bounds[key]);
-    const [unit, size] = Object.entries(units).find(([, size]) => value >= size) ?? [];
-    // Rounded down, because a bound must not claim more than was tried.
-    return size === undefined ? [] : words(`${Math.floor((10 * value) / size) / 10} ${unit}`);
-  };
-  const messages = most(({ broadcasts }) => broadcasts);
-  const parts = [
-    `up to ${pluralize(messages, 'message')}`,
-    bound('messageBytes', sizeUnits, (size) => `${size} each`),
-    bound('offlineUs', timeUnits, (time) => `clients away for ${time}`),
-    bound('clockStepUs', timeUnits, (time) => `clock steps of ${time}`),
-  ];
-  return [parts.flat().join(', ')];
 }
 
 function adviceOf(survival: Survival): Advice[] {
@@ -133,11 +112,11 @@ function adviceOf(survival: Survival): Advice[] {
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     leftOut(vacuousSeeds, 'with too little to check'),
     untested.length > 0 && { text: `Not tested: ${untested.join('; ')}.` },
-    rows.some(({ faults, runs, hasFailed }) => faults !== noFaults && !hasFailed && runs < minConvincingRuns) &&
-      withCommand(`A green row with fewer than ${minConvincingRuns} runs proves little. Search further:`, 'explore', {
-        for: '5m',
-      }),
-    adviceForCi(survival),
+    rows.some(({ faults, runs, hasFailed }) => faults !== noFaults && !hasFailed && runs < minConvincingRuns)
+      ? withCommand(`A green row with fewer than ${minConvincingRuns} runs proves little. Search further:`, 'explore', {
+          for: '5m',
+        })
+      : adviceForCi(survival),
   ];
   return advice.filter((each) => each !== false);
 }
@@ -152,9 +131,13 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
 }
 
 /** The command that repeats the runs that have held. */
-function adviceForCi({ testCase, runs, rows, passingSettings }: Survival): Advice | false {
+function adviceForCi({ testCase, rows, passingSettings }: Survival): Advice | false {
   const hasFailed = rows.some((row) => row.hasFailed);
-  if (passingSettings === undefined || (!hasFailed && runs.length < minConvincingRuns)) return false;
+  if (
+    passingSettings === undefined ||
+    passingSettings.seeds < minConvincingRuns * Math.max(1, passingSettings.chaos.length)
+  )
+    return false;
   const { chaos, firstSeed, seeds } = passingSettings;
   const set =
     chaos.length === testCase.faultClasses?.length

@@ -2,6 +2,7 @@
 
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
+import { extremeLines } from './bounds.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
@@ -24,8 +25,14 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
     ...timelineLines(run, colors),
     ...lastOutputLines(run, colors),
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
+    ...section('extreme', extremesOf(run, 'the run has'), colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
+}
+
+/** The keys that limit extreme values apply only to programs. */
+export function extremesOf({ protocol, bounds }: FailureReport, title: string): string[] {
+  return protocol === 'programs' ? extremeLines(title, bounds) : [];
 }
 
 /** All findings of a run: the first as a block, the others by name, then the counts. For a vacuous run, the reason. */

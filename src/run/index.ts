@@ -15,6 +15,7 @@ export { materializeExecution } from './materialize.ts';
 export { knownNamesOf, nodeNamesOf } from './names.ts';
 export { protocolSystem } from './protocol-system.ts';
 export {
+  type Bounds,
   brokenRuleOf,
   type CopiesBeforeLoss,
   endsAtRealLimit,

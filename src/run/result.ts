@@ -90,7 +90,17 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  'verdict' | 'reason' | 'stuck' | 'violations' | 'timeline' | 'copiesBeforeLoss' | 'counts' | 'guarantees' | 'faults'
+  | 'verdict'
+  | 'reason'
+  | 'stuck'
+  | 'violations'
+  | 'timeline'
+  | 'copiesBeforeLoss'
+  | 'counts'
+  | 'guarantees'
+  | 'faults'
+  | 'protocol'
+  | 'bounds'
 >;
 
 /** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
@@ -120,7 +130,20 @@ export function withEachKindFirst(result: RunResult): readonly RunResult[] {
 
 export function failureReportOf(result: RunResult): FailureReport {
   const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
+  const { protocol, bounds } = result;
+  return {
+    verdict,
+    reason,
+    stuck,
+    violations,
+    timeline,
+    copiesBeforeLoss,
+    counts,
+    guarantees,
+    faults,
+    protocol,
+    bounds,
+  };
 }
 
 export type StuckCause =
@@ -193,8 +216,7 @@ export interface RunResult {
   readonly outcomes: { readonly accepted: number; readonly refused: number; readonly unknown: number };
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
-  /** The largest message, the longest time that a client was offline, and the largest step of a clock. */
-  readonly bounds: { readonly messageBytes: number; readonly offlineUs: number; readonly clockStepUs: number };
+  readonly bounds: Bounds;
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
@@ -221,6 +243,20 @@ export interface RunResult {
   readonly timeline: readonly TimelineStep[];
   /** Only in a replay of a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
+}
+
+/** The largest values in a run. */
+export interface Bounds {
+  readonly messageBytes: number;
+  readonly hasQuotes: boolean;
+  readonly hasLineBreaks: boolean;
+  /** Between two messages. */
+  readonly silenceUs: number;
+  /** The length of a fault of any kind. */
+  readonly faultUs: number;
+  /** The absence of a client. */
+  readonly offlineUs: number;
+  readonly clockStepUs: number;
 }
 
 /** The figures that show why a run is slow. An unfinished run has them too. */

@@ -4,6 +4,7 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { clientNumber, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
+import { boundsOf } from './bounds.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
@@ -89,9 +90,11 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveries,
     outcomes,
     faults,
-    bounds: { ...statistics.bounds, clockStepUs: simulator.clocks.largestStepUs },
+    bounds: boundsOf(execution),
     sometimes: sometimesCounts,
-    unreachedCoveragePoints: (system.sometimes ?? []).filter((name) => !sometimesCounts.has(name)),
+    unreachedCoveragePoints: (system.sometimes ?? system.sometimesInSource ?? []).filter(
+      (name) => !sometimesCounts.has(name),
+    ),
     unmet,
     endedEarly: isEarlyEnd(end),
     beyondBudget: replicas?.budget.exceededBy ?? [],

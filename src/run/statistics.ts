@@ -10,7 +10,8 @@ export class Statistics implements Property {
   readonly latenciesUs = new Histogram();
   /** How often the protocol reached each coverage point. */
   readonly sometimesCounts = new Map<string, number>();
-  readonly bounds = { messageBytes: 0, offlineUs: 0 };
+  /** The longest absence of a client. */
+  offlineUs = 0;
   readonly #outcomeOf = new Map<MessageId, Outcome | undefined>();
   readonly #offlineSinceUs = new Map<NodeId, number>();
   readonly #nowUs: () => number;
@@ -23,7 +24,6 @@ export class Statistics implements Property {
     if (operation.kind === 'disconnect') this.#offlineSinceUs.set(node, this.#nowUs());
     if (operation.kind === 'connect') this.#endAbsence(node);
     if (operation.kind !== 'broadcast' || operation.isProbe) return;
-    this.bounds.messageBytes = Math.max(this.bounds.messageBytes, operation.message.bytes.length);
     this.broadcasts++;
     this.#outcomeOf.set(operation.message.id, undefined);
   }
@@ -48,7 +48,7 @@ export class Statistics implements Property {
 
   #endAbsence(node: NodeId): void {
     const sinceUs = this.#offlineSinceUs.get(node);
-    if (sinceUs !== undefined) this.bounds.offlineUs = Math.max(this.bounds.offlineUs, this.#nowUs() - sinceUs);
+    if (sinceUs !== undefined) this.offlineUs = Math.max(this.offlineUs, this.#nowUs() - sinceUs);
     this.#offlineSinceUs.delete(node);
   }
 }

@@ -86,7 +86,10 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
     unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allSeedsPpm });
   }
-  for (const name of scenario.sometimes) require('sometimes', name, runCounts.sometimes.get(name) ?? 0);
+  // Each drawn run has only some faults and features.
+  const sometimesPpm = scenario.isDrawn ? anySeedPpm : allSeedsPpm;
+  for (const name of scenario.sometimes)
+    require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
   const configured = configuredFaults(scenario, runCounts);
   // A random fault may miss a run in which others happen. A run without any fault shows nothing about them.
   const hasFaults = configured.some(({ found }) => found > 0);

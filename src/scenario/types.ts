@@ -32,4 +32,6 @@ export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 't
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };
   readonly atLeast: Sections['at-least'];
+  /** `chaos` has drawn this scenario from a seed. */
+  readonly isDrawn?: true;
 }

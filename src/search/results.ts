@@ -53,7 +53,7 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
     seed: scenario.seed,
     sometimes: scenario.sometimes,
     cost: system.cost,
-    reachable: system.sometimes ?? [],
+    reachable: system.sometimes ?? system.sometimesInSource ?? [],
     faultClasses: scenario.expect.kind === 'held' ? (classesForSeeds(scenario) ?? null) : null,
   };
 }

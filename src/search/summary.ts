@@ -157,11 +157,12 @@ export function coverageOf({ testCases, runs }: Pick<ExplorationResults, 'testCa
     const counts = countsByTestCase[index] ?? new Map<string, number>();
     const countsSoFar = protocols.get(`${protocol} ${mutant}`)?.reached ?? new Map<string, number>();
     const reached = new Map<string, number>();
-    for (const name of reachable) {
+    for (const name of new Set([...reachable, ...countsSoFar.keys(), ...counts.keys()])) {
       const count = (countsSoFar.get(name) ?? 0) + (counts.get(name) ?? 0);
       if (count > 0) reached.set(name, count);
     }
-    const never = reachable.filter((name) => !reached.has(name));
+    const known = new Set([...(protocols.get(`${protocol} ${mutant}`)?.never ?? []), ...reachable]);
+    const never = [...known].filter((name) => !reached.has(name));
     protocols.set(`${protocol} ${mutant}`, { protocol, mutant, reached, never });
     const missing = sometimes.filter((name) => !counts.has(name));
     if (missing.length > 0) scenarios.push({ testCase: index, never: missing });

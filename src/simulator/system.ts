@@ -36,6 +36,8 @@ export type Declarations = Pick<
 >;
 
 export interface SystemUnderTest extends Declarations {
+  /** For a system that declares no `sometimes` names and may report any: those that are known. */
+  readonly sometimesInSource?: readonly string[];
   readonly cost: RunCost;
   /** Its coverage points, if they are known before the run. Then any other name is a contract violation. */
   readonly sometimes?: readonly string[];

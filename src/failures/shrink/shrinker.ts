@@ -5,6 +5,7 @@
 import { burstPattern, isOfFault } from '../../simulator/random/index.ts';
 import { type Change, candidateOf, type Edit, type Pass } from './edit.ts';
 import { isBurst, isChoice, withoutElements } from './elements.ts';
+import { milderValues } from './milder-values.ts';
 import { type FailedRemoval, nextRemoval } from './next-removal.ts';
 import { removeChoices, removeElements } from './removals.ts';
 import { simplifyDetails } from './simpler-schedule.ts';
@@ -38,7 +39,10 @@ export class Shrinker {
   run(): boolean {
     for (let isSmaller = true; isSmaller; ) {
       const before = this.best.elements.length;
-      for (const pass of [removeElements, removeChoices, reduceScenario]) this.#reduce(pass);
+      this.#reduce(removeElements);
+      // Only programs have extreme values.
+      if (this.best.prepared.scenario.programs !== undefined) this.#lowerValues();
+      for (const pass of [removeChoices, reduceScenario]) this.#reduce(pass);
       const { length } = this.best.elements;
       if (length <= fewElements) this.#reduce(simplifyDetails);
       isSmaller = length <= fewElements ? this.#removeOneElement() : length < before;
@@ -76,6 +80,10 @@ export class Shrinker {
         misses = 0;
       }
     }
+  }
+
+  #lowerValues(): void {
+    for (const changesOf of milderValues) changesOf(this.best).some((change) => this.#try([change]));
   }
 
   #try(edits: readonly Change[]): boolean {

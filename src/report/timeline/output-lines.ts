@@ -44,7 +44,7 @@ export function outputLines(story: Story, moments: readonly number[], nodes: Rea
 
 const stateReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed', 'resumed', 'truncated', 'restored'];
 
-/** The victim's last delivery, connection and membership, and the last change of a room or a leader. */
+/** The victim's last delivery, connection and membership, and the last leave, join, and change of a room or a leader. */
 export function stateLines(story: Story): readonly Line[] {
   const { entries, finding, victim, nameOf } = story;
   const last = (rank: number, test: (entry: TraceEntry) => boolean) =>
@@ -59,9 +59,12 @@ export function stateLines(story: Story): readonly Line[] {
           text: id === undefined ? describeEvent(entry, nameOf) : `${nameOf(entry.node)} ${describeReport(entry, id)}`,
         };
       });
+  const room = finding.room ?? entries.map(broadcastOf).find((sent) => sent?.message.id === story.followed[0])?.room;
+  // Replicas log each change of members, so the changes of other clients rarely explain a finding.
+  const changes = entries.some((entry) => isObservation(entry, 'applied')) ? [] : ['leave', 'join'];
   const isMembership = (entry: TraceEntry) => {
     const operation = operationOf(entry);
-    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === finding.room;
+    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === room;
   };
   const isProgress = (entry: TraceEntry) => entry.node === victim && deliveredId(entry) !== undefined;
   const takesPosition = (entry: TraceEntry) =>
@@ -79,7 +82,10 @@ export function stateLines(story: Story): readonly Line[] {
     ),
     ...last(Rank.essential, takesPosition),
     ...last(Rank.important, (entry) => isProgress(entry) && finding.kind === 'stuck'),
-    ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry)),
+    ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry) && finding.room !== undefined),
+    ...changes.flatMap((kind) =>
+      last(Rank.important, (entry) => isMembership(entry) && operationOf(entry)?.kind === kind),
+    ),
     ...last(Rank.important, (entry) => isObservation(entry, 'custom') && entry.detail[1] === finding.room),
     ...last(
       Rank.useful,

@@ -236,7 +236,7 @@ export function scenarioForSchedule(
   };
   const drawn = read(drawScenario({ scenario, system, data, parse, onProgress }, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
-  return { ...prepared, scenario: drawn.scenario, data: drawn.data, isGenerated: true };
+  return { ...prepared, scenario: { ...drawn.scenario, isDrawn: true }, data: drawn.data, isGenerated: true };
 }
 
 /** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */

@@ -12,7 +12,7 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
   const words = ['explore', 'chat.yaml', '--seeds', '6', '--no-shrink', '--reporter', 'json,html'];
   const { code, out } = await tutti(folder, words, { environment });
   const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const [{ rows }] = JSON.parse(read('failures/report.json')).survival;
+  const [{ rows, passingSettings }] = JSON.parse(read('failures/report.json')).survival;
   const crashes = rows.find(({ faults }: { faults: string }) => faults === 'crashes');
   expect(code).toBe(1);
   expect(crashes.findings).not.toEqual([]);
@@ -23,8 +23,11 @@ it('explore ends with a table, a file for each red cell, and settings that pass'
   expect(out).toMatch(/\n {2}disconnects +\d+ +\d+( +·)+\n/);
   expect(read('failures/report.html')).toMatch(/<th>crashes<td.*<a href="#run-0">/);
 
-  const [, advised = ''] = /run in CI: npx tutti (.*'chaos=\[disconnects\]')/.exec(out) ?? [];
-  expect((await tutti(folder, advised.replaceAll("'", '').split(' '))).code).toBe(0);
+  const { chaos, seeds } = passingSettings;
+  expect(chaos).toEqual(['disconnects']);
+  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', `${seeds}`, '--set', `chaos=[${chaos}]`])).code).toBe(
+    0,
+  );
 });
 
 it('a run with two kinds of findings makes two cells red, each with a shrunk failure that replays', async () => {

@@ -262,3 +262,8 @@ describe('rule 3: the commands next to the story', () => {
     expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server reports becameLeader/);
   });
 });
+
+it('shows the last leave and join in the room of a missing message', () => {
+  const changes = ['leave', 'join'].map((kind) => operation(c1, { kind, room: 'general', request: kind }));
+  expectInOrder(timeline([changes, asked('c1-1')]), /c1 .*leave general/, /c1 .*join general/, /c1-1/);
+});

@@ -98,7 +98,6 @@ describe('the table', () => {
       '  power-loss       1        1      1            ·              ·       ·         ·   failures/lost-power-loss.json',
     ]);
     expect(text).toMatch(/Not tested: .*clocks .* disk-errors/);
-    expect(text).toContain("npx tutti explore chat.yaml --seeds 4 --set 'chaos=[network,deploys,crashes]'");
   });
 
   it('counts every finding of a run, also after the crash of a program', () => {
@@ -117,11 +116,14 @@ describe('the table', () => {
   });
 
   it('states the largest of each bound, and never more than was tried', () => {
+    const { bounds } = resultWith();
     const runs = [
-      resultWith({ broadcasts: 2_400, bounds: { messageBytes: 1_599_999, offlineUs: 5, clockStepUs: 0 } }),
-      resultWith({ broadcasts: 3, bounds: { messageBytes: 9, offlineUs: 7_200e6, clockStepUs: 0 } }),
+      resultWith({ broadcasts: 2_400, bounds: { ...bounds, messageBytes: 1_599_999, offlineUs: 5, hasQuotes: true } }),
+      resultWith({ broadcasts: 3, bounds: { ...bounds, offlineUs: 7_200e6, clockStepUs: 3 * 86_400e6 } }),
     ];
-    expect(textOf(runs)).toMatch(/tried +up to 2,400 messages, 1.5 MB each, clients away for 2 h\n/);
+    expect(textOf(runs)).toMatch(
+      /tried +up to 2,400 messages, 1.5 MB each, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d\n/,
+    );
   });
 
   it('ends with at most five lines of advice, the most urgent first', () => {
@@ -164,9 +166,15 @@ describe('the table', () => {
     ['only the runs without faults hold', explore(8, (classes) => (classes.length > 0 ? 'lost' : undefined))],
     ['the system fails without faults', explore(10, () => 'altered')],
     ['every run is vacuous', explore(30, sound).map((result) => ({ ...result, verdict: 'vacuous' }))],
-    ['a few runs hold', explore(8, sound)],
+    ['a few runs of each class hold', explore(34, sound)],
+    ['a few runs hold beside a red row', explore(34, unsynced)],
   ])('advises nothing for CI if %s', (_, runs) => {
     expect(textOf(runs)).not.toContain('in CI');
+  });
+
+  it('advises a command for CI once each green row has enough runs', () => {
+    expect(textOf(explore(600, sound))).toMatch(/in CI: .* --seeds \d{3}$/);
+    expect(textOf(explore(600, unsynced))).toMatch(/in CI: .* --seeds \d{3} --set 'chaos=\[network,/);
   });
 
   it('says so if no power loss hit unsynced data, unless the row is red', () => {

@@ -1,0 +1,85 @@
+/** Edits that lower extreme values, so that a shrunk failure has a week of absence or a megabyte only if it needs it. */
+import { makeMessage } from '../../contract/index.ts';
+import { ruleIdsOf } from '../../faults/index.ts';
+import { lengthOfFault } from '../../run/bounds.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import { faultName, ruleName } from '../../simulator/random/index.ts';
+import { type Change, hasTrigger, type ScenarioData } from './edit.ts';
+import type { FailingRun } from './trials.ts';
+
+const timesUs = [30e6, 300e6, 3_600e6, 86_400e6];
+const sizesBytes = [1_000, 10_000, 100_000, 1_000_000];
+
+/** One list for each kind of value, from the mildest change on. Each list is made from the smallest run so far. */
+export const milderValues: readonly ((run: FailingRun) => readonly Change[])[] = [
+  (run) => sizesBytes.flatMap((bytes) => changedBodies(run, (body) => prefixOf(body, bytes))),
+  (run) => [/[\n"'\\]/g, /\n/g].flatMap((harsh) => changedBodies(run, (body) => body.replace(harsh, '.'))),
+  (run) => timesUs.flatMap((us) => shorterGaps(run, us)),
+  (run) => timesUs.flatMap((us) => smallerClockSteps(run, us)),
+];
+
+/** Never ends with a part of a character, or with white space. */
+function prefixOf(body: string, bytes: number): string {
+  const { read } = new TextEncoder().encodeInto(body, new Uint8Array(bytes));
+  return read === body.length ? body : body.slice(0, read).trimEnd();
+}
+
+function changedBodies({ schedule }: FailingRun, change: (body: string) => string): Change[] {
+  const operations = (schedule.operations ?? []).map((timed) => {
+    const { operation } = timed;
+    if (operation.kind !== 'broadcast') return timed;
+    const { id, bytes } = operation.message;
+    const body = new TextDecoder().decode(bytes.subarray(id.length + 1));
+    const changed = change(body);
+    return changed === body ? timed : { ...timed, operation: { ...operation, message: makeMessage(id, changed) } };
+  });
+  if (operations.every((timed, nth) => timed === schedule.operations?.[nth])) return [];
+  return [{ change: (draft) => ({ schedule: { ...draft.schedule, operations } }) }];
+}
+
+/** Shortens each period in which no operation happens and no fault begins or ends. Their order stays. */
+function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
+  const { schedule, prepared } = run;
+  const { operations = [], faults = [], healAtUs = 0 } = schedule;
+  const names = ruleIdsOf(prepared.scenario.faults).map(ruleName);
+  const spans = faults.map(({ fault }) => {
+    const rule = names.indexOf(ruleName(fault));
+    const length = lengthOfFault(prepared.scenario.faults[rule]!);
+    const fromUs = run.timesUs.get(faultName(fault)) ?? 0;
+    return { rule, key: length?.key, fromUs, untilUs: fromUs + (length?.us ?? 0) };
+  });
+  const moments = [0, healAtUs, ...operations.map(({ atUs }) => atUs), ...spans.flatMap((s) => [s.fromUs, s.untilUs])];
+  const cuts = moments
+    .sort((a, b) => a - b)
+    .map((untilUs, nth) => ({ untilUs, us: untilUs - (moments[nth - 1] ?? 0) - maxGapUs }))
+    .filter(({ us }) => us > 0);
+  if (cuts.length === 0) return [];
+  const moved = (atUs: number) => cuts.reduce((rest, { untilUs, us }) => (untilUs <= atUs ? rest - us : rest), atUs);
+  const rules = [...((prepared.data.faults ?? []) as readonly ScenarioData[])];
+  for (const { rule, key, fromUs, untilUs } of spans) {
+    const us = moved(untilUs) - moved(fromUs);
+    if (key !== undefined && us < untilUs - fromUs) rules[rule] = { ...rules[rule], [key]: formatDuration(us) };
+  }
+  const shorter = {
+    ...schedule,
+    operations: operations.map((timed) => ({ ...timed, atUs: moved(timed.atUs) })),
+    faults: faults.map(({ fault, when }, nth) => {
+      const { fromUs } = spans[nth]!;
+      const isKept = moved(fromUs) === fromUs || ('after' in when && hasTrigger(run, fault));
+      return { fault, when: isKept ? when : { atUs: moved(fromUs) } };
+    }),
+    ...(schedule.healAtUs !== undefined && { healAtUs: moved(healAtUs) }),
+  };
+  return [
+    { change: ({ data }) => ({ data: 'faults' in data ? { ...data, faults: rules } : data, schedule: shorter }) },
+  ];
+}
+
+function smallerClockSteps({ prepared: { scenario, data } }: FailingRun, maxUs: number): Change[] {
+  const isLarger = scenario.faults.map((rule) => rule.verb === 'clock-step' && rule.by.min > maxUs);
+  if (!isLarger.includes(true)) return [];
+  const faults = (data.faults as readonly ScenarioData[]).map((rule, nth) =>
+    isLarger[nth] ? { ...rule, by: formatDuration(maxUs) } : rule,
+  );
+  return [{ change: () => ({ data: { ...data, faults } }) }];
+}
