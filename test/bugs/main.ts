@@ -9,7 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { type Bug, catalogue } from './catalogue.ts';
-import { type Attempt, attempts, kindsWith } from './search.ts';
+import { attempts, findingsOf, folderOf } from './search.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -36,10 +36,6 @@ const entries = Object.entries(catalogue).flatMap(([section, groups]) =>
 function select(section: string): readonly Bug[] {
   const isNamed = (names: string[]) => positionals.length === 0 || names.some((name) => positionals.includes(name));
   return entries.filter(({ names }) => names[0] === section && isNamed(names)).map(({ bug }) => bug);
-}
-
-function folderOf(bug: Bug): string {
-  return `test/bugs/${bug.folder ?? bug.name}`;
 }
 
 function installPackages(folder: string): void {
@@ -71,18 +67,9 @@ function usedSeconds(): number {
   return own + (Number(fields[13]) + Number(fields[14])) / 100;
 }
 
-/** The findings that the bug can cause, and that go away with its fix. */
-function findingsOf({ kinds, classes, fixed }: Bug, file: string, attempt: Attempt): readonly string[] {
-  if (classes?.every((row) => row !== attempt.row)) return [];
-  const possible = attempt.kinds.filter((kind) => kinds?.some((each) => each === kind) ?? true);
-  const remaining = fixed === undefined || possible.length === 0 ? [] : kindsWith(file, fixed, attempt);
-  return possible.filter((kind) => !remaining.includes(kind));
-}
-
 async function search(bug: Bug, first: number): Promise<Search> {
-  const file = `${folderOf(bug)}/tutti.yaml`;
   const log = (text: string) => console.error(`${bug.name}: ${text}`);
-  const runs = attempts(file, bug.buggy ?? [], first);
+  const runs = attempts(bug, first);
   for (let seconds = 0, count = 1; ; count++) {
     const since = usedSeconds();
     const attempt = runs.next().value;
@@ -94,7 +81,7 @@ async function search(bug: Bug, first: number): Promise<Search> {
       log(`missed in ${count} seeds from ${first}`);
       return { seconds: Infinity };
     }
-    const found = findingsOf(bug, file, attempt);
+    const found = findingsOf(bug, attempt);
     if (found.length === 0) {
       if (kinds.length > 0) log(`seed ${seed} is ${kinds.join(', ')} under ${row}, with another cause`);
       continue;

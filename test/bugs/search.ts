@@ -1,5 +1,5 @@
 /** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
 import { executePrepared } from '../../src/scenario/loader/prepare.ts';
@@ -7,8 +7,9 @@ import { testCaseOf, unsharded } from '../../src/search/results.ts';
 import { runsToLearnFrom, SeedOrder } from '../../src/search/seed-order.ts';
 import { rowOf } from '../../src/search/survival.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import type { Bug } from './catalogue.ts';
 
-export interface Attempt {
+interface Attempt {
   readonly seed: number;
   /** The kind of each finding, or its property if it has no kind. */
   readonly kinds: readonly string[];
@@ -17,9 +18,13 @@ export interface Attempt {
   readonly drawn: ScenarioData;
 }
 
+export function folderOf(bug: Bug): string {
+  return `test/bugs/${bug.folder ?? bug.name}`;
+}
+
 /** The runs of `tutti explore --no-shrink`, in its order. Never ends. */
-export function* attempts(file: string, set: readonly string[], firstSeed: number): Generator<Attempt, never> {
-  const prepared = prepareScenario(file, { set });
+export function* attempts(bug: Bug, firstSeed: number): Generator<Attempt, never> {
+  const prepared = prepareScenario(`${folderOf(bug)}/tutti.yaml`, { set: bug.buggy ?? [] });
   const testCase = testCaseOf(prepared);
   const order = new SeedOrder(testCase, firstSeed, unsharded);
   const results: RunResult[] = [];
@@ -37,11 +42,20 @@ export function* attempts(file: string, set: readonly string[], firstSeed: numbe
   }
 }
 
+/** The findings that the bug can cause, and that go away with its fix. */
+export function findingsOf(bug: Bug, attempt: Attempt): readonly string[] {
+  const { kinds, classes, fixed } = bug;
+  if (classes?.every((row) => row !== attempt.row)) return [];
+  const possible = attempt.kinds.filter((kind) => kinds?.some((each) => each === kind) ?? true);
+  const remaining = fixed === undefined || possible.length === 0 ? [] : kindsWith(folderOf(bug), fixed, attempt);
+  return possible.filter((kind) => !remaining.includes(kind));
+}
+
 /** The findings of the same drawn scenario and seed with other settings. */
-export function kindsWith(file: string, set: readonly string[], { drawn, seed }: Attempt): readonly string[] {
+function kindsWith(folder: string, set: readonly string[], { drawn, seed }: Attempt): readonly string[] {
   // The paths of a scenario without a file start at the working directory.
   const previous = resolve();
-  process.chdir(dirname(file));
+  process.chdir(folder);
   try {
     return kindsOf(simulate(drawn, { set, seed }));
   } finally {
