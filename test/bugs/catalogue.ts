@@ -192,11 +192,54 @@ const timers: readonly Bug[] = [
   { name: 'sequence-gap', kinds: ['lost', 'not-delivered'] },
 ];
 
+/** Public bugs of servers. Only the `written.yaml` of each folder ran before the first search. */
+const servers: readonly Bug[] = [
+  {
+    name: 'etcd-14370',
+    reference: 'https://github.com/etcd-io/etcd/issues/14370',
+    fixed: fixedIn('etcd'),
+    kinds: ['lost', 'not-delivered', 'out-of-order'],
+  },
+  {
+    name: 'mosquitto-2604',
+    reference: 'https://github.com/eclipse-mosquitto/mosquitto/issues/2604',
+    fixed: fixedIn('edge'),
+    kinds: ['lost', 'not-delivered'],
+    classes: ['deploys', 'mixed'],
+  },
+  {
+    name: 'nats-5729',
+    reference: 'https://github.com/nats-io/nats-server/pull/5729',
+    fixed: fixedIn('nats'),
+    kinds: ['stuck', 'lost'],
+    classes: ['power-loss', 'posix-power-loss', 'mixed'],
+  },
+  {
+    name: 'nats-5827',
+    reference: 'https://github.com/nats-io/nats-server/pull/5827',
+    fixed: fixedIn('nats'),
+    kinds: ['lost'],
+  },
+  {
+    name: 'nats-7643',
+    reference: 'https://github.com/nats-io/nats-server/pull/7643',
+    fixed: fixedIn('server'),
+    kinds: ['stuck', 'not-delivered'],
+  },
+  {
+    name: 'redis-10737',
+    reference: 'https://github.com/redis/redis/pull/10737',
+    fixed: fixedIn('redis'),
+    kinds: ['lost', 'not-delivered', 'stuck'],
+    classes: ['power-loss', 'posix-power-loss', 'mixed'],
+  },
+];
+
 /**
  * The generator is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
  * `tuned` once a change of the generator has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
   tuned: { packages, planted, limits, timers },
-  unseen: {},
+  unseen: { servers },
 };

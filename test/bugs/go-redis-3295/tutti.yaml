@@ -2,6 +2,6 @@ programs:
   redis:
     exec: redis-server --protected-mode no --appendonly yes --appendfsync always
     restart: 1s
-  client: { exec: installed/$VERSION, role: client, count: 2, after: [redis], env: { VERSION: buggy } }
+  client: { exec: exec installed/$VERSION, role: client, count: 2, after: [redis], env: { VERSION: buggy } }
 topology: { rooms: [general] }
 chaos: [network, disconnects, deploys, crashes, power-loss, clocks]

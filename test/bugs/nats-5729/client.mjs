@@ -1,0 +1,5 @@
+import { jetstreamManager } from '@nats-io/jetstream';
+import { connect } from '@nats-io/transport-node';
+import { chat } from '../shared/jetstream-client.mjs';
+
+await chat({ connect, jetstreamManager }, ['nats']);

@@ -1,0 +1,9 @@
+programs:
+  nats:
+    exec: exec installed/$VERSION/nats-server -c nats.conf --name $HOSTNAME
+    count: 3
+    restart: 1s
+    env: { VERSION: buggy }
+  client: { run: ./client.mjs, role: client, count: 2, after: [nats] }
+topology: { rooms: [general] }
+chaos: [network, disconnects, deploys, crashes, clocks]
