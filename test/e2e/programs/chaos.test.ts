@@ -45,6 +45,14 @@ describe('drawn scenarios', () => {
     expect(new Set(failing.map(({ disk }) => disk.maxErrors))).toEqual(new Set([30]));
   });
 
+  it('keep the stated limits of absences and clock steps', () => {
+    const limited = drawn(chaosChat('plain', { limits: { absence: '2s', 'clock-step': '2s' } }), 3);
+    const faults = limited.flatMap((scenario) => scenario.faults);
+    const absencesUs = faults.flatMap((rule) => (rule.verb === 'disconnect' ? (rule.for?.max ?? []) : []));
+    const stepsUs = faults.flatMap((rule) => (rule.verb === 'clock-step' ? rule.by.max : []));
+    expect([Math.max(...absencesUs), Math.max(...stepsUs)]).toEqual([2_000_000, 2_000_000]);
+  });
+
   it('have faults of the classes of their seed, and of no others', () => {
     for (const [index, scenario] of scenarios.entries()) {
       const { classes } = classesOfSeed(String(index + 1));

@@ -6,7 +6,7 @@
  * As in swarm testing, each seed enables a few features, such as `silences` or `in-flight`. They decide which parts
  * occur.
  */
-import { formatDuration, type Range } from '../../../scenario/index.ts';
+import { formatDuration, type Range, type Scenario } from '../../../scenario/index.ts';
 import { formatSize } from '../../../scenario/values/units.ts';
 import { duration, type RandomStream, roundToTwoDigits, type ScenarioFragment } from '../random-stream.ts';
 import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
@@ -36,6 +36,7 @@ export interface EpisodeOptions {
   readonly lastStartUs: number;
   /** Messages and faults that would end later are left out. */
   readonly endUs: number;
+  readonly limits: Pick<Scenario['limits'], 'absenceUs' | 'clockStepUs'>;
 }
 
 const secondUs = 1_000_000;
@@ -83,7 +84,7 @@ export class Episodes {
     const { kinds, lastStartUs } = this.#options;
     for (let done = 0; done < count && this.nowUs < lastStartUs; done++) {
       this.#addMessages();
-      if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
+      if (this.#has('silences', 60)) this.nowUs += Math.min(this.#drawSilence(), this.#options.limits.absenceUs);
       if (kinds.length === 0) continue;
       const kindsOfClass = kinds[done % kinds.length]!;
       const kind = done < kinds.length ? kindsOfClass[0]! : this.#random.oneOf(kindsOfClass);
@@ -173,7 +174,7 @@ export class Episodes {
     const random = this.#random;
     const { profile, roundTripUs, kinds } = this.#options;
     const client = random.chance(80) ? this.#mainTarget : random.oneOf(this.#clients);
-    const durationUs = this.#drawLength(kind);
+    const durationUs = Math.min(this.#drawLength(kind), this.#options.limits.absenceUs);
     const writers = kind.losesUnsyncedData ? nodesHitBy(kind, profile).filter((node) => node.writesMessages) : [];
     if (writers.length > 0 && random.chance(50)) this.#addFaultAfterWrite(kind, writers, client, durationUs);
     else {
@@ -350,8 +351,9 @@ export class Episodes {
       random,
       target,
       clients: this.#clients,
-      length: formatLength(durationUs),
+      length: formatLength(Math.min(durationUs, this.#options.limits.absenceUs)),
       timerUs: this.#drawTimer(),
+      maxStepUs: this.#options.limits.clockStepUs,
       hasOwnGrace: this.#options.profile.nodes.some(
         ({ name, stopGraceUs }) => names.includes(name) && stopGraceUs !== undefined,
       ),

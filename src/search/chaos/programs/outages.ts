@@ -3,7 +3,7 @@
  * scenario file, without its start time.
  */
 import { type FaultClass, formatDuration } from '../../../scenario/index.ts';
-import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { duration, type RandomStream, roundToTwoDigits, type ScenarioFragment } from '../random-stream.ts';
 import type { ProgramProfile } from './profile.ts';
 
 export interface Outage {
@@ -16,6 +16,7 @@ export interface Outage {
   readonly length: string;
   /** The duration of a timer that the programs set, such as a heartbeat or a timeout. One second if none fits. */
   readonly timerUs: number;
+  readonly maxStepUs: number;
   /** A target has `stop-grace`. */
   readonly hasOwnGrace: boolean;
 }
@@ -56,10 +57,10 @@ const powerLoss = (keys: ScenarioFragment): OutageKind => ({
   rule: ({ target, length }) => ({ 'power-loss': target, restart: length, ...keys }),
 });
 
-const clockStep = ({ random, target, timerUs }: Outage) => ({
-  'clock-step': target,
-  by: random.chance(70) ? duration(2 * timerUs) : duration(random.logUniform(1_000, 3_600_000_000)),
-});
+function clockStep({ random, target, timerUs, maxStepUs }: Outage) {
+  const stepUs = roundToTwoDigits(random.chance(70) ? 2 * timerUs : random.logUniform(1_000, 3_600_000_000));
+  return { 'clock-step': target, by: formatDuration(Math.min(stepUs, maxStepUs)) };
+}
 
 const kinds: Readonly<Record<FaultClass, readonly OutageKind[]>> = {
   network: [

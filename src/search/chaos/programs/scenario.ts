@@ -61,7 +61,7 @@ export function drawProgramRun(
   const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
   const canDisconnect = classes.includes('disconnects');
   const options = { profile, swarm, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
-  const episodes = new Episodes(random.fork('episodes'), { ...options, canDisconnect });
+  const episodes = new Episodes(random.fork('episodes'), { ...options, canDisconnect, limits: scenario.limits });
   if (swarm.has('late-joiner') && joiner === undefined && canDisconnect) episodes.addInitialDisconnect();
   episodes.addAll(episodeCount);
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
