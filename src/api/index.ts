@@ -21,6 +21,7 @@ export type { Colors } from '../report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
 export type { Batch, BatchDimension, BatchProblem } from '../run/evaluate-expectations.ts';
 export type {
+  Bounds,
   CopiesBeforeLoss,
   Percentiles,
   ReplicaCopy,
