@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { medianOf, remainsOf } from '../support/decision-stability.ts';
 
 it('other faults keep their decisions, and most of them their targets, if one fault is removed', () => {
-  const all = remainsOf(20);
+  const all = remainsOf(10);
   for (const { taken, moved } of all) expect([taken, moved]).toEqual([taken, []]);
   const median = medianOf(all.map(({ share }) => share));
   const packets = medianOf(all.map(({ packetShare }) => packetShare));

@@ -1,72 +1,21 @@
-/** A run and its exported history get the same findings about messages. */
+/** A run and its exported history get the same findings about messages. The test of the mutants checks their runs. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../src/checker/logs/check.ts';
-import { Recording } from '../../src/checker/logs/recording.ts';
-import { messageChecks } from '../../src/checker/messages/checks.ts';
-import { historyLines } from '../../src/cli/history.ts';
-import type { Finding, Violation } from '../../src/contract/index.ts';
-import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
-import { catchMutant, mutants } from '../support/mutants.ts';
+import { expectSameFindings } from '../support/exported-history.ts';
 import { portableFiles, shipped } from '../support/shipped.ts';
 
-const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({
-  kind,
-  messageId,
-  affectedMessageIds,
+/** All programs report through the same adapter, so a few of them stand for the others. */
+const ofPrograms = ['http-chat', 'http-chat-with-history', 'socketio-repeats', 'deploy-loses'];
+
+const scenarios = [...portableFiles].filter(([name]) => {
+  const { programs, large, topology } = shipped(name);
+  return programs === undefined ? large !== true && topology.clients <= 50 : ofPrograms.includes(name);
 });
 
-/** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
-const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
-
-const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
-
-function runAndJudge(options: RunOptions) {
-  const { result, execution } = runWithDetails(options, {});
-  const recording = new Recording();
-  recording.read('run.jsonl', historyLines(options));
-  expect(recording.errors).toEqual([]);
-  return {
-    result,
-    execution,
-    isFinished: recording.options?.unfinished === false,
-    judgement: checkHistory(recording, {}),
-  };
-}
-
-const small = [...portableFiles].filter(
-  ([name]) => shipped(name).large !== true && shipped(name).topology.clients <= 50,
-);
-
-it.each(small.filter(([name]) => !/^postgres/.test(name)))('%s', (_name, file) => {
+it.each(scenarios)('%s', (_name, file) => {
   const prepared = prepare({ file, text: readFileSync(file, 'utf8') });
   if ('errors' in prepared) expect.fail('the scenario is invalid');
   expectSameFindings(runOptionsOf(prepared, scheduleOfSeed(prepared.scenario.seed)));
 });
-
-it.each(mutants)('$protocol.name with $name', ({ protocol, name }) => {
-  expectSameFindings({ ...catchMutant(protocol, name).options, mutant: name, keepGoing: false });
-});
-
-function expectSameFindings(options: RunOptions): void {
-  const { result, execution, isFinished, judgement } = runAndJudge(options);
-  const logged = judgement.violations.map(essence);
-  const direct = execution.checker.messages.verdict(isFinished);
-  // A log does not show when clients were connected, so it excuses no delay for that reason.
-  const withoutDelays = (counts: typeof direct.counts) => ({
-    ...counts,
-    excused: counts.excused.filter(({ kind }) => kind !== 'late'),
-  });
-  expect([logged, withoutDelays(judgement.counts)]).toEqual([
-    direct.findings.map(essence),
-    withoutDelays(direct.counts),
-  ]);
-  // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
-  expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
-  // A log does not show replicas, their disks, or the deadlines of a run.
-  if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
-  if (needPositions.includes(options.mutant ?? '')) return;
-  expect(logged).toEqual(result.violations.map(essence));
-}

@@ -1,6 +1,10 @@
-/** Each mutant is caught within a bound of seeds. As controls, the same seed holds without the bug or the fault. */
+/**
+ * Each mutant is caught within a bound of seeds, also in the exported history. As controls, the same seed holds without
+ * the bug or the fault.
+ */
 import { expect, it } from 'vitest';
 import { run, violatedPropertiesOf } from '../../src/run/index.ts';
+import { expectSameFindings } from '../support/exported-history.ts';
 import { aimOf, aims, catchMutant, mutants } from '../support/mutants.ts';
 
 it('every mutant has an aimed scenario, and every aimed scenario a mutant', () => {
@@ -11,6 +15,7 @@ it.each(mutants)('$protocol.name with $name is caught by a property that it brea
   const { by, without } = aimOf(protocol, name);
   expect(mutant.breaks).toContain(by);
   const { seed, options } = catchMutant(protocol, name);
+  expectSameFindings({ ...options, mutant: name, keepGoing: false });
   expect(violatedPropertiesOf(run(options)), `seed ${seed} without the bug`).toEqual([]);
   if (without === undefined) return;
   const withoutFault = run({ ...options, scenario: without(options.scenario), mutant: name });

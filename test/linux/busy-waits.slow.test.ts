@@ -1,26 +1,47 @@
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runAlone } from '../support/single-program.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
-import { describeLinux } from './compare.ts';
+import { compile, describeLinux } from './compare.ts';
 
-const languages = [
-  { compiler: 'go', options: ['build', '-o', 'main'], source: 'busy-waits.go', command: './main' },
-  { compiler: 'javac', options: ['-d', '.'], source: 'BusyWaits.java', command: 'java -Xbatch BusyWaits' },
-];
+describeLinux('a thread that waits in user space', ['gcc'], () => {
+  const wait = (folder: string, how: string, delayMs = 30, handler = '10s') =>
+    runAlone(folder, `main ${how} ${delayMs}`, { key: 'exec', limits: { handler }, within: `${delayMs + 1_000}ms` });
+  const compiled = () => compile('busy-waits.c', { flags: ['-O1'] });
+  const waitedMs = ([line]: readonly string[]) => Number(/^done after (\d+) ms$/.exec(line ?? '')?.[1]);
 
-for (const { compiler, options, source, command } of languages) {
-  describeLinux(`a thread of ${source}`, [compiler], () => {
-    it('waits in user space, in the same way each time', () => {
-      const cwd = temporaryFolder({ 'package.json': '{}' });
-      execFileSync(compiler, [...options, join(import.meta.dirname, 'programs', source)], { cwd });
-      for (const how of ['flag', 'mutex', 'clock']) {
-        const wait = () => runAlone(cwd, '', { key: 'exec', program: { exec: `${command} ${how}` }, within: '2s' });
-        const { lines, result } = wait();
-        expect(lines[0] ?? result.reason, how).toMatch(/^done after \d{3} ms$/);
-        expect(wait(), how).toMatchObject({ lines, result: { digest: result.digest } });
-      }
-    });
+  it.each([
+    'flag',
+    'pause',
+    'mutex',
+    'spinlock',
+    'backoff',
+    'statistics',
+    'clock',
+    'rdtsc',
+    'signal',
+    'process',
+    'turns',
+  ])('lets time advance and others run, in the same way each time: %s', (how) => {
+    const folder = compiled();
+    const [first, second] = [wait(folder, how), wait(folder, how)];
+    expect(waitedMs(first.lines)).toBeGreaterThanOrEqual(30);
+    expect(waitedMs(first.lines)).toBeLessThan(100);
+    expect([second.lines, second.result.digest]).toEqual([first.lines, first.result.digest]);
   });
-}
+
+  it.each(['flag', 'clock'])('may wait for much longer than a program may compute: %s', (how) => {
+    expect(Math.floor(waitedMs(wait(compiled(), how, 10_000, '1s').lines) / 100)).toBe(100);
+  });
+
+  it.each(['compute', 'compute-in-lane'])('is not confused with a computation whose registers repeat: %s', (how) => {
+    expect(wait(compiled(), how, 1).lines[0]).toBe('interrupted 0');
+  });
+
+  it.each(['register', 'memory', 'vector', 'narrow-counter', 'fast-counter'])(
+    'is named if it counts its rounds in a %s',
+    (place) => {
+      const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');
+      expect(result).toMatchObject({ verdict: 'cut-short', violations: [], crashes: [] });
+      expect(result.reason).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
+    },
+  );
+});

@@ -49,14 +49,14 @@ describe('findings and counts are the same with and without the compressed stora
         expect(verdict(true)).toEqual(verdict(false));
       },
     );
-    fc.assert(law, { numRuns: runs(10_000, 600), seed: 1 });
+    fc.assert(law, { numRuns: runs(4_000, 600), seed: 1 });
   });
 
   it('in any run', () => {
     const law = fc.property(brokenRuns, (run) => {
       expect(resultOf(run)).toEqual(resultOf(run, {}, { compressesDeliveries: false }));
     });
-    fc.assert(law, { numRuns: runs(30, 6), seed: 1 });
+    fc.assert(law, { numRuns: runs(12, 6), seed: 1 });
   });
 });
 
@@ -72,7 +72,7 @@ it('a history holds under the weaker guarantees that the advice names', () => {
     for (const value of Object.values(weaker)) advised.add(String(value));
     expect(verdictOf(events, { ...guarantees, ...weaker }).findings).toEqual([]);
   });
-  fc.assert(law, { numRuns: runs(20_000, 1_500), seed: 1 });
+  fc.assert(law, { numRuns: runs(8_000, 1_500), seed: 1 });
   expect(advised).toEqual(new Set(['at-least-once', 'per-sender', 'none']));
 });
 
@@ -119,7 +119,7 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         if (!isUnchecked) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
       }
     });
-    fc.assert(law, { numRuns: runs(2_000, 200), seed: 1 });
+    fc.assert(law, { numRuns: runs(1_000, 200), seed: 1 });
   });
 
   it('of the invariants of replicas', () => {

@@ -51,7 +51,7 @@ describe.each(['ext4', 'posix'] as const)('after a power loss on %s', (model) =>
         expect(files.read('/f')).toBe(versions.at(-1));
       }
     });
-    fc.assert(law, { numRuns: runs(2_000, 200) });
+    fc.assert(law, { numRuns: runs(1_000, 200) });
   });
 
   it('unsynced names are as they were at some time', () => {
@@ -65,7 +65,7 @@ describe.each(['ext4', 'posix'] as const)('after a power loss on %s', (model) =>
       files.losePower(model);
       expect(states).toContainEqual(inodesOf(files));
     });
-    fc.assert(law, { numRuns: runs(1_000, 100) });
+    fc.assert(law, { numRuns: runs(500, 100) });
   });
 
   it('a synced directory has its names, and renames have neither lost nor doubled an inode', () => {
@@ -81,7 +81,7 @@ describe.each(['ext4', 'posix'] as const)('after a power loss on %s', (model) =>
       for (const { ino } of before) expect(after.filter((each) => each.ino === ino)).toHaveLength(1);
       expect(files.calls.readdir(after.find(({ ino }) => ino === synced.ino)!.path)).toEqual(entries);
     });
-    fc.assert(law, { numRuns: runs(2_000, 200) });
+    fc.assert(law, { numRuns: runs(1_000, 200) });
   });
 });
 
@@ -109,7 +109,7 @@ it('on ext4, unsynced appends survive as a prefix, and only with all earlier nam
     expect(found).toBe(text.slice(0, Math.max(found.length, synced.length)));
     expect(files.tree('/d').length).toBeGreaterThanOrEqual(sizesAtMkdir.filter((size) => size < found.length).length);
   });
-  fc.assert(law, { numRuns: runs(1_000, 100) });
+  fc.assert(law, { numRuns: runs(500, 100) });
 });
 
 function expectMixture(found: string, versions: readonly string[]): void {

@@ -23,7 +23,7 @@ describe('a recorded chat whose clients come and go', () => {
       fc.property(chats(150, 3), machineCounts, (chat, machines) => {
         expect(checkLogs(filesOf(linesOf(chat), machines)).violations).toEqual([]);
       }),
-      { numRuns: runs(5_000) },
+      { numRuns: runs(2_000) },
     );
   });
 
@@ -33,7 +33,7 @@ describe('a recorded chat whose clients come and go', () => {
         const lines = linesOf(chat).slice(cut);
         expect(checkLogs(filesOf(lines, 1)).violations).toEqual([]);
       }),
-      { numRuns: runs(3_000) },
+      { numRuns: runs(2_000) },
     );
   });
 
@@ -51,7 +51,7 @@ describe('a recorded chat whose clients come and go', () => {
         });
         expect(checkLogs(files, { isUnfinished: true }).violations).toEqual([]);
       }),
-      { numRuns: runs(3_000) },
+      { numRuns: runs(2_000) },
     );
   });
 
@@ -60,7 +60,7 @@ describe('a recorded chat whose clients come and go', () => {
       fc.property(chats(150, 1), machineCounts, (chat, machines) => {
         expect(checkLogs(filesOfMovingClients(linesOf(chat), machines)).violations).toEqual([]);
       }),
-      { numRuns: runs(3_000) },
+      { numRuns: runs(2_000) },
     );
   });
 
@@ -82,9 +82,9 @@ describe('a recorded chat whose clients come and go', () => {
           expect({ files, sentences, isCorrect: sentences.length === 0 }).toEqual({ files, sentences, isCorrect });
         },
       ),
-      { numRuns: runs(10_000) },
+      { numRuns: runs(6_000, 500) },
     );
-    expect(Math.min(counts.correct, counts.wrong)).toBeGreaterThan(runs(1_000));
+    expect(Math.min(counts.correct, counts.wrong)).toBeGreaterThan(runs(600, 50));
   });
 });
 

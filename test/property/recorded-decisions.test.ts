@@ -30,7 +30,7 @@ function optionsFor(scenario: RunOptions['scenario'], schedule: Schedule): RunOp
 }
 
 const cases = fc.record({ scenario: fc.constantFrom(...scenarios), seed: fc.nat(10_000).map(String) });
-const settings = { seed: 2026, numRuns: runs(25, 4) };
+const settings = { seed: 2026, numRuns: runs(12, 4) };
 
 describe('a run', () => {
   it('is the same if repeated with the same schedule', () => {

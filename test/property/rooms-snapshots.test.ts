@@ -147,7 +147,7 @@ describe('snapshots', () => {
       }
       taken += replica.taken;
     });
-    fc.assert(law, { numRuns: runs(400) });
+    fc.assert(law, { numRuns: runs(200, 20) });
     expect(taken).toBeGreaterThan(0);
   });
 });

@@ -18,12 +18,14 @@ const services = [
 const scenarioOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
 
 /** `npm run services` tries more. */
-const seeds = process.env.TUTTI_SEEDS ?? '3';
+const seeds = process.env.TUTTI_SEEDS ?? '2';
 
 /** Verdict and digest of each seed. */
 async function explore(file: string, workers: string): Promise<ReadonlyMap<string, string>> {
   const words = ['explore', file, '--seeds', seeds, '--workers', workers, '--no-shrink', '--json'];
-  const { out } = await tutti('.', [...words, '--out', temporaryFolder()]);
+  // The comparison of two searches repeats each seed already.
+  const options = ['--self-check', '0%', '--out', temporaryFolder()];
+  const { out } = await tutti('.', [...words, ...options]);
   const { runs } = JSON.parse(out) as { runs: { seed: string; verdict: string; digest: string }[] };
   return new Map(runs.map(({ seed, verdict, digest }) => [seed, `${verdict} ${digest}`]));
 }

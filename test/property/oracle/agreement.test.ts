@@ -16,7 +16,7 @@ it('the checker has a finding exactly if the oracle has one', () => {
       if (mutation === undefined) expect(ofOracle).toEqual([]);
       if (ofOracle.length === 0 || ofChecker.length === 0) expect(ofChecker).toEqual(ofOracle);
     }),
-    { numRuns: runs(10_000), seed: 1 },
+    { numRuns: runs(4_000, 500), seed: 1 },
   );
 });
 

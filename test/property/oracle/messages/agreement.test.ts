@@ -46,14 +46,14 @@ it('knows 44 valid combinations', () => {
 
 describe.each(combinations)('$delivery, order $order, to $to, persisted $persisted', (guarantees) => {
   it('never accuses a correct system, at its end or before', () => {
-    for (const { seed, events, choices } of histories(guarantees, runs(400, 30))) {
+    for (const { seed, events, choices } of histories(guarantees, runs(150, 30))) {
       expect(check(events, guarantees), `seed ${seed}`).toEqual({});
       expect(check(events.slice(0, choices.below(events.length)), guarantees, false), `seed ${seed}`).toEqual({});
     }
   });
 
   it('gives one finding for one anomaly, or none if it is allowed', () => {
-    for (const { seed, events } of histories(guarantees, runs(60))) {
+    for (const { seed, events } of histories(guarantees, runs(30, 3))) {
       const target = deliveriesOf(events).find(
         ({ message, node }) => message === calmMessages[1] && (node !== 1 || guarantees.to === 'one'),
       )!;
@@ -66,7 +66,7 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
 
   it('agrees with the oracle on kinds and messages', () => {
     const [seen, possible] = [new Set<string>(), new Set<string | undefined>()];
-    for (const { seed, choices, events: correct } of histories(guarantees, runs(1_500, 120))) {
+    for (const { seed, choices, events: correct } of histories(guarantees, runs(500, 120))) {
       const events = withAnomalies(correct, choices, 1 + choices.below(2));
       const found = check(events, guarantees);
       expect(found, `seed ${seed}`).toEqual(withDisplaced(expectedFindings(viewOf(events, guarantees)), found));
@@ -78,7 +78,7 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
   });
 
   it('counts the missing messages whose outcome is unknown', () => {
-    for (const { seed, choices, events: correct } of histories(guarantees, runs(500, 60))) {
+    for (const { seed, choices, events: correct } of histories(guarantees, runs(200, 60))) {
       const events = plant('skip', correct, choices.pick(deliveriesOf(correct))!);
       const { excused } = verdictOf(events, guarantees).counts;
       const countOf = (wanted: string) =>

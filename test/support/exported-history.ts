@@ -1,0 +1,53 @@
+/** Compares the findings of a run with those of its exported history. */
+import { expect } from 'vitest';
+import { checkHistory } from '../../src/checker/logs/check.ts';
+import { Recording } from '../../src/checker/logs/recording.ts';
+import { messageChecks } from '../../src/checker/messages/checks.ts';
+import { historyLines } from '../../src/cli/history.ts';
+import type { Finding, Violation } from '../../src/contract/index.ts';
+import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
+
+const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({
+  kind,
+  messageId,
+  affectedMessageIds,
+});
+
+/** Only the positions of joins and reads show the first violation of these mutants, and a log does not have them. */
+const needPositions = ['read-without-no-op', 'fresh-by-empty-log', 'fetch-before-subscribe', 'gateway-numbers-repeat'];
+
+const isAboutDeliveries = ({ check, kind }: Violation) => check in messageChecks && kind !== 'late' && kind !== 'stuck';
+
+function runAndJudge(options: RunOptions) {
+  const { result, execution } = runWithDetails(options, {});
+  const recording = new Recording();
+  recording.read('run.jsonl', historyLines(options));
+  expect(recording.errors).toEqual([]);
+  return {
+    result,
+    execution,
+    isFinished: recording.options?.unfinished === false,
+    judgement: checkHistory(recording, {}),
+  };
+}
+
+export function expectSameFindings(options: RunOptions): void {
+  const { result, execution, isFinished, judgement } = runAndJudge(options);
+  const logged = judgement.violations.map(essence);
+  const direct = execution.checker.messages.verdict(isFinished);
+  // A log does not show when clients were connected, so it excuses no delay for that reason.
+  const withoutDelays = (counts: typeof direct.counts) => ({
+    ...counts,
+    excused: counts.excused.filter(({ kind }) => kind !== 'late'),
+  });
+  expect([logged, withoutDelays(judgement.counts)]).toEqual([
+    direct.findings.map(essence),
+    withoutDelays(direct.counts),
+  ]);
+  // A bug of the checker looks like an exception of the protocol, and would skip the comparison below.
+  expect(result.violations.map(({ description }) => description).join()).not.toContain('TypeError');
+  // A log does not show replicas, their disks, or the deadlines of a run.
+  if (result.verdict === 'stuck' || !result.violations.every(isAboutDeliveries)) return;
+  if (needPositions.includes(options.mutant ?? '')) return;
+  expect(logged).toEqual(result.violations.map(essence));
+}
