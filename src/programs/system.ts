@@ -15,14 +15,22 @@ import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { canTrapCpuid } from './linux/tracer/cpuid-traps.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
-import type { DiskImage } from './machine/files/overlay.ts';
-import { fromImage, type SystemLayer, sharedMemoryDirectory } from './machine/files/source-tree.ts';
+import { type DiskImage, realFiles } from './machine/files/overlay.ts';
+import { find } from './machine/files/resolve-path.ts';
+import {
+  fromImage,
+  SourceNode,
+  SourceTree,
+  type SystemLayer,
+  sharedMemoryDirectory,
+} from './machine/files/source-tree.ts';
 import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
 import { type ClientAssignment, UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
+import { ProgramError } from './program-error.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import type { Setup } from './setup/run-setup.ts';
@@ -117,9 +125,23 @@ function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
   const kept = plan.volumes.map((path) => [posix.resolve(path), fromImage] as const);
   const mountTable = [...kept, ...mountsOf(plan, scenarioFolder), ...tmpfs].sort(([a], [b]) => a.length - b.length);
   const program = { ...(unpacked ? withImageDefaults(plan, unpacked) : plan), paths, unpacked, mountTable, packages };
-  // A wrong command or user must be an error of the scenario, and not of each run.
-  if (unpacked !== undefined) withUser(program, processSpecOf(program, plan.name, 1));
+  // A wrong command, user or path must be an error of the scenario, and not of each run.
+  if (unpacked !== undefined || plan['read-only'].length > 0)
+    checkReadOnly(program, withUser(program, processSpecOf(program, plan.name, 1)).diskImage);
   return program;
+}
+
+/** `setup` may create any path. @throws ProgramError */
+function checkReadOnly({ name, setup, 'read-only': paths }: Program, disk: DiskImage): void {
+  if (setup !== undefined) return;
+  const tree = new SourceTree(realFiles, disk.sourceRoot, disk.mountPoint, disk.system);
+  const exists = (path: string) =>
+    find(tree, path, true) instanceof SourceNode ||
+    disk.initialFiles.some(([file]) => `${file}/`.startsWith(posix.join(path, '/')));
+  const missing = paths.find((path) => !exists(path));
+  if (missing === undefined) return;
+  const remedy = 'name a path that exists at the start; `files` can create a folder';
+  throw new ProgramError(name, 'read-only', `its machine has no ${missing}`, remedy);
 }
 
 /** The servers, the first `clientCount` clients, and one final reader per client program. */

@@ -191,7 +191,9 @@ function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: strin
 
 /** One line of a program's output for a terminal. NUL bytes stay visible: they are the usual sign of a damaged file. */
 export function printable(line: string): string {
-  return line.replaceAll('\0', '\\0').replace(/\p{Cc}/gu, ' ');
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with ESC
+  const withoutColors = line.replace(/\x1b\[[\d;]*m/g, '');
+  return withoutColors.replaceAll('\0', '\\0').replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ');
 }
 
 function firstLine(output: string): string {

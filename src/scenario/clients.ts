@@ -27,13 +27,8 @@ export function clientName(number: number, programs: Programs): string {
 
 /** Infinite if no client has this name. */
 export function clientNumber(name: string, programs: Programs): number {
-  const number =
-    programs === undefined
-      ? clientPattern.test(name)
-        ? Number(name.slice(1))
-        : 0
-      : namesOf(programs).indexOf(name) + 1;
-  return number === 0 ? Number.POSITIVE_INFINITY : number;
+  if (programs !== undefined) return namesOf(programs).indexOf(name) + 1 || Number.POSITIVE_INFINITY;
+  return clientPattern.test(name) ? Number(name.slice(1)) : Number.POSITIVE_INFINITY;
 }
 
 /** The error for a name that none of the first `clients` clients has. */

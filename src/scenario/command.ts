@@ -14,9 +14,20 @@ const shell = ['/bin/sh', '-ec'] as const;
 const hostNameVariable = /\$HOSTNAME\b|\$\{HOSTNAME\}/g;
 const literalInQuotes = /'([^']*)'|"([^"$`\\]*)"/g;
 const shellSyntax = /[|&;<>()$`\\"'*?[#~\n]|^\w+=|^exec\s/;
+const operator = /[|;()\n]|(?<![<>])&/;
+/** The variables before the name of a command that is no builtin of the shell. */
+const beforeBinary =
+  /^(?:\w+=[\w$./:,-]*\s+)*(?!\w+=|(?:\.|cd|command|echo|eval|exec|exit|kill|printf|read|test|trap)\s)(?=[\w$./"])/;
 
-export function command() {
-  const line = text().transform((value) => splitLine(value.trim()));
+/** The command of a program. If it is the only one in its line, it replaces the shell, and so gets the signals. */
+export function mainCommand() {
+  return command((line) =>
+    operator.test(line.replace(literalInQuotes, '-')) ? line : line.replace(beforeBinary, '$&exec '),
+  );
+}
+
+export function command(scriptOf = (line: string) => line) {
+  const line = text().transform((value) => splitLine(value.trim(), scriptOf));
   const words = list('words', text()).transform(([name = '', ...args]): Command => [name, ...args]);
   return oneOf([line, words], (value) => {
     if (typeof value === 'string' && value.trim() !== '') return line;
@@ -25,8 +36,8 @@ export function command() {
   });
 }
 
-function splitLine(line: string): Command {
-  if (shellSyntax.test(withHostName(line, '-').replace(literalInQuotes, '-'))) return [...shell, line];
+function splitLine(line: string, scriptOf: (line: string) => string): Command {
+  if (shellSyntax.test(withHostName(line, '-').replace(literalInQuotes, '-'))) return [...shell, scriptOf(line)];
   const words = line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const [name = '', ...args] = words.map((word) => word.replace(/(['"])(.*?)\1/gs, '$2'));
   return [name, ...args];

@@ -4,7 +4,7 @@ import { isMap } from 'yaml';
 import type { z } from 'zod';
 import type { CommandSpec } from '../contract/index.ts';
 import type { FaultRule } from '../faults/kinds/index.ts';
-import { command, commandNamePattern } from './command.ts';
+import { command, commandNamePattern, mainCommand } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
 import { dependencies, readyCheck } from './readiness.ts';
 import { mapTargets } from './rule-targets.ts';
@@ -83,7 +83,7 @@ const programSchema = mapping({
   run: text()
     .optional()
     .describe('The file to run, relative to the folder of this scenario: JavaScript or TypeScript.'),
-  exec: command()
+  exec: mainCommand()
     .optional()
     .describe('In place of run: the command of any Linux program. $HOSTNAME is the name of its node.'),
   image: imageSource

@@ -89,6 +89,7 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     [{}, 'has no command'],
     [{ exec: 'id', user: 'nobody' }, 'no user "nobody"'],
     [{ exec: 'id', mounts: { '/a': './rael' } }, 'no file ./rael'],
+    [{ exec: 'id', 'read-only': ['/var', '/dta'] }, 'has no /dta'],
     [{ exec: ['absent'] }, 'cannot start absent'],
     [{ exec: ['/var/secret'] }, 'chmod +x'],
     [{ image: 'oci:absent' }, 'absent'],
@@ -210,5 +211,13 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     });
     expect(first?.lines).toContainEqual(expect.stringContaining('/usr/bin/busybox'));
     expect(second).toEqual(first);
+  });
+});
+
+describeLinux('a program whose line has a variable', ['sh'], () => {
+  it('gets its stop signal', () => {
+    const files = { '/serve': 'trap "echo $WORD; exit" TERM; sleep 1000 & wait' };
+    const faults = [{ at: '1s', deploy: 'main', restart: '1s' }];
+    expect(runProgram({ exec: 'WORD=$HOME sh /serve', files }, undefined, { faults }).lines).toEqual(['/home/app']);
   });
 });

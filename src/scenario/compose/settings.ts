@@ -22,7 +22,7 @@ const configLine = /^([\w.-]+)[\s:=]+("[^"]*"|'[^']*'|\S+)/;
  */
 export function settingsOf({ service, files, mounts, textOf }: Draft): Settings {
   const contentOf = (path: string) => {
-    const target = sortedKeys(mounts).find((target) => `${path}/`.startsWith(`${target}/`));
+    const target = sortedKeys(mounts).findLast((target) => `${path}/`.startsWith(`${target}/`));
     return (files[path] ?? (target && textOf(`${mounts[target]}${path.slice(target.length)}`)))?.replace(/\n+$/, '');
   };
   const variables = new Map<string, string>();

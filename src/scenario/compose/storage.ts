@@ -6,8 +6,12 @@
 import { type Draft, leaveOut } from './draft.ts';
 import { entriesOf, type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
 
+/** Every machine is in UTC. */
+const timeZoneFiles = ['/etc/localtime', '/etc/timezone'];
+
 export function addMount(draft: Draft, mount: Mount): void {
-  const { type, target } = mount;
+  const { type, source = '', target } = mount;
+  if (timeZoneFiles.includes(source)) return;
   if (mount.read_only) draft.readOnly.push(target);
   if (type === 'tmpfs') draft.tmpfs.push(target);
   else if (type === 'volume') addVolume(draft, mount);
@@ -30,12 +34,8 @@ function addVolume(draft: Draft, mount: Mount): void {
   draft.volumes.push(target);
 }
 
-/** Every machine is in UTC. */
-const timeZoneFiles = ['/etc/localtime', '/etc/timezone'];
-
 function addBindMount(draft: Draft, mount: Mount): void {
   const { source = '', target } = mount;
-  if (timeZoneFiles.includes(source)) return;
   const { path, isInProject, kind } = draft.placeOf(source);
   if (source.endsWith('/docker.sock')) {
     draft.issues.push({ problem: `it mounts ${source}, but a simulation has no container engine`, remedy: leaveOut });

@@ -92,6 +92,11 @@ it('a printed line keeps its quotes, and loses control characters', () => {
   expect(describeEvent(printed, () => 'api')).toBe('api prints: {"msg":"up"} now');
 });
 
+it('drops the colours of the output, and characters that reverse the text', () => {
+  const printed = entryWith({ what: 'observe', name: 'printed', detail: ['\x1b[1;31mERROR\x1b[0m a\u202eb'] });
+  expect(describeEvent(printed, () => 'api')).toBe('api prints: ERROR a b');
+});
+
 it('describes NUL bytes in the output, and the reason for an exit', () => {
   const printed = entryWith({ what: 'observe', name: 'printed', detail: ['a\0\0b'] });
   expect(describeEvent(printed, () => 'api')).toBe('api prints: a\\0\\0b');

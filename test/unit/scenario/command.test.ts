@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { command, simpleCommandsOf, withHostName } from '../../../src/scenario/command.ts';
+import { command, mainCommand, simpleCommandsOf, withHostName } from '../../../src/scenario/command.ts';
 
 it.each([
   [`redis-server --save '' --name="a b"\n`, ['redis-server', '--save', '', '--name=a b']],
@@ -14,6 +14,14 @@ it.each([
 
 it.each(['a && b', 'a\nb', 'a > b', 'a "$PORT"', 'A=1 b', 'a *.sql', 'exec a'])('gives %j to the shell', (line) => {
   expect(command().parse(line)).toEqual(['/bin/sh', '-ec', line]);
+});
+
+it.each([
+  ['a --port $PORT', 'exec a --port $PORT'],
+  [`A=1 B=$C $D/a 'x;y' > log 2>&1`, `A=1 B=$C exec $D/a 'x;y' > log 2>&1`],
+  ...['a $B; c', 'a $B &', 'exec a $B', 'exit $A', '. $A', 'A="x y" b', 'A=1'].map((line) => [line, line]),
+])('the program %j is the script %j', (line, script) => {
+  expect(mainCommand().parse(line)).toEqual(['/bin/sh', '-ec', script]);
 });
 
 it.each([[' '], [[]], [7], [['x', 7]]])('rejects %j', (given) => {

@@ -18,7 +18,7 @@ function translated(services: Services, sections: object = {}, leftOut: readonly
       isInProject: path.startsWith('/shop'),
       kind: path.includes('missing') ? undefined : path.includes('.') ? 'file' : 'folder',
     }),
-    textOf: () => undefined,
+    textOf: (path) => `text of ${path}`,
     leftOut,
     envFiles: ['/shop/.env', '/shop/missing.env'],
     unsetVariables: [],
@@ -53,6 +53,12 @@ const sections = {
   },
   'x-variables': { TOKEN: 'hunter2' },
 };
+
+it('a setting comes from the innermost mount', () => {
+  const volumes = [...bind('/shop/src').volumes, ...bind('/shop/key.txt', { target: '/mnt/key' }).volumes];
+  const [db] = translated({ db: { volumes, environment: { KEY_FILE: '/mnt/key' } } }).programs;
+  expect(db!.settings().get('KEY')).toBe('text of ../key.txt');
+});
 
 describe('a service', () => {
   it.each<[object, object]>([
@@ -91,7 +97,14 @@ describe('a service', () => {
       { volumes: ['/data'], count: 2, balance: 'dns' },
     ],
     [bind('/shop/conf'), { mounts: { '/mnt': '../conf' } }],
-    [{ ...bind('/etc/localtime'), init: true, extra_hosts: ['host.docker.internal=host-gateway'] }, {}],
+    [
+      {
+        ...bind('/etc/localtime', { read_only: true }),
+        init: true,
+        extra_hosts: ['host.docker.internal=host-gateway'],
+      },
+      {},
+    ],
     [bind('/shop/missing'), { files: { '/mnt/': '' } }],
     [{ tmpfs: ['/run:size=1m'], volumes: [{ type: 'tmpfs', target: '/tmp' }] }, { tmpfs: ['/run', '/tmp'] }],
     [{ configs: [{ source: 'inline' }] }, { files: { '/inline': 'cost=$5' } }],
