@@ -3,3 +3,5 @@ name: everything
 summary: Each seed draws a cluster, settings, faults and commands of its own; every guarantee must hold.
 protocol: rooms
 chaos: everything
+# Seed 1 has no faults, and seeds 2 to 7 have one class each.
+seed: 8

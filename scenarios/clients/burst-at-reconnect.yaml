@@ -5,6 +5,8 @@ protocol: rooms
 topology: { replicas: 3, gateways: 2, clients: 3, rooms: 1 }
 workload: { broadcasts: 30, every: 100ms, alphabet: unicode }
 faults:
-  - { every: 500ms..800ms, disconnect: c1, for: 200ms }
-  - { from: 600ms, after: { observed: connected, of: c1 }, times: 3, burst: c2, messages: 20, for: 10ms }
-at-least: { burst: 2 }
+  - { at: 600ms, disconnect: c1, for: 200ms }
+  - { at: 1400ms, disconnect: c1, for: 200ms }
+operations:
+  - { at: 800ms, client: c2, broadcast: general, count: 40, every: 500us }
+  - { at: 1600ms, client: c2, broadcast: general, count: 40, every: 500us }

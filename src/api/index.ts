@@ -38,7 +38,6 @@ export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
 export type { NodeOutput, ProgramUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
-  BurstDecision,
   Count,
   Decision,
   DiskDecision,

@@ -28,9 +28,17 @@ function topicOfEntry({ what, name }: TraceEntry): string | undefined {
   return what === 'observe' || what === 'disk' ? name : what;
 }
 
+const topics = {
+  sometimes: 'sometimes',
+  wrote: 'write',
+  synced: 'sync',
+  renamed: 'rename',
+  sent: 'send',
+  received: 'receive',
+};
+
 function topicOfPattern(pattern: EventPattern): string {
-  if (pattern.kind === 'observed') return pattern.name;
-  return { sometimes: 'sometimes', wrote: 'write', synced: 'sync', sent: 'send', received: 'receive' }[pattern.kind];
+  return pattern.kind === 'observed' ? pattern.name : topics[pattern.kind];
 }
 
 export class Triggers {

@@ -90,7 +90,7 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
-  survival: z.array(survivalSchema).optional().describe('for programs under `chaos`: findings by class of faults'),
+  survival: z.array(survivalSchema).optional().describe('under `chaos`: findings by class of faults'),
   coverage: coverageSchema.optional(),
   mutationChecks: z.array(mutationCheckSchema).optional().describe('known bugs that the checks must find'),
   runsWithoutResult: z

@@ -194,7 +194,7 @@ function executeOnce(
   executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);
-  const nemesis = createNemesis(schedule, { plan, replicas, simulator, requests, needsEventNames });
+  const nemesis = createNemesis(schedule, { plan, replicas, simulator, needsEventNames });
   const phases = new RunPhases({
     simulator,
     checker,
@@ -311,12 +311,11 @@ function createNemesis(
     readonly plan: RunPlan;
     readonly replicas: Replicas | undefined;
     readonly simulator: Simulator;
-    readonly requests: Requests;
     /** A recorded fault refers to the event that it waits for by a name such as `c1 observes accepted #3`. */
     readonly needsEventNames: boolean;
   },
 ): Nemesis {
-  const { plan, replicas, simulator, requests, needsEventNames } = parts;
+  const { plan, replicas, simulator, needsEventNames } = parts;
   const { scenario, system } = plan;
   const observes = observationsOf(system);
   return new Nemesis({
@@ -327,11 +326,6 @@ function createNemesis(
     gatewayOf: replicas && observes.has('connected') ? (client) => replicas.status.gatewayOf(client) : undefined,
     votersOf: replicas && ((shard) => replicas.status.voterSetsOf(shard)),
     badCopies: replicas?.budget,
-    sendMessage(client, decisionId) {
-      const number = plan.layout.clients.indexOf(client) + 1;
-      const room = plan.topology.rooms.find(({ members }) => members.includes(number));
-      if (room !== undefined) requests.sendInBurst(client, room.name, scenario.workload, decisionId);
-    },
     chaosEndUs: plan.chaosEndUs,
     scheduledFaults: faults,
     eventNames: needsEventNames ? new EventNames(plan.nameOf) : undefined,

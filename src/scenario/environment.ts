@@ -315,7 +315,7 @@ export const limitsSchema = mapping({
   absence: quantity(duration)
     .prefault('14d')
     .describe('For chaos with programs: longest fault, such as the absence of a client, and longest silence.'),
-  'clock-step': quantity(duration).prefault('14d').describe('For chaos with programs: largest step of a wall clock.'),
+  'clock-step': quantity(duration).prefault('14d').describe('For chaos: largest step of a wall clock.'),
   handler: quantity(duration)
     .refine((us) => us >= 1_000 && us % 1_000 === 0, 'expected whole milliseconds, at least 1ms')
     .prefault('10s')

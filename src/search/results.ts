@@ -30,11 +30,9 @@ export interface TestCase {
   readonly sometimes: readonly string[];
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
-  /**
-   * The fault classes that `chaos` may draw for its programs: the rows of the table of results. Null for a protocol,
-   * without `chaos`, and unless the expected verdict is `held`.
-   */
+  /** The rows of the table of results. Null without `chaos`, and unless the expected verdict is `held`. */
   readonly faultClasses: readonly FaultClass[] | null;
+  readonly hasPrograms: boolean;
   readonly cost: RunCost;
 }
 
@@ -54,7 +52,8 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
     sometimes: scenario.sometimes,
     cost: system.cost,
     reachable: system.sometimes ?? system.sometimesInSource ?? [],
-    faultClasses: scenario.expect.kind === 'held' ? (classesForSeeds(scenario) ?? null) : null,
+    faultClasses: scenario.chaos && scenario.expect.kind === 'held' ? classesForSeeds(scenario) : null,
+    hasPrograms: scenario.programs !== undefined,
   };
 }
 

@@ -42,14 +42,13 @@ export class SeedOrder {
     this.#shard = shard;
   }
 
-  /** Only the rows of a survival table are throttled. */
+  /** Only the rows of a survival table are throttled. Most seeds of a protocol have all classes, so none is skipped. */
   get learnsFromResults(): boolean {
-    return this.#testCase.faultClasses !== null;
+    return this.#testCase.faultClasses !== null && this.#testCase.hasPrograms;
   }
 
   next(): string {
-    // Null if the test case has no table of results.
-    const allowed = this.#testCase.faultClasses;
+    const allowed = this.learnsFromResults ? this.#testCase.faultClasses : null;
     for (;;) {
       const seed = String(this.#firstSeed + ++this.#index);
       // A shard takes whole rounds, to get all classes.

@@ -1,5 +1,5 @@
 /**
- * Answers "what does my system survive?" for programs under `chaos`: a table with a row for each class of faults and a
+ * Answers "what does my system survive?" under `chaos`: a table with a row for each class of faults and a
  * column for each kind of finding, and the settings under which these runs pass. A vacuous run counts in no row.
  */
 
@@ -10,7 +10,7 @@ import type { FaultClass } from '../scenario/index.ts';
 import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
 import type { Cell, TestCase } from './results.ts';
 
-type TableTestCase = Pick<TestCase, 'faultClasses'>;
+type TableTestCase = Pick<TestCase, 'faultClasses' | 'hasPrograms'>;
 
 const noFaults = 'no faults';
 const mixed = 'mixed';
@@ -19,10 +19,14 @@ export function rowOfClasses(classes: readonly FaultClass[]): string {
   return classes.length > 1 ? mixed : (classes[0] ?? noFaults);
 }
 
+function pickedClasses(seed: string, { faultClasses, hasPrograms }: TableTestCase): readonly FaultClass[] {
+  return allowedClassesOfSeed(seed, faultClasses ?? [], hasPrograms).classes;
+}
+
 /** The classes of the run's seed, without those whose faults never happened. */
-function exercisedClasses({ seed, faults }: RunResult, { faultClasses }: TableTestCase): readonly FaultClass[] {
+function exercisedClasses({ seed, faults }: RunResult, testCase: TableTestCase): readonly FaultClass[] {
   const happened = new Set(Array.from(faults.keys(), classOfFault));
-  return allowedClassesOfSeed(seed, faultClasses ?? []).classes.filter((name) => happened.has(name));
+  return pickedClasses(seed, testCase).filter((name) => happened.has(name));
 }
 
 export function rowOf(result: RunResult, testCase: TableTestCase): string {
@@ -120,7 +124,7 @@ export function survivalOf(
     const own = runs.filter(({ verdict }, at) => runRows[at] === row && verdict !== 'vacuous');
     return own.length === 0 ? [] : survivalRow(row, own, fileOf);
   });
-  const picked = new Set(runs.map(({ seed }) => rowOfClasses(classesOfSeed(seed).classes)));
+  const picked = new Set(runs.map(({ seed }) => rowOfClasses(pickedClasses(seed, testCase))));
   const missing = (testCase.faultClasses ?? []).filter((name) => !runRows.includes(name));
   return {
     testCase,
@@ -162,8 +166,9 @@ function findPassingSettings(
   const allowed = testCase.faultClasses ?? [];
   const suspects = new Set(failedRuns(runs).flatMap((failed) => exercisedClasses(failed, testCase)));
   const chaos = allowed.filter((name) => rows.some(({ faults }) => faults === name) && !suspects.has(name));
-  const isEligible = (seed: string) => isEligibleSeed(seed, chaos);
-  if (chaos.length === 0 && allowed.length > 0) return undefined;
+  const isEligible = (seed: string) => !testCase.hasPrograms || isEligibleSeed(seed, chaos);
+  // With a shorter list, the seeds of a protocol would make other runs.
+  if (chaos.length < allowed.length && (chaos.length === 0 || !testCase.hasPrograms)) return undefined;
   const verdicts = new Map(runs.map(({ seed, verdict }) => [seed, verdict]));
   const firstSeed = runs.reduce((first, { seed }) => Math.min(first, Number(seed)), Infinity);
   // `--seed` counts up only from a number.

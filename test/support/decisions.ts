@@ -5,7 +5,6 @@ import { type Decision, type FaultId, idOf, type Override } from '../../src/simu
 /** Each group is a field. The first match counts. */
 const shapes: readonly (readonly [Decision['about'], RegExp])[] = [
   ['packet', /^send (?<from>\S+)>(?<to>\S+) (?<kind>\S+) (?:(?<key>.+) )?#?(?<nth>(?<=#)\d+|\*) (?<what>[^#*]+)$/],
-  ['burst', /^fault (?<fault>\S+ #\d+) (?<client>\S+) sends (?<nth>\d+)$/],
   ['fault', /^fault (?<fault>\S+ #\d+) (?<what>target|other) (?<part>.+)$/],
   ['fault', /^fault (?<fault>\S+ #\d+) (?<what>.+)$/],
   ['kernel', /^kernel (?<node>\S+)\/(?<incarnation>\d+) (?<name>\S+) (?<connection>\S+) #(?<nth>\S+)$/],

@@ -20,6 +20,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     seed: '1',
     sometimes: [],
     faultClasses: null,
+    hasPrograms: true,
     reachable: [],
     cost: { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false },
     ...given,

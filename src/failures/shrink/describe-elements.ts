@@ -1,5 +1,4 @@
 /** Puts the elements of a run into words. */
-import type { Operation } from '../../contract/index.ts';
 import { describeEvent, type NameOf } from '../../run/index.ts';
 import { isTcpPacket } from '../../run/mentions.ts';
 import { formatDuration } from '../../scenario/index.ts';
@@ -34,19 +33,13 @@ export function describeElements({
         other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];
-    // A burst has no event of its own.
-    const description =
-      effects.join(', ') || (fault.verb === 'burst' ? `a burst of messages from ${fault.target}` : faultName(fault));
-    descriptions.set(faultName(fault), `${description} (${formatDuration(atUs)})`);
+    descriptions.set(faultName(fault), `${effects.join(', ') || faultName(fault)} (${formatDuration(atUs)})`);
   }
-  const describeOperation = (name: string, client: string, detail: Operation, atUs: number) => {
-    const entry = { event: 0, cause: 0, atUs, node: 1, other: 0, what: 'operation', detail } as const;
-    descriptions.set(name, `${describeEvent(entry, () => client)} (${formatDuration(atUs)})`);
-  };
-  for (const timed of schedule.operations ?? [])
-    describeOperation(operationName(timed), timed.node, timed.operation, workloadStartUs + timed.atUs);
-  for (const [name, { node, operation, atUs }] of execution.requests.ofBursts)
-    describeOperation(name, nodeName(node), operation, atUs);
+  for (const timed of schedule.operations ?? []) {
+    const atUs = workloadStartUs + timed.atUs;
+    const entry = { event: 0, cause: 0, atUs, node: 1, other: 0, what: 'operation', detail: timed.operation } as const;
+    descriptions.set(operationName(timed), `${describeEvent(entry, () => timed.node)} (${formatDuration(atUs)})`);
+  }
   const segments = segmentsById(entries, nodeName);
   // Several overrides may belong to one element, such as a duplicated packet.
   for (const { decision, value } of schedule.overrides) {
@@ -96,10 +89,7 @@ function describeDecision(decision: Decision, value: number | string, segments: 
         ? `${decision.node}'s clock drifts by ${value}ppm`
         : `${decision.node}'s wall clock is off by ${value}us`;
     default:
-      // The messages that a burst does send are described like operations.
-      return decision.about === 'burst' && decision.nth !== '*'
-        ? `message ${decision.nth} of a burst from ${decision.client}, which is never sent`
-        : `${idOf(decision)} = ${value}`;
+      return `${idOf(decision)} = ${value}`;
   }
 }
 

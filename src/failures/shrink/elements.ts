@@ -48,8 +48,6 @@ export function elementOf(decision: Decision): ScheduleElement {
   switch (decision.about) {
     case 'fault':
       return elementOfFault(decision.fault);
-    case 'burst':
-      return { kind: 'operation', category: 'broadcast', decision, name: idOf(decision) };
     case 'packet': {
       const { kind, category } = packetElements[decision.what];
       return { kind, category, decision, name: `${packetName(decision)} ${category}` };
@@ -74,15 +72,6 @@ export function elementOfFault(fault: FaultId): ScheduleElement {
 
 export function isChoice({ kind }: ScheduleElement): boolean {
   return kind === 'random';
-}
-
-/** Whether this is a fault that only makes clients send messages. Each of those is an operation. */
-export function isBurst({ fault }: Pick<ScheduleElement, 'fault'>): boolean {
-  return fault?.verb === 'burst';
-}
-
-export function isBurstMessage({ decision }: Pick<ScheduleElement, 'decision'>): boolean {
-  return decision?.about === 'burst';
 }
 
 /** Faults first, then operations, then decisions. */

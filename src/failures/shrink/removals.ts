@@ -6,7 +6,7 @@ import { getOrCreate } from '../../contract/maps.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
 import { type Edit, hasTrigger, type Pass } from './edit.ts';
-import { elementsOf, isBurst, isBurstMessage, isChoice, type ScheduleElement, withoutElements } from './elements.ts';
+import { isChoice, type ScheduleElement } from './elements.ts';
 import type { FailingRun } from './trials.ts';
 
 /** Among similar elements, the nth nearest has the prior `nearest / n ** decay`. */
@@ -29,13 +29,12 @@ const faultWeight = 3;
 export const removeElements: Pass = (run, needed) => [
   ...removals(
     run,
-    run.elements.filter((element) => !isChoice(element) && !isBurst(element)),
+    run.elements.filter((element) => !isChoice(element)),
     needed,
   ),
   ...earlyHeal(run),
   ...widestDataLoss(run),
   ...faultsAtFixedTimes(run),
-  ...burstsAsOperations(run),
 ];
 
 /** Removes latencies and the like. */
@@ -147,21 +146,4 @@ function faultsAtFixedTimes(run: FailingRun): readonly Edit[] {
     return { schedule: { ...draft.schedule, faults } };
   };
   return waiting.length === 0 ? [] : [{ name: 'fixed times', ...loosening, change }];
-}
-
-/** Replaces each burst, which counts as a fault, by operations at the times of its messages. */
-function burstsAsOperations({ elements, execution, workloadStartUs }: FailingRun): readonly Edit[] {
-  const { requests, simulator } = execution;
-  if (!elements.some(isBurst)) return [];
-  const change: Edit['change'] = (draft) => {
-    const kept = new Set(elementsOf(draft.schedule).map(({ name }) => name));
-    const messages = [...requests.ofBursts].flatMap(([name, { atUs, node, operation }]) =>
-      kept.has(name) ? { atUs: atUs - workloadStartUs, node: simulator.node(node).name, operation } : [],
-    );
-    const ofBursts = elements.flatMap((element) => (isBurst(element) || isBurstMessage(element) ? element.name : []));
-    const schedule = withoutElements(draft.schedule, new Set(ofBursts));
-    const operations = [...(schedule.operations ?? []), ...messages].sort((one, other) => one.atUs - other.atUs);
-    return { schedule: { ...schedule, operations } };
-  };
-  return [{ name: 'bursts as operations', ...loosening, change }];
 }

@@ -2,9 +2,9 @@
  * The loop of the shrinker. A pass offers edits of the smallest failing run, and each trial combines the edits that
  * promise the greatest gain. A trial that no longer fails makes its edits more suspect.
  */
-import { burstPattern, isOfFault } from '../../simulator/random/index.ts';
+import { isOfFault } from '../../simulator/random/index.ts';
 import { type Change, candidateOf, type Edit, type Pass } from './edit.ts';
-import { isBurst, isChoice, withoutElements } from './elements.ts';
+import { isChoice, withoutElements } from './elements.ts';
 import { milderValues } from './milder-values.ts';
 import { type FailedRemoval, nextRemoval } from './next-removal.ts';
 import { removeChoices, removeElements } from './removals.ts';
@@ -108,8 +108,6 @@ export class Shrinker {
     if (candidate === undefined || !this.best.elements.some(isChoice)) return false;
     const { schedule } = candidate;
     const overrides = schedule.overrides.filter(({ decision }) => isOfFault(decision));
-    // With a seed, a burst sends all its messages, even those that shrinking has removed.
-    if (schedule.faults?.some(isBurst)) overrides.push({ decision: burstPattern, value: 0 });
     const base = { seed: String(++this.#seeds) };
     const other = this.#trials.reproduce({ ...candidate, schedule: { ...schedule, base, overrides } });
     // The seed may have drawn new faults.

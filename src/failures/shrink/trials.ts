@@ -205,16 +205,14 @@ export function recordRun(
 }
 
 function failingRunOf(run: RecordedRun, violation: FailureViolation): FailingRun {
-  const { simulator, nemesis, phases, requests } = run.execution;
+  const { simulator, nemesis, phases } = run.execution;
   const { workloadStartUs = 0 } = phases;
   const departures = departuresOf(run.trace.entries, workloadStartUs);
   const timesUs = new Map<string, number>();
   const messageIds = new Map<string, MessageId>();
-  const operations = [
-    ...(run.schedule.operations ?? []).map((timed) => ({ ...timed, name: operationName(timed) })),
-    ...Array.from(requests.ofBursts, ([name, timed]) => ({ ...timed, name, atUs: timed.atUs - workloadStartUs })),
-  ];
-  for (const { name, operation, atUs } of operations) {
+  for (const timed of run.schedule.operations ?? []) {
+    const { operation, atUs } = timed;
+    const name = operationName(timed);
     if (operation.kind === 'broadcast') messageIds.set(name, operation.message.id);
     timesUs.set(name, departures.get(messageIds.get(name) ?? '')?.atUs ?? atUs);
   }

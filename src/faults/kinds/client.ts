@@ -1,5 +1,5 @@
 /** Faults of clients. A client that restarts while it is disconnected reconnects by itself, and is left alone. */
-import { count, flag, quantity } from '../../scenario/values/fields.ts';
+import { flag, quantity } from '../../scenario/values/fields.ts';
 import { fraction } from '../../scenario/values/units.ts';
 import { bernoulli } from '../../simulator/random/index.ts';
 import type { FaultContext } from './context.ts';
@@ -61,35 +61,6 @@ export const clientFaults = [
       const offlineUs = draw.inRange('lasts', durationUs);
       for (const client of clients) {
         reconnectAfter(offlineUs + draw.inRange(`connect ${client.name}`, jitter), client, context);
-      }
-      return true;
-    },
-  }),
-
-  defineFault({
-    verb: 'burst',
-    summary: 'A client sends many short messages, for example right when another one connects again.',
-    category: 'client',
-    scenario: 'burst-at-reconnect',
-    keys: {
-      messages: count(1, 10_000).prefault(10).describe('Number of messages of each client.'),
-      for: durationKey('0s', 'Time over which the messages are spread evenly.'),
-    },
-    decisions: ['lasts', 'NODE sends n'],
-    inject({ target, messages, for: durationUs }, { context, draw }) {
-      const clients = draw.nodes(target, isActiveClient);
-      if (clients.length === 0) return false;
-      context.simulator.counters.count('burst');
-      const spanUs = draw.inRange('lasts', durationUs);
-      for (const client of clients) {
-        for (let nth = 1; nth <= messages; nth++) {
-          // Each message has a decision, so that shrinking can remove it.
-          const decisionId = draw.burstMessage(client, nth);
-          if (decisionId === undefined) continue;
-          context.runAfter(Math.floor((spanUs * (nth - 1)) / messages), () =>
-            context.sendMessage(client.id, decisionId),
-          );
-        }
       }
       return true;
     },

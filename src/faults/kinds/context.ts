@@ -17,8 +17,6 @@ export interface FaultContextOptions extends ClusterView {
   /** Default: no bad copy is tolerated. */
   readonly badCopies?: BadCopyBudget | undefined;
   readonly nodesByRegion?: ReadonlyMap<string, readonly NodeId[]>;
-  /** Asks a client to broadcast a new message. `decisionId` names the decision to send it. */
-  readonly sendMessage?: (client: NodeId, decisionId: string) => void;
 }
 
 export class FaultContext {
@@ -26,7 +24,6 @@ export class FaultContext {
   readonly targets: TargetResolver;
   readonly badCopies: BadCopyBudget;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
-  readonly sendMessage: (client: NodeId, decisionId: string) => void;
   readonly #affected = new Map<string, Map<NodeId, number>>();
   readonly #waiting = new Set<{ readonly pattern: EventPattern; readonly callback: () => void }>();
   /** Awaited patterns that have matched an event. */
@@ -38,7 +35,6 @@ export class FaultContext {
     this.targets = new TargetResolver(options.simulator, options);
     this.badCopies = options.badCopies ?? { allowsBadCopy: () => false };
     this.nodesByRegion = options.nodesByRegion ?? new Map();
-    this.sendMessage = options.sendMessage ?? (() => undefined);
   }
 
   /**

@@ -1,7 +1,7 @@
 /** The decisions of one fault, each by its name, such as `lasts`. */
 import { isSingleNode, type Target } from '../../scenario/values/targets.ts';
 import type { Range } from '../../scenario/values/units.ts';
-import { type FaultDecision, type FaultId, idOf, uniformBelow } from '../../simulator/random/index.ts';
+import { type FaultDecision, type FaultId, uniformBelow } from '../../simulator/random/index.ts';
 import type { FaultContext } from './context.ts';
 import type { FaultTarget } from './control.ts';
 import type { IsEligible } from './target-resolver.ts';
@@ -40,12 +40,6 @@ export class FaultDecisions {
   /** Default: the middle of the range. */
   inRange(name: string, { min, max }: Range): number {
     return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
-  }
-
-  /** The id of the decision to send the nth message of a client's burst. Undefined if the message is not sent. */
-  burstMessage({ name: client }: FaultTarget, nth: number): string | undefined {
-    const decision = { about: 'burst', fault: this.#fault, client, nth } as const;
-    return this.#context.simulator.decisions.decide(decision, 0, () => 1) === 0 ? undefined : idOf(decision);
   }
 
   /** Separate decisions for each node of a group: `… s1 lasts`. */

@@ -16,9 +16,11 @@ export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTa
       if (what !== 'observe' || name !== 'sometimes') return false;
       return detail[0] === pattern.name && isAt(pattern.of, node);
     }
-    // `detail` is the error of a failed write.
+    // `detail` is the error of a failed operation.
     case 'wrote':
       return what === 'disk' && name === 'write' && detail === undefined && isAt(pattern.of, node);
+    case 'renamed':
+      return what === 'disk' && name === 'rename' && detail === undefined && isAt(pattern.of, node);
     case 'synced':
       return isCompletedSync(entry) && isAt(pattern.of, node);
     default: {

@@ -1,3 +1,2 @@
 /** The workload: the operations that simulated users perform. */
-export { messageBody } from './body.ts';
 export { planWorkload } from './plan.ts';

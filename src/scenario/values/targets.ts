@@ -51,7 +51,7 @@ export type EventPattern =
       readonly from: Target | undefined;
       readonly to: Target | undefined;
     }
-  | { readonly kind: 'wrote' | 'synced'; readonly of: Target };
+  | { readonly kind: 'wrote' | 'synced' | 'renamed'; readonly of: Target };
 
 const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
   ['it', { kind: 'it' }],
@@ -254,6 +254,12 @@ const synced: z.ZodType<EventPattern> = mapping({
   ),
 }).transform((input): EventPattern => ({ kind: 'synced', of: input.synced }));
 
+const renamed: z.ZodType<EventPattern> = mapping({
+  renamed: targetSchema.describe(
+    'One of these nodes has renamed a file. The fault comes before the process gets the result.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'renamed', of: input.renamed }));
+
 const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['observed', observed],
   ['sometimes', sometimes],
@@ -261,12 +267,13 @@ const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
   ['received', received],
   ['wrote', wrote],
   ['synced', synced],
+  ['renamed', renamed],
 ]);
 
 /** `{ observed: becameLeader }`, `{ sent: append, from: leader }`, `{ synced: leader }`. */
 export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (value) => {
   const remedy =
-    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader } or { synced: leader }';
+    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader }, { synced: leader } or { renamed: leader }';
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
   }

@@ -9,7 +9,6 @@ export type Decision =
   | DiskDecision
   | ProcessDecision
   | FaultDecision
-  | BurstDecision
   | WorkloadDecision
   | { readonly about: 'clock'; readonly node: string; readonly what: 'skew' | 'drift' }
   /** Picks the client that sends the probe of a room, or that reads the room back. */
@@ -115,11 +114,6 @@ export interface FaultDecision {
   readonly part?: string | undefined;
 }
 
-/** Whether a client sends the nth message of a burst. The pattern stands for all messages of all bursts. */
-export type BurstDecision =
-  | { readonly about: 'burst'; readonly fault: FaultId; readonly client: string; readonly nth: number }
-  | { readonly about: 'burst'; readonly nth: '*' };
-
 /** A parameter of the nth generated operation of a kind, such as its `room`. */
 export interface WorkloadDecision {
   readonly about: 'workload';
@@ -160,9 +154,6 @@ export function idOf(decision: Decision): string {
     }
     case 'fault':
       return `fault ${faultName(decision.fault)} ${withOptional(decision.what, decision.part)}`;
-    case 'burst':
-      if (decision.nth === '*') return 'fault * sends *';
-      return `fault ${faultName(decision.fault)} ${decision.client} sends ${decision.nth}`;
     case 'workload':
       return `${decision.operation} #${decision.nth} ${decision.what}`;
     case 'clock':
@@ -197,11 +188,9 @@ export function isPattern(decision: Decision): boolean {
   return 'nth' in decision && decision.nth === '*';
 }
 
-export function isOfFault(decision: Decision): decision is FaultDecision | BurstDecision {
-  return decision.about === 'fault' || decision.about === 'burst';
+export function isOfFault(decision: Decision): decision is FaultDecision {
+  return decision.about === 'fault';
 }
-
-export const burstPattern: Decision = { about: 'burst', nth: '*' };
 
 /** The pattern that stands for this decision and all like it. A decision without a count stands for itself. */
 export function patternOf(decision: Decision): Decision {
@@ -216,8 +205,6 @@ export function patternOf(decision: Decision): Decision {
     case 'timer':
     case 'workload':
       return { ...decision, nth: '*' };
-    case 'burst':
-      return burstPattern;
     default:
       return decision;
   }

@@ -1,6 +1,4 @@
 export {
-  type BurstDecision,
-  burstPattern,
   type Count,
   type Decision,
   type DiskDecision,

@@ -4,9 +4,8 @@ import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
 import { classOfFault } from '../../../src/faults/index.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
-import { runPrepared, scenarioForSchedule } from '../../../src/scenario/loader/prepare.ts';
-import { classesOfSeed, seedsPerRound } from '../../../src/search/chaos/index.ts';
-import type { TraceEntry } from '../../../src/simulator/index.ts';
+import { scenarioForSchedule } from '../../../src/scenario/loader/prepare.ts';
+import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../../../src/search/chaos/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { chaosChat, chatProgram } from '../../support/fixture-chat.ts';
 import { runAlone } from '../../support/single-program.ts';
@@ -34,6 +33,14 @@ function broadcastsIn({ operations }: Scenario) {
   return operations.flatMap(({ node, operation }) => (operation.kind === 'broadcast' ? { node, ...operation } : []));
 }
 
+function lengthOf(rule: Scenario['faults'][number]): number {
+  return 'for' in rule ? rule.for.min : 'restart' in rule && rule.restart !== 'never' ? rule.restart.min : 0;
+}
+
+function namesHitBy(rule: Scenario['faults'][number]): readonly string[] {
+  return 'target' in rule && 'names' in rule.target ? rule.target.names : [];
+}
+
 describe('drawn scenarios', () => {
   let scenarios: Scenario[] = [];
   beforeEach(() => {
@@ -43,14 +50,6 @@ describe('drawn scenarios', () => {
   it('limit the random errors of disks, so that a crash loop ends', () => {
     const failing = scenarios.filter(({ disk }) => disk.failReadPpm + disk.failWritePpm + disk.failSyncPpm > 0);
     expect(new Set(failing.map(({ disk }) => disk.maxErrors))).toEqual(new Set([30]));
-  });
-
-  it('keep the stated limits of absences and clock steps', () => {
-    const limited = drawn(chaosChat('plain', { limits: { absence: '2s', 'clock-step': '2s' } }), 3);
-    const faults = limited.flatMap((scenario) => scenario.faults);
-    const absencesUs = faults.flatMap((rule) => (rule.verb === 'disconnect' ? (rule.for?.max ?? []) : []));
-    const stepsUs = faults.flatMap((rule) => (rule.verb === 'clock-step' ? rule.by.max : []));
-    expect([Math.max(...absencesUs), Math.max(...stepsUs)]).toEqual([2_000_000, 2_000_000]);
   });
 
   it('have faults of the classes of their seed, and of no others', () => {
@@ -76,25 +75,42 @@ describe('drawn scenarios', () => {
 
   it('begin small', () => {
     const countIn = (round: number) =>
-      scenarios.slice(round * seedsPerRound, (round + 1) * seedsPerRound).flatMap(({ faults }) => faults).length;
+      scenarios.slice(round * seedsPerRound, round * seedsPerRound + singleClassSeeds).flatMap(({ faults }) => faults)
+        .length;
     expect(countIn(5)).toBeGreaterThan(1.5 * countIn(0));
   });
 
-  it('send multi-byte text, bursts in one tick, and up to 100 KB', () => {
+  it('send hostile texts, bursts in one tick, thousands of messages and megabytes', () => {
     const broadcasts = scenarios.flatMap(broadcastsIn);
-    expect(new Set(scenarios.map(({ workload }) => workload.alphabet))).toEqual(new Set(['ascii', 'unicode']));
+    expect(new Set(scenarios.map(({ workload }) => workload.alphabet))).toEqual(new Set(['ascii', 'multiline']));
     expect(broadcasts.some(({ count = 1, everyUs }) => count > 10 && everyUs === 0)).toBe(true);
-    expect(Math.max(...broadcasts.map(({ sizeBytes = 0 }) => sizeBytes))).toBe(100_000);
+    expect(Math.max(...broadcasts.map(({ count = 1 }) => count))).toBeGreaterThan(2_000);
+    expect(Math.max(...broadcasts.map(({ sizeBytes = 0 }) => sizeBytes))).toBeGreaterThan(2_000_000);
   });
 
-  it("end some faults close to the client's timer of 100 ms", () => {
+  it('have long outages and clock steps of days, unless the scenario limits them', () => {
+    const largestIn = (all: Scenario[]) => {
+      const rules = all.flatMap(({ faults }) => faults);
+      const stepsUs = rules.map((rule) => (rule.verb === 'clock-step' ? rule.by.max : 0));
+      return { outageUs: Math.max(...rules.map(lengthOf)), stepUs: Math.max(...stepsUs) };
+    };
+    expect(largestIn(scenarios).outageUs).toBeGreaterThan(600e6);
+    expect(largestIn(scenarios).stepUs).toBeGreaterThan(86_400e6);
+    const limited = drawn(chaosChat('plain', { limits: { absence: '50ms', 'clock-step': '3s' } }), 3);
+    expect(largestIn(limited)).toEqual({ outageUs: 50_000, stepUs: 3e6 });
+  });
+
+  it("end many faults at the client's timer of 100 ms, or before it expires again", () => {
     const lengthsUs = scenarios
       .filter(({ summary }) => summary.includes('timers'))
-      .flatMap(({ faults }) => faults.filter(({ timing }) => timing.kind === 'at'))
-      .map((rule) =>
-        'for' in rule ? rule.for.min : 'restart' in rule && rule.restart !== 'never' ? rule.restart.min : 0,
-      );
-    expect(lengthsUs.filter((us) => Math.abs(us - 100_000) <= 10_000).length).toBeGreaterThan(lengthsUs.length / 3);
+      .flatMap(({ faults }) => faults.map(lengthOf));
+    expect(lengthsUs.filter((us) => us >= 90_000 && us <= 200_000).length).toBeGreaterThan(lengthsUs.length / 3);
+  });
+
+  it('begin faults at each kind of event that the programs show', () => {
+    const timings = scenarios.flatMap(({ faults }) => faults.map(({ timing }) => timing));
+    const kinds = timings.flatMap((timing) => ('event' in timing ? timing.event.kind : []));
+    expect(new Set(kinds)).toEqual(new Set(['sent', 'received', 'wrote', 'synced', 'observed']));
   });
 
   it('cut the power between a write and its sync, although the server syncs each write', () => {
@@ -109,23 +125,17 @@ describe('drawn scenarios', () => {
     expect(faults.has('lost-sector') || faults.has('kept-sector')).toBe(true);
   });
 
-  it('begin a burst before a client connects again, and continue it afterwards', () => {
-    const seed = 1 + scenarios.findIndex(({ summary }) => /: disconnects\..*at-reconnect/.test(summary));
-    const [synsUs, burstUs]: [number[], number[]] = [[], []];
-    const record = ({ what, name, atUs, detail }: TraceEntry) => {
-      if (what === 'send' && (detail as { kind: string }).kind === 'syn') synsUs.push(atUs);
-      if (what === 'observe' && name === 'broadcast' && /-b\d/.test(detail[1])) burstUs.push(atUs);
-    };
-    const prepared = prepareScenario(join(chaosChat('plain'), 'chat.yaml'), {});
-    expect(runPrepared(prepared, scheduleOfSeed(`${seed}`), { tracer: { record } }).verdict).toBe('held');
-    const sendsBetween = (fromUs: number, toUs: number) => burstUs.some((us) => fromUs < us && us < toUs);
-    expect(synsUs.some((us) => sendsBetween(us - 10_000, us) && sendsBetween(us, us + 10_000))).toBe(true);
-  });
-
-  it('wait for no write of a server that writes only when it starts', () => {
-    const rules = drawn(chaosChat('memory pid-file', { chaos: ['power-loss'] }), 1).flatMap(({ faults }) => faults);
+  it('wait for no write of a server that writes only when it starts, before it has restarted', () => {
+    const all = drawn(chaosChat('memory pid-file', { chaos: ['power-loss'] }), 1);
+    const rules = all.flatMap(({ faults }) => faults.slice(0, 1));
     expect(JSON.stringify(rules)).toContain('power-loss');
     expect(JSON.stringify(rules)).not.toContain('wrote');
+  });
+
+  it('give a slow server the time to restart, so that it confirms messages between its crashes', () => {
+    const { faults, operations } = drawn(chaosChat('slow-start', { chaos: ['crashes'] }), 1)[4]!;
+    const firstUs = Math.min(...faults.map(({ timing }) => ('atUs' in timing ? timing.atUs : (timing.fromUs ?? 0))));
+    expect(operations.at(-1)!.atUs).toBeGreaterThan(firstUs + 20e6);
   });
 
   it('restart all servers after the last message', () => {
@@ -136,25 +146,27 @@ describe('drawn scenarios', () => {
     expect(scenarios.some(isFinal)).toBe(true);
   });
 
-  it('end with a restart of the backend alone, in the first seed of each class that restarts servers', () => {
+  it('hit the backend alone in the first seed of each class that restarts servers, and later all at once', () => {
     const programs = {
       cache: chatProgram('server', 'plain'),
       server: { ...chatProgram('server', 'optional-cache'), after: ['cache'] },
       client: { ...chatProgram('client', 'plain'), role: 'client', count: 2, after: ['server'] },
     };
-    const lastFaults = drawn(chaosChat('plain', { programs }), 1).map(({ faults }) => faults.at(-1)!);
-    expect(lastFaults.slice(3, 6).map((rule) => [rule.verb, targetsOf(rule)[0]?.[0]])).toMatchObject(
-      ['deploy', 'crash', 'power-loss'].map((verb) => [verb, { names: ['cache'] }]),
+    const targets = drawn(chaosChat('plain', { programs }), 3).map(({ faults }) =>
+      faults.map((rule) => namesHitBy(rule).join()).filter((names) => !/^c\d/.test(names)),
     );
+    for (const names of targets.slice(3, 6)) expect(new Set(names)).toEqual(new Set(['cache']));
+    expect(targets.flat()).toContain('cache,server');
   });
 
   it('deploy the workers of a queue, and leave jobs in it across a restart', () => {
     const folder = chaosChat('queue roles', { guarantees: { to: 'one' }, chaos: ['deploys', 'crashes'] });
-    const deploys = drawn(folder, 1).flatMap(({ faults }) => faults.filter((rule) => rule.verb === 'deploy'));
-    const names = deploys.flatMap(({ target }) => ('names' in target ? target.names : []));
-    expect(new Set(names)).toEqual(new Set(['server', 'c2']));
+    const deploys = drawn(folder, 2).flatMap(({ faults }) => faults.filter((rule) => rule.verb === 'deploy'));
+    expect(new Set(deploys.flatMap(namesHitBy))).toEqual(new Set(['server', 'c2']));
     // This queue forgets its waiting jobs in a crash.
-    expect(simulate(join(folder, 'chat.yaml'), { seed: 5 }).violations).toMatchObject([{ kind: 'not-delivered' }]);
+    const loses = (seed: number) =>
+      simulate(join(folder, 'chat.yaml'), { seed }).violations.some(({ kind }) => kind === 'not-delivered');
+    expect([5, 15].some(loses)).toBe(true);
   });
 
   it('keep the stated sizes and senders', () => {
@@ -205,17 +217,8 @@ it.each([
   expect(simulate(join(chaosChat('plain', keys, { reliable }), 'chat.yaml')).faults.has('failed-sync')).toBe(isHit);
 });
 
-it.each([
-  ['subscribe-late', 'stranded'],
-  ['plain', 'held'],
-])('the first mix of network and disconnects ends with a race at a reconnect: %s is %s', (traits, outcome) => {
-  const programs = {
-    db: chatProgram('server', 'plain'),
-    server: { ...chatProgram('gateway', traits), after: ['db'] },
-    client: { ...chatProgram('client', 'plain'), role: 'client', count: 3, after: ['server'] },
-  };
-  const { stuck, verdict } = simulate(join(chaosChat('plain', { programs }), 'chat.yaml'), { seed: 14 });
-  expect(stuck?.cause ?? verdict).toBe(outcome);
+it.each(['late-subscription', 'lost-syn', 'waiting-jobs'])('the script %s hits its race', (name) => {
+  expect(simulate(`test/bugs/scripts/${name}.yaml`).asExpected).toBe(true);
 });
 
 it('a server that exits on every disk error is not stuck, because the errors begin after the startup', () => {
@@ -226,7 +229,7 @@ it('a server that exits on every disk error is not stuck, because the errors beg
 
 it('a list of classes also limits the faults of a protocol', () => {
   const prepared = prepareScenario({ protocol: 'rooms', chaos: ['crashes', 'clocks'] }, {});
-  const scenarios = [...'123456789'].map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
+  const scenarios = [...'23456789'].map((seed) => scenarioForSchedule(prepared, scheduleOfSeed(seed)).scenario);
   expect(['crashes', 'clocks']).toEqual(expect.arrayContaining([...new Set(scenarios.flatMap(classesIn))]));
   expect(scenarios.flatMap(classesIn)).toContain('crashes');
   expect(scenarios.filter(({ faults }) => faults.length === 0)).toEqual([]);

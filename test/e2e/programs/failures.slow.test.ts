@@ -148,42 +148,8 @@ it('a failure that needs a slow packet shrinks to that packet, and shows its con
   expect(descriptionsOf(small)).toContainEqual(expect.stringMatching(/^the packet "ping" from \w+ to \w+ takes /));
 });
 
-/** Fails at the message number `count` of a burst. */
-function simulateBurst(count: number, fault: object) {
-  const client = `const { user, always } = require('tutti/user');
-    let count = 0;
-    user.on('broadcast', ({ room, text }) => {
-      always(!text.includes('-b') || ++count < ${count}, 'too many of the burst');
-      user.accepted(text), user.delivered(room, text);
-    });`;
-  const faults = [{ at: '1s', burst: 'c1', for: '1ms', ...fault }];
-  return simulateWith({ topology: { rooms: 1 }, workload: { broadcasts: 1 }, faults }, { 'client.cjs': client });
-}
-
 const descriptionsOf = ({ counterexample }: Failure) =>
   counterexample?.elements.map(({ description }) => description.replace(/ \(.*/, ''));
-
-it('shrinking removes single messages of a burst, and lists those that are left', () => {
-  expect(descriptionsOf(shrink(simulateBurst(2, { messages: 20 })))).toEqual([
-    'c1 is asked to broadcast c1-b1 in general',
-    'c1 is asked to broadcast c1-b2 in general',
-  ]);
-});
-
-it('a failure that needs several messages of a long burst becomes minimal', () => {
-  const small = shrink(simulateBurst(6, { messages: 100 }), { runs: 100 });
-  expect(small.counterexample?.isMinimal).toBe(true);
-  expect(small.counterexample?.elements).toHaveLength(6);
-});
-
-it('an unfinished shrink describes the messages of a burst that come after the violation', () => {
-  const small = shrink(simulateBurst(1, { messages: 2 }), { runs: 1 });
-  expect(descriptionsOf(small)).toContain('message 2 of a burst from c1, which is never sent');
-});
-
-it('a burst that names a client twice sends each message once', () => {
-  expect(simulateBurst(4, { burst: ['c1', 'c1'], messages: 3 }).violations).toEqual([]);
-});
 
 it('shrinking ends although each new seed fails too, with as many faults as before', () => {
   const files = {

@@ -43,13 +43,16 @@ describe('a fault that waits for an event', () => {
     expect(world.runUntil(100)).toEqual(['10 crash s1', '60 restart s1']);
   });
 
-  it('happens after a successful write, before its sync', () => {
-    const { world, happens } = watching(crashing(awaiting({ kind: 'wrote', of: leader })));
-    happens('disk', 2, { name: 'write' });
+  it.each([
+    ['write', 'wrote'],
+    ['rename', 'renamed'],
+  ] as const)('happens after a successful %s, before its sync', (name, kind) => {
+    const { world, happens } = watching(crashing(awaiting({ kind, of: leader })));
+    happens('disk', 2, { name });
     happens('disk', 1, { name: 'sync' });
-    happens('disk', 1, { name: 'write', detail: 'full' });
+    happens('disk', 1, { name, detail: 'full' });
     expect(world.log).toEqual([]);
-    happens('disk', 1, { name: 'write' });
+    happens('disk', 1, { name });
     expect(world.log).toEqual(['0 crash s1']);
   });
 

@@ -153,7 +153,7 @@ describe('the table', () => {
 
   it.each<[string, System, number]>([
     ['a class', unsynced, 1],
-    ['a mix', (classes) => (classes.includes('network') && classes.includes('disconnects') ? 'lost' : undefined), 2],
+    ['a mix', (classes) => (classes.join() === 'network,disconnects' ? 'lost' : undefined), 2],
   ])('names settings whose runs were all made and have held, if %s fails', (_, system, suspects) => {
     const results = explore(80, system);
     const { chaos, seeds } = survivalIn(results).passingSettings!;
@@ -202,5 +202,28 @@ describe('the table', () => {
     expect(chaos).toEqual(faultClasses.filter((name) => name !== 'deploys'));
     const again = withVacuous(explore(seeds, sound, { ...testCase, faultClasses: chaos }));
     expect(results).toEqual(expect.arrayContaining(again));
+  });
+});
+
+describe('for a protocol', () => {
+  const protocol = testCaseWith({ faultClasses: ['network', 'crashes'], hasPrograms: false });
+  const faults = new Map([faultOf.network, faultOf.crashes].map((name) => [name, 1]));
+  const held = ['1', '2', '3', '4', '5'].map((seed) => resultWith({ seed, faults }));
+
+  it('no seed is skipped, and the seeds after the single classes count as mixed', () => {
+    expect(explore(40, () => 'lost', protocol).at(-1)?.seed).toBe('40');
+    const { rows, passingSettings } = survivalOf(protocol, held, () => undefined);
+    expect(rows.map(({ faults, runs }) => `${faults} ${runs}`)).toEqual([
+      'no faults 1',
+      'network 1',
+      'crashes 1',
+      'mixed 2',
+    ]);
+    expect(passingSettings).toEqual({ chaos: ['network', 'crashes'], firstSeed: 1, seeds: 5 });
+  });
+
+  it('no shorter list of classes is advised, because its seeds would make other runs', () => {
+    const failed = resultWith({ seed: '3', faults, violations: [violationOf('persisted/accepted-lost')] });
+    expect(survivalOf(protocol, held.with(2, failed), () => undefined).passingSettings).toBeUndefined();
   });
 });

@@ -19,7 +19,9 @@ type Alphabet = WorkloadPlan['alphabet'];
 /** Every service must accept this size. */
 const smallBytes = 200;
 /** Just below common limits. */
-const trialSizes = [smallBytes, 900, 3_600, 15_000, 60_000, 100_000, 240_000, 1_000_000, 4 * 1_048_576];
+const trialSizes = [smallBytes, 900, 3_600, 15_000, 60_000, 100_000, 240_000, 1_000_000, 2_000_000, 4 * 1_048_576];
+/** Megabytes cost seconds, so the trials go beyond this only as far as a seed needs. */
+const cheapBytes = 100_000;
 const trialGapUs = 2_000_000;
 
 interface Trials {
@@ -29,13 +31,14 @@ interface Trials {
   readonly isCarried: boolean;
 }
 
-const measured = new WeakMap<ProgramProfile, Map<Alphabet, Trials>>();
+const measured = new WeakMap<ProgramProfile, Map<string, Trials>>();
 
 /** Lowers drawn sizes to the service's limit. Drops line breaks if they do not arrive, as in a protocol of lines. */
 export function withAcceptedTexts(input: ChaosInput, profile: ProgramProfile, drawn: ScenarioFragment) {
-  const byAlphabet = measured.get(profile) ?? new Map<Alphabet, Trials>();
-  measured.set(profile, byAlphabet);
-  const trialsOf = (alphabet: Alphabet) => getOrCreate(byAlphabet, alphabet, () => runTrials(input, profile, alphabet));
+  const cache = measured.get(profile) ?? new Map<string, Trials>();
+  measured.set(profile, cache);
+  const trialsOf = (alphabet: Alphabet, upTo = cheapBytes) =>
+    getOrCreate(cache, `${alphabet} ${upTo}`, () => runTrials(input, profile, alphabet, upTo));
   const stated = (input.data.workload ?? {}) as ScenarioFragment;
   const workload = { ...(drawn.workload as ScenarioFragment) };
   if (!('alphabet' in stated) && workload.alphabet === 'multiline' && !trialsOf('multiline').isCarried)
@@ -46,8 +49,9 @@ export function withAcceptedTexts(input: ChaosInput, profile: ProgramProfile, dr
     const wanted = readQuantity(size, operation.size);
     if (!('value' in wanted) || wanted.value <= safeBytes) return operation;
     // Escapes make the limit depend on the alphabet. Most services have no limit, and need only one run.
-    const harshest = trialsOf((stated.alphabet ?? 'multiline') as Alphabet);
-    const { maxBytes } = harshest.maxBytes === trialSizes.at(-1) ? harshest : trialsOf(alphabet);
+    const upTo = trialSizes.find((bytes) => bytes >= Math.max(cheapBytes, wanted.value)) ?? size.max;
+    const harshest = trialsOf((stated.alphabet ?? 'multiline') as Alphabet, upTo);
+    const { maxBytes } = harshest.maxBytes >= wanted.value ? harshest : trialsOf(alphabet, upTo);
     return { ...operation, size: formatSize(Math.max(safeBytes, Math.min(wanted.value, maxBytes))) };
   });
   return { ...drawn, workload, operations };
@@ -57,7 +61,7 @@ export function withAcceptedTexts(input: ChaosInput, profile: ProgramProfile, dr
  * Sends ever larger messages, until one is neither confirmed nor delivered to another client. A violation or the exit
  * of a server is no refusal: the search shall find it.
  */
-function runTrials(input: ChaosInput, { nodes }: ProgramProfile, alphabet: Alphabet): Trials {
+function runTrials(input: ChaosInput, { nodes }: ProgramProfile, alphabet: Alphabet, upTo: number): Trials {
   const { scenario, data } = input;
   const { senders, sizeBytes } = scenario.workload;
   const { name: room = '', members = [] } = scenario.topology.rooms[0] ?? {};
@@ -67,7 +71,8 @@ function runTrials(input: ChaosInput, { nodes }: ProgramProfile, alphabet: Alpha
     .find((client) => nodes.some(({ name, handledRequests }) => name === client && handledRequests.has('broadcast')));
   if (sender === undefined) return { maxBytes: size.max, isCarried: false };
   const isStated = 'size' in ((data.workload ?? {}) as ScenarioFragment);
-  const sizes = isStated ? [...trialSizes.filter((bytes) => bytes < sizeBytes.max), sizeBytes.max] : trialSizes;
+  const allSizes = isStated ? [...trialSizes.filter((bytes) => bytes < sizeBytes.max), sizeBytes.max] : trialSizes;
+  const sizes = allSizes.filter((bytes) => bytes <= upTo);
   const operations = sizes.map((bytes, nth): PlannedOperation => {
     // The margin is for longer ids, and for texts that need more escapes.
     const withMargin = isStated && bytes === sizeBytes.max ? bytes : Math.floor(1.02 * bytes);

@@ -1,42 +1,40 @@
 /**
  * Draws operations and faults as a series of episodes. Each episode is one outage with the messages around it:
  *
- *     messages   silence   in flight │ outage: messages during it │ reconnect: burst, second fault │ recovery
+ *     messages   silence   in flight │ outage: messages, a nested fault │ recovery: messages, a second fault
  *
- * As in swarm testing, each seed enables a few features, such as `silences` or `in-flight`. They decide which parts
- * occur.
+ * The seed's swarm configuration decides which parts occur. Costs are estimates of simulator events.
  */
-import { formatDuration, type Range, type Scenario } from '../../../scenario/index.ts';
-import { formatSize } from '../../../scenario/values/units.ts';
-import { duration, type RandomStream, roundToTwoDigits, type ScenarioFragment } from '../random-stream.ts';
-import { formatLength, nodesHitBy, type OutageKind } from './outages.ts';
-import type { ProfiledNode, ProgramProfile } from './profile.ts';
+import { formatDuration, type Scenario } from '../../../scenario/index.ts';
+import type { OutageKind } from '../outages.ts';
+import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
+import { nodesHitBy, type Phase, type ProfiledNode, type ProgramProfile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
+import { type Sender, Traffic, type TrafficOptions } from './traffic.ts';
 
-export interface Sender {
-  readonly client: string;
-  readonly room: string;
-}
+/** The dimension in which one episode goes as far as its budget allows. */
+export type Extreme = 'count' | 'size' | 'time';
 
-export interface EpisodeOptions {
-  /** The nodes and their timing, as a short run has measured them. */
+export interface EpisodeOptions extends Pick<TrafficOptions, 'senders' | 'sizeBytes' | 'endUs'> {
   readonly profile: ProgramProfile;
   readonly swarm: SwarmConfig;
   /** For each fault class of the seed, its kinds of outages. */
   readonly kinds: readonly (readonly OutageKind[])[];
-  /** The seed's fault classes allow a client to go offline. */
-  readonly canDisconnect: boolean;
-  readonly senders: readonly Sender[];
-  readonly sizeBytes: Range;
+  /** If given, faults hit no other server. */
+  readonly onlyProgram: string | undefined;
+  /** The members that can leave their room and join it. */
+  readonly members: readonly Sender[];
+  readonly limits: Scenario['limits'];
   /** Between a client and a server. */
   readonly roundTripUs: number;
-  /** The first message waits until the clients have connected. */
-  readonly startUs: number;
-  /** No episode begins later. Outages and silences are shortened to end not long after it. */
-  readonly lastStartUs: number;
-  /** Messages and faults that would end later are left out. */
-  readonly endUs: number;
-  readonly limits: Pick<Scenario['limits'], 'absenceUs' | 'clockStepUs'>;
+}
+
+/** An outage that has been placed. */
+interface Placed {
+  readonly kind: OutageKind;
+  readonly client: string | undefined;
+  readonly targets: readonly string[];
+  readonly lengthUs: number;
 }
 
 const secondUs = 1_000_000;
@@ -44,113 +42,127 @@ const secondUs = 1_000_000;
 /** Linux writes dirty pages back within this time, so a longer silence makes all earlier messages durable. */
 const writeBackUs = 35 * secondUs;
 
-/** TCP retransmits a lost SYN after this time (RFC 6298, 2.1). */
-const synRetransmitUs = secondUs;
+/** The cost of the longest wait, and of the longest series of messages, in an episode that is not extreme. */
+const ordinaryEvents = 1_500;
 
-/** Bounds the bytes of a run. A backlog needs up to 7 MiB to fill the buffers of a connection. */
-const maxSentBytes = 8_000_000;
+/** No episode begins after so many faults, because each makes a failure harder to shrink. */
+const maxFaults = 40;
 
 export class Episodes {
-  /** Entries for the scenario file's `operations:` and `faults:`. */
-  readonly operations: ScenarioFragment[] = [];
+  /** Entries for the scenario file's `faults:`. */
   readonly faults: ScenarioFragment[] = [];
   nowUs: number;
   readonly #random: RandomStream;
   readonly #options: EpisodeOptions;
+  readonly #traffic: Traffic;
   /** From a broadcast to its delivery and its confirmation. */
-  readonly #messageLatencyUs: number;
+  readonly #latencyUs: number;
   readonly #clients: readonly string[];
   /** Most outages of a run hit the same client, because damage adds up. */
-  readonly #mainTarget: string | undefined;
-  readonly #senders: readonly Sender[];
-  #sentBytes = 0;
+  readonly #mainClient: string | undefined;
+  /** The estimated cost of the faults so far. */
+  #faultEvents = 0;
+  #maxCost = 0;
   #hasBacklog = false;
 
   constructor(random: RandomStream, options: EpisodeOptions) {
+    const { profile, swarm, roundTripUs } = options;
     this.#random = random;
     this.#options = options;
-    this.nowUs = options.startUs;
-    const syncUs = options.swarm.has('slow-disks') ? 50_000 : 0;
-    this.#messageLatencyUs = options.profile.broadcastUs + options.roundTripUs + syncUs;
-    this.#clients = nodesHitBy({ hits: 'client' }, options.profile).map(({ name }) => name);
-    this.#mainTarget = random.oneOf(this.#clients);
-    const others = options.senders.filter(({ client }) => client !== this.#mainTarget);
-    // With the feature `lurker`, the main target never sends.
-    this.#senders = options.swarm.has('lurker') && others.length > 0 ? others : options.senders;
+    // The first message waits until the clients have connected.
+    this.nowUs = secondUs + 20 * roundTripUs;
+    this.#latencyUs = profile.broadcastUs + roundTripUs + (swarm.has('slow-disks') ? 50_000 : 0);
+    this.#clients = nodesHitBy({ hits: 'client' }, profile).map(({ name }) => name);
+    this.#mainClient = random.oneOf(this.#clients);
+    this.#traffic = new Traffic(random.fork('traffic'), {
+      ...options,
+      lurker: swarm.has('lurker') ? this.#mainClient : undefined,
+      hasLargeMessages: swarm.has('large'),
+      messageEvents: profile.messageEvents,
+    });
   }
 
-  /** Adds `count` episodes. If the seed has one fault class, an episode with a restart counts as two. */
-  addAll(count: number): void {
-    const { kinds, lastStartUs } = this.#options;
-    for (let done = 0; done < count && this.nowUs < lastStartUs; done++) {
-      this.#addMessages();
-      if (this.#has('silences', 60)) this.nowUs += Math.min(this.#drawSilence(), this.#options.limits.absenceUs);
-      if (kinds.length === 0) continue;
-      const kindsOfClass = kinds[done % kinds.length]!;
-      const kind = done < kinds.length ? kindsOfClass[0]! : this.#random.oneOf(kindsOfClass);
-      // With `again`, a second fault hits the recovery from this one.
-      this.#addOutage(kind, this.#has('again', 80));
-      if (kind.restarts) done += kinds.length === 1 ? 1 : 0;
+  get operations(): readonly ScenarioFragment[] {
+    return this.#traffic.operations;
+  }
+
+  /** Adds episodes until they cost `events` more, or number `count`. */
+  addOrdinary({ events, count }: { readonly events: number; readonly count: number }): void {
+    const { kinds, endUs } = this.#options;
+    this.#maxCost = this.#cost + events;
+    for (let done = 0; done < count && (done < 2 || this.#hasBudget) && this.nowUs < endUs; done++) {
+      this.addMessages();
+      if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
+      const member = this.#has('membership', 50) ? this.#random.oneOf(this.#options.members) : undefined;
+      if (member) this.#changeMembership('leave', member);
+      const kindsOfClass = kinds[done >= kinds.length && this.#random.chance(50) ? 0 : done % kinds.length];
+      const kind = done < kinds.length ? kindsOfClass?.[0] : this.#random.oneOf(kindsOfClass ?? []);
+      if (kind && !kind.restarts && this.#mainClient && this.#has('repeats', 60))
+        this.#addRepeated(kind, this.#mainClient);
+      else if (kind) this.#addEpisode(kind);
+      if (member) this.#changeMembership('join', member);
     }
-    this.#addMessages();
+  }
+
+  /** Adds one episode that spends `events` on the number of messages, on their size, or on the length of its outage. */
+  addExtreme(extreme: Extreme, events: number): void {
+    const random = this.#random;
+    const traffic = this.#traffic;
+    const { kinds } = this.#options;
+    const kind = kinds.flat().find(({ hits, restarts }) => hits === 'client' && !restarts) ?? kinds[0]?.[0];
+    const wantedBytes = extreme === 'size' ? random.logUniform(120_000, 250 * events) : random.logUniform(10, 200);
+    const series = traffic.affordable(extreme === 'time' ? 0 : events, extreme === 'time' ? 0 : wantedBytes);
+    // The service keeps up with the messages: overload is no fault of this run.
+    const everyUs = this.#latencyUs * Math.ceil(series.sizeBytes / 20_000 + 0.1);
+    const wantedUs = extreme === 'time' ? events * this.#eventGapUs(kind) : (series.count + 2) * everyUs;
+    const lengthUs = this.#allowedLength(wantedUs);
+    this.addMessages();
+    // The messages are the backlog of a client that is away, or the history of a server that restarts.
+    const isBacklog = extreme === 'time' || kind?.hits === 'client';
+    traffic.send(traffic.notFrom(this.#mainClient), { ...series, atUs: this.nowUs + everyUs, everyUs });
+    if (kind === undefined || !isBacklog) this.nowUs += lengthUs;
+    if (kind === undefined) return;
+    const outage = this.#drawOutage(kind, this.#mainClient, isBacklog ? lengthUs : this.#drawLength(kind));
+    this.#addFault(outage, { at: formatDuration(this.nowUs) });
+    this.nowUs += outage.lengthUs + this.#recoveryUs(outage);
   }
 
   /** Restarts the nodes after the last confirmation, so that no later sync or retry can hide a loss of data. */
-  addFinalRestart(kind: OutageKind, nodes: readonly ProfiledNode[]): void {
-    this.#fillQueue(kind);
-    const target = nodes.map(({ name }) => name);
-    this.#addFault(this.nowUs, { at: formatDuration(this.nowUs), ...this.#ruleOf(kind, target, 100_000) });
-  }
-
-  /**
-   * A client connects again, and the last messages of the run commit while its server reads the backlog. A short cut
-   * drops the backend's reply to that read. TCP retransmits the reply after at least 200 ms, so notifications on other
-   * connections overtake it. No later message hides a lost wake-up.
-   */
-  addFinalReconnect(): void {
-    const { profile, roundTripUs } = this.#options;
-    const servers = profile.nodes.filter(({ isClient }) => !isClient);
-    const from = servers.flatMap(({ name, isBackend }) => (isBackend ? name : []));
-    const to = servers.flatMap(({ name, isBackend, isReliable }) => (isBackend || isReliable ? [] : name));
-    // A reconnect of the main target could repair the damage of the earlier outages.
-    const client = this.#random.oneOf(this.#clients.filter((name) => name !== this.#mainTarget));
-    const senders = new Set(this.#options.senders.flatMap((sender) => (sender.client === client ? [] : sender.client)));
-    const onlineUs = this.nowUs + this.#messageLatencyUs;
-    const cutUs = 4 * roundTripUs + profile.broadcastUs;
-    const endUs = onlineUs + 2 * profile.reconnectUs + 2 * cutUs + secondUs;
-    if (client === undefined || senders.size === 0 || from.length === 0 || to.length === 0) return;
-    if (endUs > this.#options.endUs) return;
-    const reconnect = { from: formatDuration(onlineUs), after: { sent: 'syn', from: client } };
-    this.faults.push(
-      { at: formatDuration(this.nowUs), disconnect: client, for: formatLength(this.#messageLatencyUs) },
-      { ...reconnect, partition: { from, to }, for: formatLength(cutUs) },
-      { ...reconnect, wait: formatLength(cutUs), burst: [...senders].slice(0, 2), messages: 1, for: '1ms' },
+  addFinalRestart(kind: OutageKind): void {
+    const targets = this.#serversFor(kind).map(({ name }) => name);
+    this.#addFault(
+      { kind, targets, client: undefined, lengthUs: this.#allowedLength(100_000) },
+      { at: formatDuration(this.nowUs) },
     );
-    // The client is online already. This operation only delays the heal, after which no fault would begin.
-    this.operations.push({ at: formatDuration(endUs), connect: client });
-    this.nowUs = endUs;
   }
 
-  /** A restart can lose only jobs that are waiting. So the workers of a job queue stop until the servers are back. */
-  #fillQueue(kind: OutageKind): void {
-    const workers = nodesHitBy(kind, this.#options.profile).flatMap((node) => (node.isQueueWorker ? node.name : []));
-    const producer = this.#options.senders.find(({ client }) => !workers.includes(client));
-    if (workers.length === 0 || producer === undefined) return;
-    // A worker may need a moment to shut down.
-    const fillUs = secondUs + 10 * this.#messageLatencyUs;
-    for (const worker of workers) {
-      const rule = this.#ruleOf(kind, [worker], fillUs + secondUs);
-      this.#addFault(this.nowUs + fillUs + secondUs, { at: formatDuration(this.nowUs), ...rule });
-    }
-    this.#send(producer, this.nowUs + secondUs, 3, this.#messageLatencyUs);
-    this.nowUs += fillUs;
+  /** All senders keep sending for several periods of a timer, or as long as the budget lasts. */
+  addSteadyTraffic(): void {
+    const senders = this.#traffic.several();
+    const count = Math.ceil(this.#traffic.affordable(2 * ordinaryEvents, 0).count / Math.max(1, senders.length));
+    const everyUs = Math.min(Math.ceil((8 * this.#drawTimer(8)) / count), 2 * this.#latencyUs);
+    this.#traffic.send(senders, { atUs: this.nowUs, count, everyUs });
+    this.nowUs += count * everyUs + 5 * this.#latencyUs;
   }
 
-  /** The client is offline from the start, and connects after the first messages. */
-  addInitialDisconnect(): void {
-    if (this.#mainTarget === undefined) return;
-    const durationUs = this.nowUs + this.#random.logUniform(this.#messageLatencyUs, 3 * secondUs);
-    this.#addFault(durationUs, { at: '0s', disconnect: this.#mainTarget, for: formatLength(durationUs) });
+  /** Ordinary traffic, which has settled at the end. */
+  addMessages(): void {
+    const random = this.#random;
+    const traffic = this.#traffic;
+    const latencyUs = this.#latencyUs;
+    let senders = traffic.from();
+    let count = random.integer(1, 2);
+    let everyUs = random.logUniform(latencyUs / 10, latencyUs);
+    if (this.#has('timers', 30)) {
+      count = random.integer(3, 6);
+      everyUs = this.#drawTimer(count) + random.integer(0, this.#options.roundTripUs);
+    } else if (this.#has('bursts', 50)) {
+      senders = [...senders, ...traffic.from()];
+      count = random.logUniform(3, 20);
+      if (random.chance(70)) everyUs = 0;
+    } else if (random.chance(40)) senders = [...senders, ...traffic.from()];
+    traffic.send(senders, { atUs: this.nowUs, count, everyUs });
+    this.nowUs += (count - 1) * everyUs + 5 * latencyUs + random.logUniform(20_000, secondUs);
   }
 
   /** Whether the feature is in the seed's swarm configuration, and a draw with this chance succeeds. */
@@ -158,242 +170,228 @@ export class Episodes {
     return this.#options.swarm.has(feature) && this.#random.chance(percent);
   }
 
-  /** Ordinary traffic, which has settled at the end. */
-  #addMessages(): void {
-    const random = this.#random;
-    const isBurst = this.#has('bursts', 50);
-    const count = isBurst ? random.logUniform(3, 20) : random.integer(1, 2);
-    const everyUs =
-      isBurst && random.chance(70) ? 0 : random.logUniform(this.#messageLatencyUs / 10, this.#messageLatencyUs);
-    this.#send(this.#drawSender(), this.nowUs, count, everyUs);
-    if (random.chance(isBurst ? 70 : 40)) this.#send(this.#drawSender(), this.nowUs, count, everyUs);
-    this.nowUs += count * everyUs + 4 * this.#messageLatencyUs + random.logUniform(20_000, secondUs);
+  get #hasBudget(): boolean {
+    return this.#cost < this.#maxCost && this.faults.length < maxFaults;
   }
 
-  #addOutage(kind: OutageKind, hasSecondFault: boolean): void {
+  get #cost(): number {
+    return this.#traffic.events + this.#faultEvents + this.nowUs / this.#options.profile.idleEventGapUs;
+  }
+
+  /** The profile had one client that retried. While a server is down, all nodes do. */
+  #eventGapUs(kind: OutageKind | undefined): number {
+    const { idleEventGapUs, nodes } = this.#options.profile;
+    return Math.ceil(idleEventGapUs / (kind?.hits === 'server' ? nodes.length : 1));
+  }
+
+  /** Other members send meanwhile. */
+  #changeMembership(verb: 'leave' | 'join', { client, room }: Sender): void {
+    const spanUs = 4 * this.#latencyUs;
+    if (this.nowUs + spanUs > this.#options.endUs) return;
+    this.#traffic.absent = client;
+    this.#traffic.spread(this.#traffic.from(), this.nowUs, spanUs, 3);
+    this.#traffic.operations.push({ at: formatDuration(this.nowUs + spanUs / 2), client, [verb]: room });
+    this.nowUs += spanUs + this.#options.profile.reconnectUs;
+    if (verb === 'join') this.#traffic.absent = undefined;
+  }
+
+  /** With `previous`, the outage hits the recovery from that one. */
+  #addEpisode(kind: OutageKind, previous?: Placed): void {
     const random = this.#random;
-    const { profile, roundTripUs, kinds } = this.#options;
-    const client = random.chance(80) ? this.#mainTarget : random.oneOf(this.#clients);
-    const durationUs = Math.min(this.#drawLength(kind), this.#options.limits.absenceUs);
-    const writers = kind.losesUnsyncedData ? nodesHitBy(kind, profile).filter((node) => node.writesMessages) : [];
-    if (writers.length > 0 && random.chance(50)) this.#addFaultAfterWrite(kind, writers, client, durationUs);
-    else {
-      if (this.#has('in-flight', 85)) this.#addMessagesInFlight(client);
-      const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), durationUs);
-      this.#addFault(this.nowUs + durationUs, { at: formatDuration(this.nowUs), ...rule });
+    const traffic = this.#traffic;
+    const client = previous?.client ?? (random.chance(80) ? this.#mainClient : random.oneOf(this.#clients));
+    const lengthUs = this.#drawLength(kind);
+    const outage = this.#drawOutage(kind, client, lengthUs);
+    this.#addFault(outage, previous ? this.#drawStartInRecovery(previous) : this.#drawStartInTraffic(outage));
+    if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(outage);
+    else if (this.#has('during', 90) || this.#has('nested')) {
+      const senders = [...traffic.notFrom(client), ...(random.chance(60) ? traffic.from(client) : [])];
+      for (const sender of senders)
+        traffic.spread([sender], this.nowUs, lengthUs, random.logUniform(1, this.#has('bursts') ? 20 : 4));
     }
-    if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(client, durationUs);
-    else if (this.#has('during', 90)) this.#addMessagesDuring(client, durationUs);
-    if (kinds.length > 1 && random.chance(60)) this.#addOverlap(kind, client, durationUs);
-    this.nowUs += durationUs;
-
-    const reconnect = { from: formatDuration(this.nowUs), after: { sent: 'syn', from: client ?? 'clients' } };
-    const handshakeUs =
-      random.logUniform(2 * roundTripUs, 8 * roundTripUs) + random.integer(0, 2 * profile.broadcastUs);
-    const hasBurst = this.#has('at-reconnect');
-    const delayUs = hasBurst ? this.#addLostSyn(reconnect, client) : 0;
-    if (hasBurst) this.#addBurst(reconnect, client, delayUs, handshakeUs);
-    this.nowUs += delayUs;
-    // Clients back off, so a longer outage takes longer to recover from.
-    const recoveryUs = 2 * profile.reconnectUs + 20 * roundTripUs + Math.min(durationUs, 5 * secondUs) + secondUs / 2;
-    const second = random.oneOf(random.oneOf(kinds));
-    if (hasSecondFault && random.chance(this.#has('at-reconnect') ? 80 : 25)) {
-      const secondRule = this.#ruleOf(second, this.#drawTarget(second, client), random.logUniform(10_000, secondUs));
-      const wait = `${formatDuration(delayUs)}..${formatDuration(delayUs + roundToTwoDigits(handshakeUs))}`;
-      this.#addFault(this.nowUs, { ...reconnect, wait, ...secondRule });
-      this.nowUs += 2 * recoveryUs;
-    } else if (hasSecondFault) {
-      this.nowUs += random.chance(second.restarts ? 50 : 15) ? random.logUniform(1_000, recoveryUs) : recoveryUs;
-      this.#addOutage(second, false);
-    } else this.nowUs += recoveryUs;
+    if (this.#options.kinds.length > 1 ? random.chance(75) : this.#has('nested', 55)) this.#addNested(outage);
+    this.nowUs += lengthUs;
+    if (this.#has('busy-recovery')) {
+      const spanUs = this.#returnUs(outage);
+      traffic.spread(traffic.notFrom(client), this.nowUs, spanUs, random.logUniform(10, 60));
+    }
+    if (this.#has('again', previous ? (kind.restarts ? 0 : 40) : 80))
+      this.#addEpisode(random.oneOf(random.oneOf(this.#options.kinds)), outage);
+    else this.nowUs += this.#recoveryUs(outage) + (previous ? this.#returnUs(previous) : 0);
   }
 
-  /**
-   * Sends a few messages, and injects the fault right after one of the writes that follow. A service that syncs each
-   * write has unsynced data for about a millisecond, which a fault at a random time misses.
-   */
-  #addFaultAfterWrite(
-    kind: OutageKind,
-    writers: readonly ProfiledNode[],
-    client: string | undefined,
-    durationUs: number,
-  ): void {
-    const count = this.#random.integer(1, 4);
-    const target = this.#drawServers(writers);
-    const timing = { from: formatDuration(this.nowUs), after: { wrote: target }, nth: this.#random.integer(1, count) };
-    this.#send(this.#drawSender(client), this.nowUs, count, this.#messageLatencyUs);
-    this.nowUs += count * this.#messageLatencyUs;
-    this.#addFault(this.nowUs + durationUs, { ...timing, ...this.#ruleOf(kind, target, durationUs) });
+  /** One outage again and again, each time at some event of the recovery from the last. The client keeps sending. */
+  #addRepeated(kind: OutageKind, client: string): void {
+    const outage = this.#drawOutage(kind, client, this.#allowedLength(this.#drawNearTimer()));
+    const everyUs = Math.floor(outage.lengthUs / 2);
+    for (let nth = 0; nth < 8 && this.#hasBudget; nth++) {
+      this.#traffic.send(this.#traffic.from(client), { atUs: this.nowUs, count: 2, everyUs });
+      this.#addFault(outage, this.#drawEvent('reconnect', [client]) ?? { at: formatDuration(this.nowUs) });
+      this.nowUs += outage.lengthUs + this.#latencyUs;
+    }
+    this.nowUs += this.#recoveryUs(outage);
   }
 
-  /** A short fault of another class begins during the outage, and after the client has sent a message. */
-  #addOverlap(first: OutageKind, client: string | undefined, durationUs: number): void {
+  /** The outage begins while some message is at each stage of its path, or in an idle system. */
+  #drawStartInTraffic({ kind, client, targets }: Placed): ScenarioFragment {
     const random = this.#random;
-    const kind = random.oneOf(
-      random.oneOf(this.#options.kinds.filter((kindsOfClass) => !kindsOfClass.includes(first))),
+    const traffic = this.#traffic;
+    // A service that syncs each write has unsynced data for about a millisecond.
+    const atWrite =
+      kind.losesUnsyncedData && random.chance(50) ? this.#drawEvent('message', targets, 'disk write') : undefined;
+    if (atWrite === undefined && !this.#has('at-events', 85)) return { at: formatDuration(this.nowUs) };
+    const atEvent = atWrite ?? (random.chance(50) ? this.#drawEvent('message', targets) : undefined);
+    const count = random.integer(2, 4) * (this.#has('bursts', 70) ? 5 : 1);
+    const everyUs = Math.ceil(this.#latencyUs / count);
+    traffic.send([...traffic.from(client), ...traffic.notFrom(client)], { atUs: this.nowUs, count, everyUs });
+    this.nowUs += atEvent ? 2 * this.#latencyUs : random.integer(everyUs, Math.ceil(1.3 * this.#latencyUs));
+    return atEvent ?? { at: formatDuration(this.nowUs) };
+  }
+
+  #drawStartInRecovery(previous: Placed): ScenarioFragment {
+    const { kind, targets, client } = previous;
+    const nodes = kind.restarts || client === undefined ? targets : [client];
+    const atEvent = this.#random.chance(this.#has('at-events') ? 85 : 60)
+      ? this.#drawEvent(kind.restarts && kind.hits !== 'client' ? 'restart' : 'reconnect', nodes)
+      : undefined;
+    if (atEvent) return atEvent;
+    const recoveryUs = this.#recoveryUs(previous);
+    this.nowUs += this.#random.chance(kind.restarts ? 50 : 15)
+      ? this.#random.logUniform(1_000, recoveryUs)
+      : recoveryUs;
+    return { at: formatDuration(this.nowUs) };
+  }
+
+  /** One of the next events of these nodes, of a kind that the profiling run has shown in this phase. */
+  #drawEvent(phase: Phase, names: readonly string[], onlyKind?: string): ScenarioFragment | undefined {
+    const { nodes, events } = this.#options.profile;
+    const shown = nodes.flatMap(({ name, program }) =>
+      events
+        .filter((event) => names.includes(name) && event.phase === phase && event.program === program)
+        .filter(({ kind }) => kind === (onlyKind ?? kind))
+        .map(({ patternAt, count }) => ({ after: patternAt(name), count })),
     );
-    const afterUs = random.integer(0, Math.floor(durationUs / 2));
-    this.#send(this.#drawSender(client), this.nowUs + Math.floor(afterUs / 2), 1, 0);
-    const rule = this.#ruleOf(kind, this.#drawTarget(kind, client), random.logUniform(2_000, durationUs));
-    this.#addFault(this.nowUs + afterUs + durationUs, { at: formatDuration(this.nowUs + afterUs), ...rule });
+    if (shown.length === 0) return undefined;
+    const { after, count } = this.#random.oneOf(shown);
+    const nth = this.#random.weighted([
+      [1, this.#random.integer(1, count)],
+      [1, this.#random.logUniform(1, count)],
+    ]);
+    return { from: formatDuration(this.nowUs), after, nth };
   }
 
-  /** When the outage begins, some message is at each stage of its path. */
-  #addMessagesInFlight(client: string | undefined): void {
-    const count = this.#random.integer(2, 4);
-    const everyUs = Math.ceil(this.#messageLatencyUs / count);
-    const factor = this.#has('bursts', 70) ? 5 : 1;
-    this.#send(this.#drawSender(client), this.nowUs, count * factor, Math.floor(everyUs / factor));
-    this.#send(this.#drawOtherSender(client), this.nowUs, count, everyUs);
-    this.nowUs += this.#random.integer(everyUs, Math.ceil(1.3 * this.#messageLatencyUs));
-  }
-
-  #addMessagesDuring(client: string | undefined, durationUs: number): void {
-    const senders = [this.#drawOtherSender(client), ...(this.#random.chance(60) ? [this.#drawSender(client)] : [])];
-    for (const sender of senders) {
-      const count = this.#random.logUniform(1, this.#has('bursts') ? 20 : 4);
-      const everyUs = Math.floor(durationUs / (count + 1));
-      this.#send(sender, this.nowUs + this.#random.integer(1, everyUs), count, everyUs);
+  /** Other faults begin with the outage or during it. They are of another class if the seed has several. */
+  #addNested(outer: Placed): void {
+    const random = this.#random;
+    const { kinds } = this.#options;
+    const others = random.oneOf(kinds.filter((each) => kinds.length === 1 || !each.includes(outer.kind)));
+    const count = others.some(({ restarts }) => restarts)
+      ? 1
+      : random.logUniform(1, Math.min(8, outer.lengthUs / 50_000));
+    for (let nth = 0; nth < count; nth++) {
+      const lengthUs = this.#allowedLength(random.logUniform(2_000, outer.lengthUs / count));
+      const inner = this.#drawOutage(random.oneOf(others), outer.client, lengthUs, outer.targets);
+      if (inner.kind.restarts && outer.kind.restarts && outer.targets.includes(inner.targets[0]!)) continue;
+      const afterUs = nth === 0 && random.chance(50) ? 0 : random.integer(0, outer.lengthUs);
+      this.#addFault(inner, { at: formatDuration(this.nowUs + afterUs) });
     }
   }
 
   /** Fills the buffers in the first third of the outage. Queues are bounded by bytes or by count, so both are tried. */
-  #addBacklog(client: string | undefined, durationUs: number): void {
+  #addBacklog({ client, lengthUs }: Placed): void {
     this.#hasBacklog = true;
-    const { min, max } = this.#options.sizeBytes;
-    const isMany = this.#random.chance(60);
-    const count = isMany ? this.#random.integer(150, 250) : this.#random.logUniform(6, 70);
-    const sizeBytes = isMany ? Math.max(min, Math.min(max, this.#random.logUniform(4_000, 16_000))) : max;
-    this.#send(this.#drawOtherSender(client), this.nowUs + 1, count, Math.floor(durationUs / (3 * count)), sizeBytes);
+    const series = this.#traffic.affordable(3 * ordinaryEvents, this.#random.logUniform(4_000, 100_000));
+    const everyUs = Math.floor(lengthUs / (3 * series.count));
+    this.#traffic.send(this.#traffic.notFrom(client), { ...series, atUs: this.nowUs + 1, everyUs });
   }
 
-  /**
-   * A message takes longer to commit than a client to connect, so a burst that begins with the SYN is often too late.
-   * Clients back off at random, so the time of the first SYN is unknown. But if that SYN is lost, the time of its
-   * retransmission is known. Returns the delay of the connection: 0 if no SYN is lost.
-   */
-  #addLostSyn(reconnect: ScenarioFragment, client: string | undefined): number {
-    // The other reconnects stay fast, and so race with the end of the old connection.
-    const isLost = this.#random.fork(`syn ${this.nowUs}`).chance(75);
-    if (!isLost || !this.#options.canDisconnect || client === undefined) return 0;
-    const rule = { disconnect: client, silent: true, for: formatLength(synRetransmitUs / 2) };
-    this.#addFault(this.nowUs + synRetransmitUs, { ...reconnect, ...rule });
-    return synRetransmitUs;
+  #drawOutage(kind: OutageKind, client: string | undefined, lengthUs: number, spared: readonly string[] = []): Placed {
+    if (kind.hits === 'client') return { kind, client, lengthUs, targets: [client!] };
+    const all = this.#serversFor(kind);
+    const one = this.#random.oneOf(all.filter(({ name }) => !spared.includes(name))) ?? this.#random.oneOf(all);
+    const copies = all.filter(({ program }) => program === one.program);
+    const hit = this.#has('all-servers') ? all : this.#random.oneOf([[one], [one], copies, copies, all]);
+    return { kind, client, lengthUs, targets: hit.map(({ name }) => name) };
   }
 
-  /** The handshake begins `delayUs` after the first SYN. One burst spans it. With a delay, another precedes it. */
-  #addBurst(reconnect: ScenarioFragment, client: string | undefined, delayUs: number, handshakeUs: number): void {
-    const senders = [this.#drawOtherSender(client), this.#drawSender(client)].flatMap((sender) => sender?.client ?? []);
-    if (senders.length === 0) return;
-    const burst = [...new Set(senders.slice(0, this.#random.integer(1, 2)))];
-    const rule = { ...reconnect, burst, messages: this.#random.integer(6, 20) };
-    const add = (waitUs: number, forUs: number) =>
-      this.#addFault(this.nowUs + waitUs, { ...rule, wait: formatDuration(waitUs), for: duration(forUs) });
-    add(delayUs, handshakeUs);
-    const leadUs = Math.min(delayUs, handshakeUs + this.#messageLatencyUs);
-    if (leadUs > 0) add(delayUs - leadUs, leadUs);
+  #serversFor(kind: OutageKind): readonly ProfiledNode[] {
+    const all = nodesHitBy(kind, this.#options.profile);
+    const copies = all.filter(({ program }) => program === this.#options.onlyProgram);
+    return copies.length > 0 ? copies : all;
   }
 
-  #addFault(endUs: number, rule: ScenarioFragment): void {
-    if (endUs <= this.#options.endUs) this.faults.push(rule);
-  }
-
-  #send(sender: Sender | undefined, atUs: number, wanted: number, everyUs: number, size = this.#drawSize()): void {
-    if (sender === undefined || atUs + wanted * everyUs > this.#options.endUs) return;
-    const fits = (bytes: number) => this.#sentBytes + wanted * bytes <= maxSentBytes;
-    const sizeBytes = fits(size) ? size : this.#options.sizeBytes.min;
-    const count = fits(sizeBytes) || sizeBytes < 1_000 ? wanted : 1;
-    this.#sentBytes += count * sizeBytes;
-    this.operations.push({
-      at: formatDuration(atUs),
-      client: sender.client,
-      broadcast: sender.room,
-      size: formatSize(sizeBytes),
-      ...(count > 1 && { count, every: formatDuration(everyUs) }),
-    });
-  }
-
-  #drawSize(): number {
-    const { min, max } = this.#options.sizeBytes;
-    const size = this.#has('large', 60) ? this.#random.logUniform(1_000, 2 * max) : this.#random.logUniform(10, 300);
-    return Math.max(min, Math.min(max, size));
-  }
-
-  /** The given client if it can send, else any. */
-  #drawSender(client?: string): Sender | undefined {
-    return this.#drawSenderWhere((sender) => sender.client === client);
-  }
-
-  #drawOtherSender(client: string | undefined): Sender | undefined {
-    return this.#drawSenderWhere((sender) => sender.client !== client);
-  }
-
-  #drawSenderWhere(isPreferred: (sender: Sender) => boolean): Sender | undefined {
-    const senders = this.#senders;
-    return this.#random.oneOf(senders.some(isPreferred) ? senders.filter(isPreferred) : senders);
-  }
-
-  #drawTarget(kind: OutageKind, client: string | undefined): readonly string[] {
-    return kind.hits === 'client' ? [client!] : this.#drawServers(nodesHitBy(kind, this.#options.profile));
-  }
-
-  /** One of the nodes, all instances of its program, or all of them. */
-  #drawServers(nodes: readonly ProfiledNode[]): readonly string[] {
-    const one = this.#random.oneOf(nodes);
-    const instances = nodes.filter(({ program }) => program === one.program);
-    return this.#random.oneOf([[one], [one], [one], instances, nodes]).map(({ name }) => name);
-  }
-
-  #ruleOf(kind: OutageKind, names: readonly string[], durationUs: number): ScenarioFragment {
-    const random = this.#random;
-    const target = names.length === 1 ? names[0]! : names;
-    return kind.rule({
-      random,
+  #addFault({ kind, targets, lengthUs }: Placed, timing: ScenarioFragment): void {
+    const { profile, limits, endUs } = this.#options;
+    if (this.nowUs + lengthUs > endUs) return;
+    this.#faultEvents += (kind.restarts ? profile.restartEvents : 0) + lengthUs / this.#eventGapUs(kind);
+    const target = targets.length === 1 ? targets[0]! : targets;
+    const rule = kind.rule({
+      random: this.#random,
       target,
+      cut: { isolate: target },
       clients: this.#clients,
-      length: formatLength(Math.min(durationUs, this.#options.limits.absenceUs)),
+      length: formatDuration(Math.max(1_000, lengthUs)),
       timerUs: this.#drawTimer(),
-      maxStepUs: this.#options.limits.clockStepUs,
-      hasOwnGrace: this.#options.profile.nodes.some(
-        ({ name, stopGraceUs }) => names.includes(name) && stopGraceUs !== undefined,
-      ),
+      maxStepUs: limits.clockStepUs,
+      hasOwnGrace: profile.nodes.some(({ name, stopGraceUs }) => targets.includes(name) && stopGraceUs !== undefined),
     });
+    this.faults.push({ ...timing, ...rule });
+  }
+
+  /** From the end of an outage until clients are connected again, if they do not back off. */
+  #returnUs({ kind }: Placed): number {
+    const { profile, roundTripUs } = this.#options;
+    return Math.max(kind.restarts ? profile.restartUs : 0, Math.ceil(1.3 * profile.reconnectUs)) + 5 * roundTripUs;
+  }
+
+  /** Clients and TCP back off, so a longer outage takes longer to recover from. */
+  #recoveryUs(outage: Placed): number {
+    return 2 * this.#returnUs(outage) + Math.min(outage.lengthUs, this.#longUs()) + secondUs / 2;
   }
 
   /** Most outages are short. Some end just when a timer of the programs expires, and some outlast several. */
-  #drawLength({ needsBacklog }: OutageKind): number {
+  #drawLength(kind: OutageKind): number {
     const random = this.#random;
-    // `timers`: durations are close to those of the programs' own timers.
-    if (this.#has('timers', 70)) return this.#drawNearTimer();
+    const { needsBacklog } = kind;
+    if (random.chance(this.#has('timers') ? 70 : 20)) return this.#allowedLength(this.#drawNearTimer());
+    const isLong = random.chance(needsBacklog && !this.#hasBacklog ? 65 : this.#has('one-program') ? 30 : 10);
+    if (isLong) return this.#allowedLength(random.logUniform(8 * secondUs, this.#longUs(kind)));
     // After a short outage, a retry races with the first attempt.
-    if (!needsBacklog && this.#has('in-flight', 40)) return random.logUniform(2_000, 200_000);
-    const isLong = random.chance(needsBacklog && !this.#hasBacklog ? 65 : 10);
-    const [minUs, maxUs] = isLong ? [8 * secondUs, 60 * secondUs] : [random.chance(25) ? 2_000 : 100_000, 3 * secondUs];
-    return Math.min(random.logUniform(minUs, maxUs), this.#leftUs);
+    const [minUs, maxUs] = !needsBacklog && this.#has('at-events', 50) ? [2_000, 200_000] : [50_000, 5 * secondUs];
+    return this.#allowedLength(random.logUniform(minUs, maxUs));
+  }
+
+  #allowedLength(us: number): number {
+    const { limits, endUs } = this.#options;
+    return Math.max(1_000, Math.min(us, limits.absenceUs, Math.floor((endUs - this.nowUs) / 2)));
   }
 
   /** Long enough for sessions to expire and for the cleanup that follows. */
   #drawSilence(): number {
     if (this.#has('timers', 80)) return this.#drawNearTimer();
-    const longestUs = Math.max(writeBackUs, ...this.#options.profile.timersUs);
-    return Math.min(writeBackUs + this.#random.integer(0, 5 * longestUs), this.#leftUs);
+    return Math.min(
+      writeBackUs + this.#random.integer(0, 5 * Math.max(writeBackUs, this.#drawTimer())),
+      this.#longUs(),
+    );
   }
 
+  /** Ends within a message's latency of a timer, or between its first and its second expiry. */
   #drawNearTimer(): number {
     const timerUs = this.#drawTimer();
-    const marginUs = Math.min(
-      Math.floor(timerUs / 2),
-      this.#random.oneOf([this.#messageLatencyUs, Math.floor(timerUs / 10)]),
+    const marginUs = Math.min(Math.floor(timerUs / 2), this.#latencyUs);
+    return timerUs + this.#random.integer(-marginUs, this.#random.chance(50) ? marginUs : timerUs);
+  }
+
+  /** A timer of the programs, of which so many periods fit into an ordinary episode. */
+  #drawTimer(periods = 1): number {
+    return (
+      this.#random.oneOf(this.#options.profile.timersUs.filter((us) => periods * us <= this.#longUs())) ?? secondUs
     );
-    return timerUs + this.#random.integer(-marginUs, marginUs);
   }
 
-  #drawTimer(): number {
-    const fitting = this.#options.profile.timersUs.filter((us) => us <= this.#leftUs);
-    return this.#random.oneOf(fitting) ?? secondUs;
-  }
-
-  get #leftUs(): number {
-    return Math.max(5 * secondUs, this.#options.lastStartUs - this.nowUs);
+  /** The longest wait of an ordinary episode. */
+  #longUs(kind?: OutageKind): number {
+    const affordableUs = ordinaryEvents * this.#eventGapUs(kind);
+    return Math.min(Math.max(10 * secondUs, affordableUs), Math.floor(this.#options.endUs / 3));
   }
 }

@@ -1,15 +1,18 @@
 /**
- * Measures the timing of programs in one short profiling run: a few messages, and one disconnect. The generator of
- * random scenarios scales its times by the result, so it needs no knowledge of the programs.
+ * Measures programs in one short profiling run: a few messages, one disconnect, and a restart of the servers. The
+ * generator scales its times and costs by the result, so it needs no knowledge of the programs.
  */
 
-import type { Message, MessageId, NodeId, RoomId } from '../../../contract/index.ts';
+import type { MessageId, NodeId, RoomId } from '../../../contract/index.ts';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { execute, type RunOptions } from '../../../run/execution.ts';
 import type { FaultRule, PlannedOperation, Scenario } from '../../../scenario/index.ts';
 import { clientName } from '../../../scenario/index.ts';
+import { nodesOfProgram } from '../../../scenario/programs.ts';
 import { operationOf, type SimNodeSpec, type Simulator, type TraceEntry } from '../../../simulator/index.ts';
 import { scheduleOfSeed } from '../../../simulator/random/index.ts';
+import type { OutageKind } from '../outages.ts';
+import type { ScenarioFragment } from '../random-stream.ts';
 
 export interface ProfiledNode {
   readonly name: string;
@@ -23,11 +26,23 @@ export interface ProfiledNode {
   readonly isBackend: boolean;
   /** It has written a file. */
   readonly usesDisk: boolean;
-  /** It has written at least once for every two messages, as a log or a database does. */
-  readonly writesMessages: boolean;
   /** The kinds of requests that the program listens for, such as `broadcast` and `join`. */
   readonly handledRequests: ReadonlySet<string>;
   readonly stopGraceUs?: number | undefined;
+}
+
+/** The time after a message is sent, after a client is back online, or after the servers start again. */
+export type Phase = 'message' | 'reconnect' | 'restart';
+
+/** Events of one kind that a copy of a program has shown in one phase. */
+interface ProfiledEvent {
+  readonly phase: Phase;
+  readonly program: string;
+  readonly kind: string;
+  /** In the phase `message`, for each message. */
+  readonly count: number;
+  /** The value of a fault's key `after`. */
+  patternAt(node: string): ScenarioFragment;
 }
 
 export interface ProgramProfile {
@@ -39,17 +54,58 @@ export interface ProgramProfile {
   readonly broadcastUs: number;
   /** From the end of a disconnect to the client's next attempt to connect. */
   readonly reconnectUs: number;
+  /** From a restart of all servers to the first new message that is confirmed or delivered. */
+  readonly restartUs: number;
+  readonly events: readonly ProfiledEvent[];
+  /** The cost of a short message and of a restart, in simulator events. */
+  readonly messageEvents: number;
+  readonly restartEvents: number;
   /** The durations of the programs' own timers. Never empty. */
   readonly timersUs: readonly number[];
   /** Mean time between two events while nobody sends. The shorter it is, the more CPU idle virtual time costs. */
   readonly idleEventGapUs: number;
 }
 
+/** The possible targets, without reliable nodes. A queue worker counts as a server too. */
+export function nodesHitBy({ hits }: Pick<OutageKind, 'hits'>, { nodes }: ProgramProfile): ProgramProfile['nodes'] {
+  return nodes.filter(
+    ({ isClient, isQueueWorker, isReliable, usesDisk }) =>
+      !isReliable && (isQueueWorker || isClient === (hits === 'client')) && (usesDisk || hits !== 'disk'),
+  );
+}
+
 const secondUs = 1_000_000;
-/** The part of the profiling run in which nobody sends. */
-const idle = { fromUs: 2 * secondUs, untilUs: 4 * secondUs };
-const offlineUs = 300_000;
-const endUs = 8 * secondUs;
+/** The steps of the profiling run. Nobody sends between `idleUs` and `otherRoomsUs`. */
+const plan = {
+  messagesUs: secondUs,
+  idleUs: 2 * secondUs,
+  offlineUs: 4 * secondUs,
+  // Just after the round periods of retry timers, so that the next attempt takes a whole period.
+  onlineUs: 5_020_000,
+  otherRoomsUs: 8 * secondUs,
+  crashUs: 9 * secondUs,
+  restartUs: 9_100_000,
+  endUs: 100 * secondUs,
+};
+
+/** The start of a process costs as much processor time as this many events, in addition to its own. */
+const startEvents = 400;
+
+/** The events at which a fault can begin, by the names that `kindOf` gives them. */
+const patterns: Readonly<Record<string, ProfiledEvent['patternAt']>> = {
+  'send syn': (from) => ({ sent: 'syn', from }),
+  'send data': (from) => ({ sent: 'data', from }),
+  'receive data': (to) => ({ received: 'data', to }),
+  'disk write': (wrote) => ({ wrote }),
+  'disk sync': (synced) => ({ synced }),
+  'disk rename': (renamed) => ({ renamed }),
+  'observe outcome': (of) => ({ observed: 'outcome', of }),
+  'observe delivered': (of) => ({ observed: 'delivered', of }),
+};
+
+function kindOf({ what, name, detail }: TraceEntry): string {
+  return `${what} ${what === 'send' || what === 'receive' ? detail.kind : name}`;
+}
 
 /** Defaults for values that the profiling run could not measure. */
 const guesses = { broadcastUs: 10_000, reconnectUs: secondUs, timersUs: [secondUs, 5 * secondUs, 30 * secondUs] };
@@ -66,13 +122,13 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     profiling.record(entry);
     // A program that exits because of the disconnect has not finished its work.
     if (operationOf(entry)?.kind === 'disconnect') oneShots ??= finishedOneShots(running!);
-    if (entry.what === 'heal') running?.stop();
+    if (entry.what === 'heal' || profiling.restartUs !== undefined) running?.stop();
   };
   const { simulator } = execute(
     {
       ...options,
       scenario: profilingScenarioOf(scenario),
-      schedule: { ...profilingSchedule, healAtUs: endUs },
+      schedule: { ...profilingSchedule, healAtUs: plan.endUs },
       keepGoing: true,
     },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
@@ -82,6 +138,8 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const isWorkQueue = scenario.guarantees.to === 'one';
   const workers = isWorkQueue ? workersAmong(programs) : [];
   const isServer = (id: number) => simulator.node(id).spec.role !== 'client' || workers.includes(id);
+  const { totals } = profiling;
+  const idleEventGapUs = Math.floor((plan.otherRoomsUs - plan.idleUs) / Math.max(1, totals.idle));
   return {
     nodes: programs.flatMap(({ id, name, spec: { role, program, stop, isReliable = false } }) => {
       const { handledRequests, name: programName } = program!;
@@ -97,7 +155,6 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
           isReliable,
           isBackend,
           usesDisk,
-          writesMessages: profiling.writesMessages(id),
           handledRequests,
           stopGraceUs: stop?.graceUs,
         },
@@ -106,8 +163,18 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     rooms: profiling.rooms,
     broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
     reconnectUs: profiling.reconnectUs ?? guesses.reconnectUs,
+    restartUs: profiling.restartUs ?? (profiling.workloadStartUs ?? 0) + guesses.reconnectUs,
+    events: [...profiling.events.values()].map(({ phase, node, kind, count }) => ({
+      phase,
+      kind,
+      program: simulator.node(node).spec.program!.name,
+      patternAt: patterns[kind]!,
+      count: phase === 'message' ? Math.ceil(count / profiling.messageCount) : count,
+    })),
+    messageEvents: Math.max(5, Math.ceil((totals.message - secondUs / idleEventGapUs) / profiling.messageCount)),
+    restartEvents: startEvents + (profiling.restartUs === undefined ? 0 : totals.restart),
     timersUs: timersUs.length > 0 ? timersUs : guesses.timersUs,
-    idleEventGapUs: Math.floor((idle.untilUs - idle.fromUs) / Math.max(1, profiling.idleEvents)),
+    idleEventGapUs,
   };
 }
 
@@ -128,27 +195,49 @@ function finishedOneShots({ nodes }: Simulator): ReadonlySet<string> {
   return new Set(nodes.flatMap((node) => (node !== undefined && isOneShot(node.spec) ? node.name : [])));
 }
 
-/** People write round durations. The others come from jitter, or are the rest of a longer timer. */
+/** People write multiples of 50 ms. Other durations come from jitter, or are the rest of a longer timer. */
 function roundestDurations(durationsUs: readonly number[]): readonly number[] {
   const digits = (us: number) => String(us).replace(/0+$/, '').length;
-  return [...new Set(durationsUs)].sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
+  const round = [...new Set(durationsUs)].filter((us) => us % 50_000 === 0);
+  return round.sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
 }
 
-/** All rooms but the first get their messages near the end: a service that supports only one room may fail on them. */
+/**
+ * All rooms but the first get their messages late, and from one member: a service that supports only one room may fail
+ * on them. After the restart, members send at growing intervals.
+ */
 function profilingScenarioOf(scenario: Scenario): Scenario {
-  const { workload, topology, limits } = scenario;
-  const operations = topology.rooms.slice(0, 3).flatMap(({ name: room, members }, roomIndex) =>
-    members.slice(0, 5).map((client, nth): PlannedOperation => {
-      const atUs = (roomIndex === 0 ? secondUs : endUs - secondUs) + nth * 100_000;
-      return { atUs, node: clientName(client, scenario.programs), operation: { kind: 'broadcast', room, text: '' } };
-    }),
-  );
+  const { workload, topology, limits, programs = [] } = scenario;
+  const send = (client: number, room: string, atUs: number): PlannedOperation => ({
+    atUs,
+    node: clientName(client, programs),
+    operation: { kind: 'broadcast', room, text: '' },
+  });
+  const operations = topology.rooms.slice(0, 3).flatMap(({ name, members }, roomIndex) => {
+    if (roomIndex > 0) return members.slice(0, 1).map((client) => send(client, name, plan.otherRoomsUs));
+    const delaysUs = Array.from({ length: 20 }, (_, nth) => nth ** 3 * 10_000 + 100_000);
+    return members.slice(0, 5).flatMap((client, nth) => {
+      const timesUs = [plan.messagesUs, ...delaysUs.map((us) => plan.restartUs + us)];
+      return timesUs.map((atUs) => send(client, name, atUs + nth * 50_000));
+    });
+  });
+  const exactly = (us: number) => ({ min: us, max: us });
   const disconnect: FaultRule = {
     verb: 'disconnect',
     target: { kind: 'one', role: 'client' },
-    for: { min: offlineUs, max: offlineUs },
+    for: exactly(plan.onlineUs - plan.offlineUs),
     silent: false,
-    timing: { kind: 'at', atUs: idle.untilUs },
+    timing: { kind: 'at', atUs: plan.offlineUs },
+    atLeast: undefined,
+  };
+  const names = programs.flatMap(({ name, role, isReliable }) =>
+    role === 'client' || isReliable ? [] : nodesOfProgram(name, programs),
+  );
+  const crash: FaultRule = {
+    verb: 'crash',
+    target: { kind: 'named', names },
+    restart: exactly(plan.restartUs - plan.crashUs),
+    timing: { kind: 'at', atUs: plan.crashUs },
     atLeast: undefined,
   };
   return {
@@ -156,8 +245,8 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
     chaos: undefined,
     // No random requests of any kind.
     workload: { ...workload, broadcasts: 0, reads: 0, membership: 0 },
-    operations,
-    faults: [disconnect],
+    operations: operations.sort((a, b) => a.atUs - b.atUs),
+    faults: [disconnect, crash],
     limits: { ...limits, events: 100_000 },
   };
 }
@@ -165,50 +254,60 @@ function profilingScenarioOf(scenario: Scenario): Scenario {
 class ProfilingRun {
   broadcastUs: number | undefined;
   reconnectUs: number | undefined;
-  idleEvents = 0;
+  restartUs: number | undefined;
+  /** Times of the scenario count from here. */
+  workloadStartUs: number | undefined;
+  /** The simulator's events. The phase `reconnect` counts as idle. */
+  readonly totals = { message: 0, idle: 0, restart: 0 };
   readonly rooms = new Set<string>();
   readonly writers = new Set<number>();
   /** By node, the other nodes that have opened a connection to it. */
   readonly callers = new Map<number, Set<number>>();
-  /** By message id. */
   readonly #sent = new Map<MessageId, { readonly room: RoomId; readonly node: NodeId; readonly atUs: number }>();
-  /** Times of the scenario count from here. The first request comes one second later. */
-  #workloadStartUs = Number.POSITIVE_INFINITY;
-  #latestConnect: TraceEntry | undefined;
+  readonly events = new Map<string, { phase: Phase; node: NodeId; kind: string; count: number }>();
+  #offlineNode: NodeId | undefined;
   #previousEvent = 0;
-  /** Between the first message and the idle period: the messages, and the writes by node. */
-  #messageCount = 0;
-  readonly #writeCounts = new Map<number, number>();
 
-  writesMessages(node: number): boolean {
-    return 2 * (this.#writeCounts.get(node) ?? 0) >= Math.max(1, this.#messageCount);
+  get messageCount(): number {
+    return Math.max(1, [...this.#sent.values()].filter(({ atUs }) => atUs < plan.idleUs).length);
   }
 
   record(entry: TraceEntry): void {
-    const { what, name, node, atUs, event, detail } = entry;
-    if (what === 'operation') this.#workloadStartUs = Math.min(this.#workloadStartUs, atUs - secondUs);
-    const isIdle = atUs >= this.#workloadStartUs + idle.fromUs && atUs < this.#workloadStartUs + idle.untilUs;
-    if (isIdle && event !== this.#previousEvent) this.idleEvents++;
+    const { what, name, node, event, detail } = entry;
+    if (what === 'operation') this.workloadStartUs ??= entry.atUs - plan.messagesUs;
+    const [atUs, kind] = [entry.atUs - (this.workloadStartUs ?? entry.atUs), kindOf(entry)];
+    const period = periodAt(atUs);
+    if (period && event !== this.#previousEvent) this.totals[period === 'reconnect' ? 'idle' : period]++;
     this.#previousEvent = event;
-    const isWrite = what === 'disk' && name === 'write';
-    if (isWrite) this.writers.add(node);
-    if (atUs >= this.#workloadStartUs && atUs < this.#workloadStartUs + idle.fromUs) {
-      if (isWrite) this.#writeCounts.set(node, (this.#writeCounts.get(node) ?? 0) + 1);
-      if (what === 'observe' && name === 'broadcast') this.#messageCount++;
-    }
-    if (what === 'operation' && detail.kind === 'connect') this.#latestConnect = entry;
-    if (what === 'send' && detail.kind === 'syn' && node === this.#latestConnect?.node)
-      this.reconnectUs ??= atUs - this.#latestConnect.atUs;
-    if (what === 'send' && detail.kind === 'syn' && entry.other !== node)
-      getOrCreate(this.callers, entry.other, () => new Set()).add(node);
-    if (what === 'observe' && name === 'broadcast') this.#sent.set(detail[1], { room: detail[0], node, atUs });
-    if (what === 'observe' && name === 'delivered') this.#delivered(entry, detail[0], detail[2]);
+    if (period && period !== 'idle' && kind in patterns)
+      getOrCreate(this.events, `${period} ${node} ${kind}`, () => ({ phase: period, node, kind, count: 0 })).count++;
+    if (kind === 'disk write') this.writers.add(node);
+    if (what === 'operation' && detail.kind === 'disconnect') this.#offlineNode = node;
+    if (kind === 'send syn' && period === 'reconnect' && node === this.#offlineNode)
+      this.reconnectUs ??= atUs - plan.onlineUs;
+    if (kind === 'send syn' && entry.other !== node) getOrCreate(this.callers, entry.other, () => new Set()).add(node);
+    if (what !== 'observe') return;
+    if (name === 'broadcast') this.#sent.set(detail[1], { room: detail[0], node, atUs });
+    if (name === 'outcome' && detail[2] === 'accepted') this.#answered(detail[1], atUs);
+    if (name === 'delivered') this.#delivered(node, detail[0], detail[2].id, atUs);
   }
 
-  #delivered(entry: TraceEntry, room: RoomId, { id }: Message): void {
+  #delivered(node: NodeId, room: RoomId, id: MessageId, atUs: number): void {
     const sent = this.#sent.get(id);
     if (sent?.room !== room) return;
     this.rooms.add(room);
-    if (sent.node !== entry.node) this.broadcastUs = Math.min(this.broadcastUs ?? endUs, entry.atUs - sent.atUs);
+    if (sent.node !== node) this.broadcastUs = Math.min(this.broadcastUs ?? plan.endUs, atUs - sent.atUs);
+    this.#answered(id, atUs);
   }
+
+  #answered(id: MessageId, atUs: number): void {
+    if ((this.#sent.get(id)?.atUs ?? 0) > plan.restartUs) this.restartUs ??= atUs - plan.restartUs;
+  }
+}
+
+function periodAt(atUs: number): Phase | 'idle' | undefined {
+  if (atUs >= plan.restartUs) return 'restart';
+  if (atUs < plan.messagesUs || atUs >= plan.otherRoomsUs) return undefined;
+  if (atUs < plan.idleUs) return 'message';
+  return atUs < plan.onlineUs ? 'idle' : 'reconnect';
 }

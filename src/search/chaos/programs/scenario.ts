@@ -3,14 +3,15 @@
  * seed's number decides the fault classes, the size, and the swarm configuration. Times are scaled to a profile that a
  * short run has measured.
  */
-import { clientName, type FaultClass, formatDuration, type Scenario } from '../../../scenario/index.ts';
+import { clientName, type FaultClass, type Scenario } from '../../../scenario/index.ts';
 import { latencyDistribution } from '../../../simulator/index.ts';
-import type { SeedClasses } from '../classes.ts';
+import { type SeedClasses, singleClassSeeds } from '../classes.ts';
+import { drawOutageKinds } from '../outages.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import { Episodes, type Sender } from './episodes.ts';
-import { drawOutageKinds, nodesHitBy, type OutageKind } from './outages.ts';
-import type { ProgramProfile } from './profile.ts';
+import { Episodes, type Extreme } from './episodes.ts';
+import { nodesHitBy, type ProgramProfile } from './profile.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
+import type { Sender } from './traffic.ts';
 
 export interface ProgramInput {
   readonly scenario: Scenario;
@@ -19,19 +20,24 @@ export interface ProgramInput {
   readonly profile: ProgramProfile;
 }
 
-const secondUs = 1_000_000;
+/** Unless the scenario states `workload.size`. */
+const defaultSizeBytes = { min: 0, max: 4_000_000 };
 
-/** Unless the scenario states `workload.size`. Common frameworks accept 100 KiB. */
-const defaultSizeBytes = { min: 0, max: 100_000 };
-
-/**
- * The first two rounds of each cycle have few episodes, so a search that starts at a later cycle also begins with small
- * runs.
- */
+/** Runs grow in the first rounds of each cycle, so a search that starts at a later cycle also begins with small runs. */
 const roundsPerCycle = 100;
 
-/** Limits the CPU cost of idle time and long outages: about this many simulator events per episode. */
-const idleEventsPerEpisode = 800;
+/** The cost of a run's episodes in simulator events, and their number: for the first seed of each class, and later. */
+const small = { events: 1_500, count: 3 };
+const ordinary = { events: 3_500, count: 20 };
+
+/** In every third round, from the second on, one seed of each class ends with an extreme episode. These take turns. */
+const extremes: readonly Extreme[] = ['count', 'size', 'time'];
+
+/** The cost of the first extreme episodes. It grows with the square root of their number. */
+const extremeEvents = 12_000;
+
+/** Unless the scenario states `limits.virtual`. */
+const defaultEndUs = 40 * 86_400_000_000;
 
 /**
  * The sections to add to the scenario file. `seedsBefore` counts earlier seeds of the same class; if this seed mixes
@@ -40,43 +46,40 @@ const idleEventsPerEpisode = 800;
 export function drawProgramRun(
   random: RandomStream,
   input: ProgramInput,
-  { classes, round, seedsBefore }: SeedClasses,
+  { classes, round, slot, seedsBefore }: SeedClasses,
 ): ScenarioFragment {
   const { scenario, profile, data } = input;
   const swarm = drawSwarmConfig(random.fork('swarm'), seedsBefore, classes.length > 0);
-  const episodeCount = [3, 5][round % roundsPerCycle] ?? random.fork('size').logUniform(4, 12);
   const { network, roundTripUs } = drawNetwork(random.fork('network'), input, classes, swarm);
   const rooms = roomsOf(input, swarm);
-  const connectedUs = secondUs + 20 * roundTripUs;
-  // The other half is for the recovery.
-  const endUs = Math.floor(scenario.limits.virtualUs / 2);
-  const joiner = swarm.has('late-joiner') && 2 * connectedUs < endUs ? lateJoinerOf(input, rooms) : undefined;
-  const senders = sendersOf(input, rooms).filter(({ client }) => client !== joiner);
+  const senders = sendersOf(input, rooms);
   const kinds = classes
-    .map((name) => drawOutageKinds(random.fork(name), name, seedsBefore, profile))
+    .map((name) =>
+      drawOutageKinds(random.fork(name), name, seedsBefore, (kind) => nodesHitBy(kind, profile).length > 0),
+    )
     .filter((kindsOfClass) => kindsOfClass.length > 0);
+  const { limits } = scenario;
+  // The other half is for the recovery.
+  const endUs = isStated(data, 'limits', 'virtual') ? Math.floor(limits.virtualUs / 2) : defaultEndUs;
+  const onlyProgram = swarm.has('one-program') ? programInTurn(profile, seedsBefore) : undefined;
   const sizeBytes = isStated(data, 'workload', 'size') ? scenario.workload.sizeBytes : defaultSizeBytes;
-  const startUs = joiner === undefined ? connectedUs : 2 * connectedUs;
-  const affordableUs = episodeCount * Math.max(3 * secondUs, idleEventsPerEpisode * profile.idleEventGapUs);
-  const lastStartUs = startUs + Math.min(affordableUs, Math.floor(scenario.limits.virtualUs / 3));
-  const canDisconnect = classes.includes('disconnects');
-  const options = { profile, swarm, kinds, senders, sizeBytes, roundTripUs, startUs, lastStartUs, endUs };
-  const episodes = new Episodes(random.fork('episodes'), { ...options, canDisconnect, limits: scenario.limits });
-  if (swarm.has('late-joiner') && joiner === undefined && canDisconnect) episodes.addInitialDisconnect();
-  episodes.addAll(episodeCount);
+  const members = membersOf(input, rooms);
+  const options = { profile, swarm, kinds, onlyProgram, senders, members, sizeBytes, limits, roundTripUs, endUs };
+  const episodes = new Episodes(random.fork('episodes'), options);
+  const growth = round % roundsPerCycle;
+  if (swarm.has('steady') && growth + seedsBefore > 0) episodes.addSteadyTraffic();
+  episodes.addOrdinary(growth === 0 && slot < singleClassSeeds ? small : ordinary);
+  // An extreme comes last, because each later restart or reconnect would pay for it again.
+  if (growth % 3 === 1 && slot < singleClassSeeds) {
+    const turn = Math.floor(growth / 3);
+    const events = Math.min(extremeEvents * Math.sqrt(turn + 1), limits.events / 10);
+    episodes.addExtreme(extremes[(slot + turn) % extremes.length]!, Math.floor(events));
+  }
+  // Later traffic shows the damage of a fault, but it also hides a lost wake-up.
+  if (kinds.length === 0 || !swarm.has('busy-recovery')) episodes.addMessages();
   const restart = kinds.flat().findLast(({ restarts, hits }) => restarts && hits === 'server');
-  const restarted = restart ? drawRestartedAtEnd(random.fork('restart'), restart, input, seedsBefore) : [];
-  if (restart && restarted.length > 0) episodes.addFinalRestart(restart, restarted);
-  else if (canDisconnect && classes.includes('network')) episodes.addFinalReconnect();
+  if (restart && (onlyProgram || random.fork('restart').chance(60))) episodes.addFinalRestart(restart);
   const durationUs = Math.min(episodes.nowUs, endUs);
-  const membership = [
-    { at: formatDuration(connectedUs), client: joiner, leave: rooms[0]?.name },
-    {
-      at: duration(random.fork('join').integer(Math.min(startUs, durationUs), durationUs)),
-      client: joiner,
-      join: rooms[0]?.name,
-    },
-  ];
   return {
     summary: `Faults: ${classes.join(', ') || 'none'}. Swarm configuration: ${[...swarm].join(', ')}.`,
     topology: { rooms: rooms.length },
@@ -84,28 +87,18 @@ export function drawProgramRun(
     disk: drawDisk(random.fork('disk'), profile, classes, swarm),
     'event-order': 'random',
     workload: workloadOf(data, swarm, senders.length > 0, durationUs),
-    operations: [...(joiner === undefined ? [] : membership), ...episodes.operations],
+    limits: { virtual: duration(2 * durationUs + limits.virtualUs) },
+    operations: episodes.operations,
     // `at-least: 0` allows that a generated fault never happens: it may find no target or no event.
     faults: episodes.faults.map((rule) => ({ ...rule, 'at-least': 0 })),
   };
 }
 
-/**
- * The servers that restart after the last message. A restart of all of them tests persistence, but it also repairs
- * every connection between them. So every second seed of a class restarts only the backends, such as a database.
- */
-function drawRestartedAtEnd(
-  random: RandomStream,
-  kind: OutageKind,
-  { scenario, profile }: ProgramInput,
-  seedsBefore: number,
-) {
-  const servers = nodesHitBy(kind, profile).filter(({ isQueueWorker }) => !isQueueWorker);
-  const backends = servers.filter(({ isBackend }) => isBackend);
-  if (seedsBefore % 2 === 0 && backends.length > 0 && backends.length < servers.length) return backends;
-  // A persisted job queue (`to: one`) needs this restart, because no other is sure to happen while jobs wait.
-  const { persisted, to } = scenario.guarantees;
-  return persisted && (to === 'one' || random.chance(60)) ? servers : [];
+/** Backends come first: only their restart tests the reconnects between servers. */
+function programInTurn(profile: ProgramProfile, seedsBefore: number): string | undefined {
+  const servers = nodesHitBy({ hits: 'server' }, profile);
+  const programs = [...new Set([...servers.filter(({ isBackend }) => isBackend), ...servers].map((n) => n.program))];
+  return programs[Math.floor(seedsBefore / 4) % programs.length];
 }
 
 function isStated(data: ScenarioFragment, section: string, key: string): boolean {
@@ -134,12 +127,15 @@ function sendersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly 
   return rooms.flatMap(({ name, members }) => members.filter(canSend).map((n) => ({ client: nameOf(n), room: name })));
 }
 
-/** The last member of the first room, if it can leave and join. */
-function lateJoinerOf({ scenario, profile }: ProgramInput, [room]: Rooms): string | undefined {
-  const node = profile.nodes.find(({ name }) => name === clientName(room?.members.at(-1) ?? 0, scenario.programs));
-  return node?.handledRequests.has('join') && node.handledRequests.has('leave') && room!.members.length > 1
-    ? node.name
-    : undefined;
+/** The members that listen for `leave` and `join`, and leave somebody behind. */
+function membersOf({ scenario, profile }: ProgramInput, rooms: Rooms): readonly Sender[] {
+  const able = profile.nodes.filter(
+    ({ handledRequests }) => handledRequests.has('join') && handledRequests.has('leave'),
+  );
+  return rooms
+    .filter(({ members }) => members.length > 1)
+    .flatMap(({ name, members }) => members.map((n) => ({ client: clientName(n, scenario.programs), room: name })))
+    .filter(({ client }) => able.some(({ name }) => name === client));
 }
 
 /** Adds random messages only if the episodes send none (no sender, or `operations: []`) and no rate is stated. */
@@ -155,7 +151,7 @@ function workloadOf(
   return {
     ...(!hasStatedRate && { broadcasts }),
     ...(!hasStatedRate && broadcasts > 0 && { every: `0s..${duration((2 * durationUs) / broadcasts)}` }),
-    ...(swarm.has('unicode') && { alphabet: 'unicode' }),
+    ...(swarm.has('hostile-texts') && { alphabet: 'multiline' }),
     // A service may refuse messages during any outage.
     refused: '100%',
   };
@@ -170,13 +166,14 @@ function drawNetwork(
   classes: readonly FaultClass[],
   swarm: SwarmConfig,
 ) {
-  const slowUs = random.oneOf([5_000, 40_000]);
+  const latency = random.oneOf([metro, 'wan', { 'client-server': 'wan' }]);
+  const slowUs = latency === metro ? 5_000 : 40_000;
   const isSlow = swarm.has('slow-links') && !isStated(data, 'network', 'latency');
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-server'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
   const isFlaky = classes.includes('network') && random.chance(60);
   const network = {
-    ...(isSlow && { latency: slowUs === 5_000 ? metro : { 'client-server': 'wan' } }),
+    ...(isSlow && { latency }),
     ...(isFlaky && random.chance(70) && { loss: random.percentFromPpm(3_000, 50_000) }),
     ...(isFlaky && random.chance(30) && { duplicate: random.percentFromPpm(3_000, 200_000) }),
     ...(isFlaky && random.chance(50) && { reorder: random.percentFromPpm(10_000, 300_000) }),

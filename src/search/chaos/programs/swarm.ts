@@ -1,39 +1,46 @@
-/**
- * The swarm configuration of a seed: a few features, each made frequent for the whole run (swarm testing: Groce et al.,
- * ISSTA 2012). A bug that needs three independent features is rarely hit, so related features form sets, and seeds
- * cycle through the sets.
- */
+/** The features of runs of programs, and their sets. */
 import type { RandomStream } from '../random-stream.ts';
+import { drawFeatures } from '../swarm.ts';
 
 /** All features, each with the percentage of seeds that get it in addition to their set. */
 const extraPercent = {
-  /** Messages are in flight when a fault begins. */
-  'in-flight': 25,
+  /** Faults begin at an event of the programs, or while messages are in flight. */
+  'at-events': 20,
   /** Clients send during a fault. */
   during: 40,
-  /** A burst comes right when a client connects again, or begins just before. */
-  'at-reconnect': 10,
-  /** A second fault hits the recovery from the first. */
+  /** Clients send during the recovery. */
+  'busy-recovery': 15,
+  /** A second fault follows the first, with no ordinary traffic between them. */
   again: 15,
+  /** One fault hits its own recovery many times. */
+  repeats: 15,
+  /** A second fault hits other nodes while the first one lasts. */
+  nested: 10,
   /** A long idle period precedes a fault. */
   silences: 10,
-  /** Faults and idle periods last about as long as one of the programs' own timers. */
+  /** Faults, idle periods and gaps between messages last about as long as one of the programs' own timers. */
   timers: 15,
   /** Many messages are sent at the same instant, also by several clients. */
   bursts: 15,
-  /** Messages contain characters of several bytes. */
-  unicode: 40,
-  /** Message sizes go up to the workload's maximum. */
+  /** All senders keep sending for several periods of a timer. */
+  steady: 15,
+  /** Messages contain more than letters and digits. */
+  'hostile-texts': 40,
+  /** Many messages need more than one packet. */
   large: 5,
   /** Slow links and slow disks widen every race. */
   'slow-links': 25,
   'slow-disks': 15,
   /** Messages go to several rooms. */
   rooms: 10,
-  /** The client that most faults hit never sends, so only a heartbeat shows it a dead connection. */
+  /** The client that most faults hit does not send, so only a heartbeat shows it a dead connection. */
   lurker: 25,
-  /** One client joins or connects after the first messages. */
-  'late-joiner': 10,
+  /** Members leave their room and join it again. */
+  membership: 15,
+  /** The faults of servers hit one program alone, often for long. All others live to the end. */
+  'one-program': 10,
+  /** The faults of servers hit all of them at once. */
+  'all-servers': 10,
 } as const;
 
 export type Feature = keyof typeof extraPercent;
@@ -41,31 +48,25 @@ export type Feature = keyof typeof extraPercent;
 export type SwarmConfig = ReadonlySet<Feature>;
 
 const withFaults: readonly (readonly Feature[])[] = [
-  ['in-flight', 'during'],
-  ['during', 'again'],
-  ['at-reconnect', 'during', 'again'],
-  ['silences', 'during', 'lurker'],
-  ['in-flight', 'large', 'unicode'],
-  ['silences', 'again'],
-  ['in-flight', 'bursts', 'slow-disks'],
-  ['at-reconnect', 'lurker'],
-  ['timers', 'in-flight', 'during', 'slow-links'],
+  ['at-events', 'during', 'one-program'],
+  ['during', 'again', 'nested', 'steady', 'slow-links'],
+  ['at-events', 'busy-recovery', 'during', 'again', 'timers', 'repeats'],
+  ['silences', 'during', 'lurker', 'one-program'],
+  ['at-events', 'bursts', 'slow-disks', 'repeats'],
+  ['busy-recovery', 'lurker', 'nested'],
+  ['at-events', 'large', 'hostile-texts', 'all-servers'],
+  ['silences', 'again', 'membership'],
+  ['at-events', 'timers', 'repeats', 'steady', 'slow-links'],
 ];
 
 const withoutFaults: readonly (readonly Feature[])[] = [
-  ['bursts', 'unicode'],
-  ['large', 'unicode', 'bursts'],
-  ['silences', 'timers'],
-  ['bursts', 'rooms', 'late-joiner', 'slow-links'],
+  ['bursts', 'hostile-texts'],
+  ['steady', 'slow-links', 'large', 'hostile-texts'],
+  ['timers', 'membership'],
+  ['bursts', 'silences', 'rooms', 'membership', 'slow-links'],
 ];
 
 /** `seedsBefore` counts the earlier seeds of the same fault class, so the seeds of a class cycle through all sets. */
 export function drawSwarmConfig(random: RandomStream, seedsBefore: number, hasFaults: boolean): SwarmConfig {
-  const sets = hasFaults ? withFaults : withoutFaults;
-  const features = Object.keys(extraPercent).sort() as Feature[];
-  const set = sets[seedsBefore % sets.length]!;
-  // Each feature draws from its own random stream.
-  const extras = features.filter((feature) => random.fork(feature).chance(extraPercent[feature]));
-  // A lurker has no messages in flight.
-  return new Set([...set, ...extras.filter((feature) => feature !== 'lurker' || !set.includes('in-flight'))]);
+  return drawFeatures(random, hasFaults ? withFaults : withoutFaults, seedsBefore, extraPercent);
 }

@@ -5,29 +5,30 @@
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import { type RuleContext, RuleGenerator, verbOf } from './rules.ts';
 import type { Feature } from './swarm.ts';
+import type { FrequentCommand } from './workload.ts';
 
-/** By feature, the rules that it adds. The other features change only the workload or the environment. */
+/** By feature, the rules that it adds. Most other features change only the workload or the environment. */
 const rulesOf: Partial<Record<Feature, (rules: RuleGenerator) => readonly ScenarioFragment[]>> = {
   restarts: (rules) => rules.restarts(),
-  cuts: (rules) => rules.cuts(),
-  stalls: (rules) => rules.stalls(),
-  clocks: (rules) => rules.clocks(),
+  cuts: (rules) => rules.outages('cuts', 1.2),
+  stalls: (rules) => rules.outages('stalls', 1.5),
+  clocks: (rules) => rules.outages('clocks', 5),
   failovers: (rules) => rules.failovers(),
   'short-terms': (rules) => rules.shortTerms(),
-  'second-fault': (rules) => rules.secondFault(),
+  'second-fault': (rules) => [rules.afterEvent('recovery')],
   'slow-links': (rules) => rules.slowLinks(),
-  commands: (rules) => rules.duringCommands(),
   rot: (rules) => rules.rot(),
   'lost-nodes': (rules) => rules.permanentLoss(),
 };
 
-export function drawFaults(random: RandomStream, context: RuleContext): readonly ScenarioFragment[] {
+export function drawFaults(random: RandomStream, context: RuleContext, commands: readonly FrequentCommand[]) {
   const { swarm } = context;
   const generatorOf = (name: string) => new RuleGenerator(random.fork(name), context);
   const featureRules = [...swarm.features].sort().flatMap((feature) => rulesOf[feature]?.(generatorOf(feature)) ?? []);
+  const interruptions = generatorOf('commands').duringCommands(commands);
   // Add few other rules: under constant faults a cluster accepts no message, and so it can lose none.
-  const count = Math.max(0, random.integer(1, 3) - featureRules.length);
+  const count = Math.max(0, random.integer(1, 3) - featureRules.length - Math.min(1, interruptions.length));
   const others = Array.from({ length: count }, (_, nth) => generatorOf(`rule ${nth}`).any());
   // `at-least: 0` allows that a generated fault never happens: it may find no target, or never be triggered.
-  return [...featureRules, ...others].filter(verbOf).map((rule) => ({ ...rule, 'at-least': 0 }));
+  return [...featureRules, ...interruptions, ...others].filter(verbOf).map((rule) => ({ ...rule, 'at-least': 0 }));
 }

@@ -28,14 +28,15 @@ export interface Profile {
   /** Mean time between two events. */
   readonly eventGapUs: number;
   readonly usesDisks: boolean;
-  /** How many packets of each kind arrived. */
-  readonly packets: ReadonlyMap<string, number>;
-  /** The sending and the receipt of each kind of packet that only startup and recovery use. */
-  readonly recoveryEvents: readonly RecoveryEvent[];
-  readonly sometimes: readonly string[];
+  /** The sending and the receipt of each kind of packet. */
+  readonly events: readonly ProfiledEvent[];
 }
 
-interface RecoveryEvent {
+/** `recovery` has the packets that only startup and recovery use. */
+export type Phase = 'traffic' | 'recovery';
+
+interface ProfiledEvent {
+  readonly phase: Phase;
   /** The value of `after:` in a fault rule of a scenario file, such as `{ sent: 'ack' }`. */
   readonly event: ScenarioFragment;
   /** The roles of the node at which the event happens, and of the other end. */
@@ -67,30 +68,28 @@ export function measureProfile(options: Omit<RunOptions, 'schedule'>): Profile {
     { ...options, scenario: profilingScenarioOf(scenario, downUs), schedule: scheduleOfSeed('calm'), keepGoing: true },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
-  const { broadcastUs = broadcastGapUs, failoverUs = broadcastGapUs, usesDisks, packets } = profiling;
+  const { broadcastUs = broadcastGapUs, failoverUs = broadcastGapUs, usesDisks } = profiling;
   return {
     protocol,
     scenario,
     broadcastUs,
     usesDisks,
-    packets,
     nodes: simulator.participants.map(({ spec }) => spec),
     failoverUs: Math.max(failoverUs > downUs ? failoverUs - downUs : failoverUs, 3 * broadcastUs, minFailoverUs),
-    recoveryEvents: recoveryEventsOf(profiling, simulator),
+    events: eventsOf(profiling, simulator),
     hasRecovered: profiling.failoverUs !== undefined,
     eventGapUs: Math.ceil(simulator.nowUs / Math.max(1, simulator.events)),
-    sometimes: protocol.sometimes ?? [],
   };
 }
 
-function recoveryEventsOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): readonly RecoveryEvent[] {
+function eventsOf({ links, steadyKinds }: ProfilingRun, { nodes }: Simulator): readonly ProfiledEvent[] {
   return [...links].flatMap(([kind, ends]) => {
     const [from, to] = ends.map((id) => nodes[id]?.spec.role);
-    const events = [
-      { event: { sent: kind }, role: from, peer: to },
-      { event: { received: kind }, role: to, peer: from },
+    const phase = steadyKinds.has(kind) ? 'traffic' : 'recovery';
+    return [
+      { phase, event: { sent: kind }, role: from, peer: to },
+      { phase, event: { received: kind }, role: to, peer: from },
     ];
-    return steadyKinds.has(kind) ? [] : events;
   });
 }
 
@@ -124,7 +123,6 @@ class ProfilingRun {
   broadcastUs: number | undefined;
   failoverUs: number | undefined;
   usesDisks = false;
-  readonly packets = new Map<string, number>();
   /** By kind of packet, the first sender and receiver. */
   readonly links = new Map<string, readonly number[]>();
   /** The kinds of packets between the first delivery and the crash. */
@@ -138,7 +136,6 @@ class ProfilingRun {
     if (what === 'disk') this.usesDisks = true;
     if (what === 'receive') {
       const { kind } = detail;
-      this.packets.set(kind, (this.packets.get(kind) ?? 0) + 1);
       if (!this.links.has(kind)) this.links.set(kind, [other, node]);
       if (this.broadcastUs !== undefined && atUs < this.#crashedUs) this.steadyKinds.add(kind);
     }

@@ -3,9 +3,11 @@
  * profile's `failoverUs` or `broadcastUs`.
  */
 import { classOfFault } from '../../../faults/index.ts';
+import { faultClasses } from '../../../scenario/index.ts';
+import { type OutageKind, outageKinds } from '../outages.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
-import type { Profile } from './profile.ts';
-import type { SwarmConfig, TargetRole } from './swarm.ts';
+import type { Phase, Profile } from './profile.ts';
+import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
 import type { FrequentCommand } from './workload.ts';
 
 /** The shortest time that a link keeps its state, with room for rounding. */
@@ -18,11 +20,6 @@ const recoveryObservations = {
   client: ['connected', 'resumed'],
 } as const;
 
-/** Whether `leader` and `minority` mean anything. */
-function isReplicated({ nodes }: Profile): boolean {
-  return nodes.filter(({ role }) => role === 'replica').length > 1;
-}
-
 /** A range from half to one and a half times the duration. */
 function around(us: number): string {
   return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
@@ -33,13 +30,13 @@ export function verbOf(rule: ScenarioFragment): string | undefined {
   return Object.keys(rule).sort().find(classOfFault);
 }
 
+type WeightedFault = readonly [weight: number, fault: ScenarioFragment];
+
 export interface RuleContext {
   readonly profile: Profile;
   readonly swarm: SwarmConfig;
   /** The duration of the workload. */
   readonly durationUs: number;
-  /** The admin commands in the workload, such as draining a node, in order of time. */
-  readonly commands: readonly FrequentCommand[];
 }
 
 export class RuleGenerator {
@@ -47,26 +44,25 @@ export class RuleGenerator {
   readonly #profile: Profile;
   readonly #role: TargetRole;
   readonly #durationUs: number;
-  readonly #commands: readonly FrequentCommand[];
   readonly #powerLossPercent: number;
+  /** Whether `leader` and `minority` mean anything. */
   readonly #isReplicated: boolean;
   readonly #allows: SwarmConfig['allows'];
 
-  constructor(random: RandomStream, { profile, swarm: { role, features, allows }, durationUs, commands }: RuleContext) {
+  constructor(random: RandomStream, { profile, swarm: { role, features, allows }, durationUs }: RuleContext) {
     this.#random = random;
     this.#profile = profile;
     this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
     this.#durationUs = durationUs;
-    this.#commands = commands;
     this.#allows = allows;
     // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
     this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
-    this.#isReplicated = isReplicated(profile);
+    this.#isReplicated = profile.nodes.filter((node) => node.role === 'replica').length > 1;
   }
 
   /** Any fault, on any node. */
   any(): ScenarioFragment {
-    if (this.#random.chance(45)) return this.#afterEvent();
+    if (this.#random.chance(45)) return this.afterEvent(this.#random.oneOf(['recovery', 'traffic']));
     const gapUs = this.#gapUs(0.25, 4);
     return { every: around(gapUs), ...this.#anyFault(false, gapUs / 3) };
   }
@@ -78,45 +74,14 @@ export class RuleGenerator {
     return [{ every: around(gapUs), [this.#crashVerb()]: this.#target(), restart }];
   }
 
-  cuts(): readonly ScenarioFragment[] {
-    const random = this.#random;
-    const gapUs = this.#gapUs(0.5, 3);
-    const length = around(Math.max(2 * minLinkUs, random.logUniform(gapUs / 3, 1.2 * gapUs)));
-    const isSplit = this.#role === 'replica' && this.#isReplicated && random.chance(40);
-    const cut = isSplit ? { split: 'replicas' } : this.#cut(this.#target());
-    const fault = this.#oneFault([
-      [6, { partition: cut, for: length }],
-      [2, { clog: cut, for: length }],
-      [this.#role === 'replica' ? 0 : 4, { disconnect: 'client', for: around(gapUs / 3) }],
-      [this.#role === 'replica' ? 0 : 2, { 'half-open': 'client', for: length }],
-    ]);
-    return [{ every: around(gapUs), ...fault }];
-  }
-
-  stalls(): readonly ScenarioFragment[] {
-    const gapUs = this.#gapUs(0.5, 3);
-    const target = this.#target();
-    const length = around(this.#random.logUniform(gapUs / 4, 1.5 * gapUs));
-    const fault = this.#oneFault([
-      [2, { pause: target, for: length }],
-      [this.#profile.usesDisks && this.#role === 'replica' ? 4 : 0, { 'disk-stall': target, for: length }],
-      [this.#role === 'client' ? 3 : 0, { 'stop-reading': target, for: length }],
-    ]);
-    return [{ every: around(gapUs), ...fault }];
-  }
-
-  /** A wall clock that freezes or jumps by up to an hour; or timers that freeze or drift. */
-  clocks(): readonly ScenarioFragment[] {
-    const random = this.#random;
-    const gapUs = this.#gapUs(0.3, 2);
-    const target = this.#target();
-    const fault = random.weighted<ScenarioFragment>([
-      [3, { 'clock-freeze': target, clock: 'wall', for: around(5 * gapUs) }],
-      [3, { 'clock-step': target, by: `1ms..${duration(random.logUniform(gapUs, 3_600_000_000))}` }],
-      [1, { 'clock-freeze': target, clock: 'monotonic', for: around(gapUs) }],
-      [1, { 'clock-rate': target, by: '20%..40%', for: around(2 * gapUs) }],
-    ]);
-    return [{ every: around(gapUs), ...fault }];
+  /** One of the feature's faults, again and again. It lasts up to `maxGaps` times the gap between two of them. */
+  outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
+    const gapUs = this.#gapUs(0.4, 3);
+    const length = around(Math.max(2 * minLinkUs, this.#random.logUniform((maxGaps * gapUs) / 4, maxGaps * gapUs)));
+    const spared = this.#role === 'replica' ? 'client' : 'disk';
+    const faults = this.#faultsOnTarget(this.#target(), ({ hits }) => hits !== spared && length);
+    const own = faults.filter(([, fault]) => featureSpecs[feature].faults?.some((verb) => verb in fault));
+    return [{ every: around(gapUs), ...this.#oneFault(own) }];
   }
 
   /**
@@ -130,20 +95,24 @@ export class RuleGenerator {
     return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
   }
 
-  /** Hits a node at a step of the recovery from another fault: in an election or a reconnect, for example. */
-  secondFault(): readonly ScenarioFragment[] {
+  /** Hits a node at a step of ordinary traffic, or of the recovery from another fault, such as an election. */
+  afterEvent(phase: Phase): ScenarioFragment {
     const random = this.#random;
-    const { protocol, nodes, recoveryEvents, sometimes, usesDisks, failoverUs, broadcastUs } = this.#profile;
-    const of = this.#allOfRole();
-    const own = recoveryEvents.filter(({ role }) => role === this.#role);
+    const { protocol, nodes, events, usesDisks, failoverUs, broadcastUs } = this.#profile;
+    const own = events.filter((event) => event.role === this.#role && event.phase === phase);
     const amongPeers = own.filter(({ peer }) => peer === this.#role);
-    const observed = recoveryObservations[this.#role].filter((name) => protocol.observes?.includes(name));
+    const isRecovery = phase === 'recovery';
+    const observed = isRecovery
+      ? recoveryObservations[this.#role].filter((name) => protocol.observes?.includes(name))
+      : [];
+    const sometimes = (isRecovery && protocol.sometimes) || [];
     const after = random.weighted<ScenarioFragment | undefined>([
       [Math.min(1, own.length) * 3, random.oneOf(own)?.event],
       [Math.min(1, amongPeers.length) * 6, random.oneOf(amongPeers)?.event],
-      [Math.min(1, observed.length) * 2, { observed: random.oneOf(observed) }],
-      [Math.min(1, sometimes.length) * 2, { sometimes: random.oneOf(sometimes) }],
-      [1, usesDisks ? { synced: of } : { observed: 'outcome' }],
+      [Math.min(1, observed.length) * 4, { observed: random.oneOf(observed) }],
+      [Math.min(1, sometimes.length) * 3, { sometimes: random.oneOf(sometimes) }],
+      [usesDisks ? 2 : 0, { synced: this.#allOfRole() }],
+      [1, { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }],
     ]);
     // Other nodes must often survive the same step, or the recovery never gets further.
     const onlyNode = random.chance(60)
@@ -153,17 +122,20 @@ export class RuleGenerator {
     const restart = random.durations(failoverUs / 1_000, failoverUs / 30);
     const canRestart = this.#allows('crash') || this.#allows('power-loss');
     const fault =
-      random.chance(60) && canRestart ? { [this.#crashVerb()]: 'it', restart } : this.#anyFault(true, failoverUs);
+      random.chance(50) && canRestart
+        ? { [this.#crashVerb()]: 'it', restart }
+        : this.#anyFault(random.chance(70), failoverUs);
     const wait = random.chance(40) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs / 2))}` };
     const event = { ...after, ...(onlyNode && nodeKey && { [nodeKey]: onlyNode }) };
-    return [{ after: event, nth: random.logUniform(1, 6), times: random.logUniform(8, 80), ...wait, ...fault }];
+    const nth = random.logUniform(1, isRecovery ? 6 : 100);
+    return { after: event, nth, times: random.logUniform(isRecovery ? 8 : 1, isRecovery ? 80 : 20), ...wait, ...fault };
   }
 
   /**
-   * Injects a fault soon after admin commands, and leaves time to recover between faults. Replicas that a command
+   * Injects a fault soon after commands, and leaves time to recover between faults. Replicas that a command
    * names are mostly cut off from the others, if they are a `minority` of their shard.
    */
-  duringCommands(): readonly ScenarioFragment[] {
+  duringCommands(commands: readonly FrequentCommand[]): readonly ScenarioFragment[] {
     const random = this.#random;
     const { failoverUs, broadcastUs } = this.#profile;
     const cutUs = random.logUniform(failoverUs, 2 * failoverUs);
@@ -176,10 +148,10 @@ export class RuleGenerator {
     ]);
     const longestWaitUs = random.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
     const cutsMinority =
-      random.chance(75) && this.#allows('partition') && this.#commands.some(({ minority }) => minority !== undefined);
+      random.chance(75) && this.#allows('partition') && commands.some(({ minority }) => minority !== undefined);
     const rules: ScenarioFragment[] = [];
     let recoveredUs = 0;
-    for (const { atUs: commandUs, minority } of this.#commands) {
+    for (const { atUs: commandUs, minority } of commands) {
       if (commandUs < recoveredUs || (cutsMinority && minority === undefined)) continue;
       const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
       const atUs = commandUs + random.integer(0, longestWaitUs);
@@ -191,23 +163,15 @@ export class RuleGenerator {
 
   /** Damage shows only when a file is read again, so rot comes with restarts. */
   rot(): readonly ScenarioFragment[] {
-    const { failoverUs } = this.#profile;
-    const gapUs = this.#random.logUniform(failoverUs / 2, 3 * failoverUs);
-    const crash = this.#random.oneOf(['replica', 'majority', 'replicas']);
+    const gapUs = this.#gapUs(0.5, 3);
+    const crash = this.#allows('crash') && { crash: this.#random.oneOf(['replica', 'majority', 'replicas']) };
     return [
       { every: around(gapUs / 3), rot: 'replica' },
-      {
-        every: around(crash === 'replica' ? gapUs : 2 * gapUs),
-        ...(this.#allows('crash') && { crash }),
-        restart: around(failoverUs / 30),
-      },
+      { every: around(1.5 * gapUs), ...crash, restart: around(this.#profile.failoverUs / 30) },
     ];
   }
 
-  /**
-   * Forces one failover after another, with just enough time between them for some messages. Often a second fault has
-   * the same period, so that the two always overlap.
-   */
+  /** Forces one failover after another, with just enough time between them for some messages. */
   failovers(): readonly ScenarioFragment[] {
     const random = this.#random;
     const { failoverUs, usesDisks } = this.#profile;
@@ -223,13 +187,7 @@ export class RuleGenerator {
       [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
       [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
     ]);
-    const stall = { 'disk-stall': this.#server(), for: around(2 * gapUs) };
-    const second =
-      usesDisks && this.#allows('disk-stall') && random.chance(40) ? stall : this.#anyFault(false, gapUs / 2);
-    const faults = random.chance(50) ? [fault] : [fault, second];
-    if (faults.length === 1) return [{ every: around(gapUs), ...fault }];
-    const every = duration(1.5 * gapUs);
-    return faults.map((one) => ({ every, from: this.#timeBefore(failoverUs / 2), ...one }));
+    return [{ every: around(gapUs), ...fault }];
   }
 
   /**
@@ -256,20 +214,6 @@ export class RuleGenerator {
     return faults.map((fault) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...fault }));
   }
 
-  /** Any fault, triggered by an event instead of a time. */
-  #afterEvent(): ScenarioFragment {
-    const random = this.#random;
-    const { broadcastUs, failoverUs } = this.#profile;
-    const { event, isFrequent } = this.#event();
-    return {
-      after: event,
-      ...(isFrequent && { nth: random.logUniform(1, 100) }),
-      times: isFrequent ? random.logUniform(1, 20) : random.logUniform(5, 60),
-      ...(random.chance(60) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs))}` }),
-      ...this.#anyFault(random.chance(70), failoverUs),
-    };
-  }
-
   permanentLoss(): readonly ScenarioFragment[] {
     const { protocol, nodes, scenario } = this.#profile;
     const canLoseReplica =
@@ -278,7 +222,8 @@ export class RuleGenerator {
       this.#isReplicated &&
       !nodes.some(({ isFixedLeader }) => isFixedLeader);
     const wipe = canLoseReplica && this.#role === 'replica' ? this.#random.oneOf(['leader', 'replica']) : 'client';
-    return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at: this.#timeBefore(this.#durationUs), wipe }];
+    const at = duration(this.#random.integer(0, Math.min(this.#durationUs, scenario.limits.virtualUs / 2)));
+    return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at, wipe }];
   }
 
   /** The time between two faults of a rule. `min` and `max` are in failover times. */
@@ -293,84 +238,43 @@ export class RuleGenerator {
   }
 
   /** One of the faults whose class the scenario allows. Empty if there is none. */
-  #oneFault(faults: readonly (readonly [weight: number, fault: ScenarioFragment])[]): ScenarioFragment {
+  #oneFault(faults: readonly WeightedFault[]): ScenarioFragment {
     return this.#random.weighted(faults.filter(([, fault]) => this.#allows(verbOf(fault) ?? ''))) ?? {};
   }
 
-  /** Selects one or more nodes of the role that the seed aims at. */
-  #target(): string {
-    if (this.#role !== 'replica') return this.#random.chance(70) ? this.#role : this.#allOfRole();
-    if (!this.#isReplicated) return this.#allOfRole();
-    return this.#random.oneOf(['leader', 'leader', 'replica', 'replica', 'majority', 'replicas']);
+  /** Selects one or more nodes of the role. */
+  #target(role = this.#role): string {
+    if (role !== 'replica') return this.#random.chance(70) ? role : this.#allOfRole(role);
+    if (!this.#isReplicated) return this.#random.oneOf(['server', this.#allOfRole(role)]);
+    return this.#random.oneOf(['leader', 'leader', 'leader', 'replica', 'replica', 'minority', 'majority', 'replicas']);
   }
 
-  #allOfRole(): string {
-    return this.#profile.nodes.some(({ role }) => role === this.#role) ? `${this.#role}s` : 'servers';
-  }
-
-  #event(): { readonly event: ScenarioFragment; readonly isFrequent: boolean } {
-    const random = this.#random;
-    const { protocol, packets, sometimes, usesDisks } = this.#profile;
-    const observes = protocol.observes ?? [];
-    const [kind, count = 0] = random.oneOf([...packets]) ?? [];
-    return random.weighted<{ event: ScenarioFragment; isFrequent: boolean }>([
-      [observes.includes('becameLeader') ? 6 : 0, { event: { observed: 'becameLeader' }, isFrequent: false }],
-      [usesDisks ? 3 : 0, { event: { synced: random.oneOf(['server', 'node']) }, isFrequent: true }],
-      [sometimes.length > 0 ? 3 : 0, { event: { sometimes: random.oneOf(sometimes) }, isFrequent: false }],
-      [count > 0 ? 5 : 0, { event: { [random.oneOf(['sent', 'received'])]: kind }, isFrequent: count > 15 }],
-      [1, { event: { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }, isFrequent: true }],
-    ]);
+  #allOfRole(role = this.#role): string {
+    return this.#profile.nodes.some((node) => node.role === role) ? `${role}s` : 'servers';
   }
 
   /** `isAimed`: the fault hits the node of the event. Its duration is up to four times `scaleUs`. */
   #anyFault(isAimed: boolean, scaleUs: number): ScenarioFragment {
-    const random = this.#random;
-    const { usesDisks, failoverUs, broadcastUs } = this.#profile;
-    const server = isAimed ? 'it' : this.#server();
-    const node = isAimed || random.chance(80) ? server : 'client';
-    const cut = this.#cut(node);
-    const short = random.durations(scaleUs / 300, scaleUs);
-    const long = random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
-    const brief = random.durations(Math.max(minLinkUs, failoverUs / 50), failoverUs / 4);
-    const cost = random.durations(failoverUs / 1_000, failoverUs / 100);
-    const disks = usesDisks ? 1 : 0;
-    return this.#oneFault([
-      [10, { crash: node, restart: short }],
-      [14 * disks, { 'power-loss': node, restart: short }],
-      [3, { pause: node, for: long }],
-      [1, { slow: server, cost, for: long }],
-      [14, { partition: cut, for: long }],
-      [4, { clog: cut, for: long }],
-      [1, { hold: cut, 'release-on': this.#event().event, for: long }],
-      [1, { flap: cut, down: brief, up: brief, for: long }],
-      [2, { grey: server, loss: random.percentFromPpm(50_000, 600_000), delay: brief, for: long }],
-      [1, { swizzle: random.oneOf(['nodes', 'servers']), for: long }],
-      [1, { 'half-open': 'client', for: long }],
-      [5 * disks, { 'disk-stall': server, for: long }],
-      [disks, { 'disk-full': server, for: long }],
-      [1, { 'clock-step': node, by: random.durations(broadcastUs, 1_000 * failoverUs) }],
-      [1, { 'clock-freeze': random.oneOf([node, 'nodes']), clock: 'wall', for: long }],
-      [1, { 'clock-freeze': node, clock: 'monotonic', for: long }],
-      [1, { 'clock-rate': node, by: '5%..40%', for: long }],
-      [3, { disconnect: 'client', for: long }],
-      [1, { storm: 'clients', for: short }],
-      [1, { 'stop-reading': 'client', for: long }],
-      [1, { 'slow-reader': 'client', cost, for: long }],
-    ]);
+    const short = this.#random.durations(scaleUs / 300, scaleUs);
+    const long = this.#random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
+    const target = isAimed ? 'it' : this.#target(this.#random.oneOf([this.#role, 'replica']));
+    return this.#oneFault(this.#faultsOnTarget(target, ({ restarts }) => (restarts ? short : long)));
   }
 
-  #server(): string {
-    const replicated = this.#isReplicated ? 1 : 0;
-    return this.#random.weighted([
-      [8 * replicated, 'leader'],
-      [4 * replicated, 'replica'],
-      [replicated, 'minority'],
-      [replicated, 'majority'],
-      [2 * replicated, 'replicas'],
-      [this.#profile.nodes.some(({ role }) => role === 'gateway') ? 1 : 0, 'gateway'],
-      [2, 'server'],
-      [1, 'servers'],
-    ]);
+  /** One fault of each kind that has a length. The faults of clients hit any client instead of the target. */
+  #faultsOnTarget(server: string, lengthOf: (kind: OutageKind) => string | false): readonly WeightedFault[] {
+    const random = this.#random;
+    const { usesDisks, failoverUs, scenario } = this.#profile;
+    const timerUs = random.logUniform(failoverUs / 10, failoverUs);
+    const outage = { random, clients: 'clients', timerUs, maxStepUs: scenario.limits.clockStepUs, hasOwnGrace: false };
+    return faultClasses
+      .flatMap((name) => outageKinds[name])
+      .flatMap((kind) => {
+        const length = lengthOf(kind);
+        if (!length || (!usesDisks && (kind.hits === 'disk' || kind.losesUnsyncedData))) return [];
+        const target = kind.hits === 'client' ? 'client' : server;
+        return [[kind.weights[1], kind.rule({ ...outage, target, cut: this.#cut(target), length })] as const];
+      });
   }
 
   #cut(target: string): ScenarioFragment {
@@ -389,9 +293,5 @@ export class RuleGenerator {
       [replicated, { ring: 'replicas' }],
       [this.#profile.scenario.network.regions.length > 0 ? 4 : 0, { zone: 'any' }],
     ]);
-  }
-
-  #timeBefore(endUs: number): string {
-    return duration(this.#random.integer(0, Math.min(endUs, this.#profile.scenario.limits.virtualUs / 2)));
   }
 }

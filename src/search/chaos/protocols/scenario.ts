@@ -2,12 +2,11 @@
  * Generates a random scenario for a protocol. First it draws the swarm configuration and a cluster. A profiling run
  * with one crash measures that cluster, and workload and faults are scaled to fit.
  */
-import { randomFaultRates } from '../../../faults/index.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../../run/layout.ts';
-import type { FaultClass } from '../../../scenario/index.ts';
+import type { SeedClasses } from '../classes.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
-import { duration, RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
 import { drawFaults } from './faults.ts';
@@ -15,13 +14,8 @@ import { measureProfile, type Profile } from './profile.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import { drawOperations, drawWorkload } from './workload.ts';
 
-/**
- * The data of a scenario file without `chaos`. It depends only on the input and the seed.
- *
- * @throws SetupError if the stated scenario does not fit the protocol.
- */
-export function drawProtocolRun(input: ChaosInput, seed: string, classes: readonly FaultClass[]): ScenarioFragment {
-  const random = RandomStream.ofSeed(seed);
+/** @throws SetupError if the stated scenario does not fit the protocol. */
+export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes: SeedClasses): ScenarioFragment {
   const swarm = drawSwarmConfig(random.fork('swarm'), input.system, classes);
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
@@ -36,8 +30,6 @@ export function drawProtocolRun(input: ChaosInput, seed: string, classes: readon
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);
   const within = duration(deadlineUs);
   const longestUs = 2 * durationUs + 10 * deadlineUs;
-  // These get `at-least: 0`: the run is valid even if they never happen.
-  const optional = [...randomFaultRates(scenario)].flatMap(([name, ppm]) => (ppm === 0 ? [name] : []));
   const healsOnlyQuorum =
     swarm.allows('retire') &&
     random.fork('quorum').chance(swarm.features.has('lost-nodes') ? 50 : 10) &&
@@ -49,12 +41,12 @@ export function drawProtocolRun(input: ChaosInput, seed: string, classes: readon
     'event-order': 'random',
     workload,
     operations,
-    faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs, commands }),
+    faults: drawFaults(random.fork('faults'), { profile, swarm, durationUs }, commands),
     deadlines: { response: within, delivery: within },
     // Each replica that `quorum` mode does not heal counts as a `retire` fault.
     heal: { within, ...(healsOnlyQuorum && { mode: 'quorum' }) },
     limits: longestUs > scenario.limits.virtualUs ? { virtual: duration(longestUs) } : {},
-    'at-least': Object.fromEntries([...optional, ...(healsOnlyQuorum ? ['retire'] : [])].map((name) => [name, 0])),
+    'at-least': healsOnlyQuorum ? { retire: 0 } : {},
   });
 }
 

@@ -1,94 +1,104 @@
-/**
- * The swarm configuration of a seed: one role of nodes, and a few features that are all made frequent for that role. A
- * bug that needs three features is rarely hit if each is drawn independently, and other faults mask it (swarm testing:
- * Groce et al., ISSTA 2012).
- */
-import { type CommandSpec, roles } from '../../../contract/index.ts';
+/** The features of runs of protocols, and their sets. Each seed aims its features at one role of nodes. */
+import { type CommandSpec, type ObservationName, roles } from '../../../contract/index.ts';
 import { classOfFault } from '../../../faults/index.ts';
-import type { FaultClass } from '../../../scenario/index.ts';
 import type { SystemUnderTest } from '../../../simulator/index.ts';
+import type { SeedClasses } from '../classes.ts';
 import type { RandomStream } from '../random-stream.ts';
+import { drawFeatures } from '../swarm.ts';
 
 export type TargetRole = (typeof roles)[number];
 
-/** The weight of each feature if the role is replica, gateway or client. */
-const weights = {
-  restarts: [3, 12, 12],
-  /** Partitions and disconnects. */
-  cuts: [4, 3, 3],
-  /** Paused processes, stalled disks, and clients that stop reading. */
-  stalls: [2, 2, 3],
-  clocks: [1, 1, 5],
-  failovers: [6, 1, 1],
+interface FeatureSpec {
+  /** The percentage of seeds that get the feature in addition to their set. */
+  readonly extraPercent: number;
+  /** The seed must have the class of one of these faults. */
+  readonly faults?: readonly string[];
+  /** The protocol must report this observation. */
+  readonly observes?: ObservationName;
+}
+
+/** The first five are rare extras, because two of them seldom leave a cluster the time to accept a message. */
+const specs = {
+  restarts: { extraPercent: 5, faults: ['crash', 'power-loss'] },
+  cuts: { extraPercent: 6, faults: ['partition', 'clog', 'disconnect', 'half-open'] },
+  stalls: { extraPercent: 6, faults: ['pause', 'disk-stall', 'stop-reading'] },
+  failovers: { extraPercent: 3, faults: ['crash', 'power-loss', 'partition'] },
   /** Each new leader is cut off soon after its election. */
-  'short-terms': [10, 0, 0],
+  'short-terms': { extraPercent: 0, faults: ['partition'], observes: 'becameLeader' },
+  clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze', 'clock-rate'] },
   /** A fault hits the recovery from another one. */
-  'second-fault': [6, 3, 3],
-  'slow-links': [4, 3, 3],
+  'second-fault': { extraPercent: 15 },
+  'slow-links': { extraPercent: 8, faults: ['grey'] },
   /** Packets are duplicated, reordered, or repeated much later. */
-  'late-packets': [3, 9, 9],
-  loss: [1, 3, 3],
-  'disk-errors': [6, 0, 1],
-  /** Bits flip on disks. */
-  rot: [5, 0, 0],
-  /** Nodes lose their disks, and never come back. */
-  'lost-nodes': [2, 0, 1],
+  'late-packets': { extraPercent: 10, faults: ['straggler'] },
+  loss: { extraPercent: 8, faults: ['drop'] },
+  'disk-errors': { extraPercent: 0, faults: ['failed-sync'] },
+  rot: { extraPercent: 8, faults: ['rot'] },
+  'lost-nodes': { extraPercent: 4, faults: ['wipe'] },
   /** Commands of operators, with faults that interrupt them. */
-  commands: [8, 6, 1],
-  /** Clients read the history of rooms. */
-  reads: [2, 2, 2],
-  /** Clients join and leave rooms. */
-  membership: [1, 4, 4],
+  commands: { extraPercent: 15 },
+  reads: { extraPercent: 12, observes: 'readReturned' },
+  membership: { extraPercent: 12, observes: 'memberJoined' },
   /** Small values for the protocol's settings, and rooms that keep only their last few messages. */
-  'small-limits': [4, 5, 5],
-} as const;
+  'small-limits': { extraPercent: 20 },
+} as const satisfies Record<string, FeatureSpec>;
 
-export type Feature = keyof typeof weights;
+export type Feature = keyof typeof specs;
 
-/**
- * These features find nothing alone. Each adds one feature of its list, unless the swarm configuration already has one.
- */
-const needs: Partial<Record<Feature, readonly Feature[]>> = {
-  'disk-errors': ['restarts'],
-  clocks: ['restarts', 'cuts'],
-  rot: ['commands', 'failovers', 'second-fault'],
-  'second-fault': ['restarts', 'failovers'],
-  'slow-links': ['restarts', 'failovers', 'short-terms'],
-  'late-packets': ['restarts', 'failovers', 'short-terms'],
+export const featureSpecs: Readonly<Record<Feature, FeatureSpec>> = specs;
+
+const extraPercent = Object.fromEntries(
+  Object.entries(specs).map(([name, spec]) => [name, spec.extraPercent]),
+) as Record<Feature, number>;
+
+/** A set is skipped if its first feature is impossible. */
+const sets: Readonly<Record<TargetRole, readonly (readonly [Feature, ...Feature[]])[]>> = {
+  replica: [
+    ['short-terms'],
+    ['disk-errors', 'restarts'],
+    ['commands'],
+    ['failovers', 'late-packets'],
+    ['rot', 'commands'],
+    ['short-terms', 'slow-links'],
+    ['restarts', 'second-fault', 'slow-links'],
+    ['cuts', 'small-limits'],
+    ['short-terms', 'late-packets'],
+    ['disk-errors', 'restarts', 'small-limits'],
+    ['commands'],
+    ['clocks', 'restarts'],
+    ['rot', 'failovers'],
+    ['short-terms', 'small-limits'],
+    ['failovers', 'second-fault', 'slow-links'],
+    ['lost-nodes', 'stalls'],
+  ],
+  gateway: [
+    ['restarts', 'late-packets'],
+    ['commands', 'restarts'],
+    ['cuts', 'membership', 'small-limits'],
+    ['restarts', 'late-packets', 'membership'],
+  ],
+  client: [
+    ['restarts', 'late-packets'],
+    ['clocks', 'restarts'],
+    ['stalls', 'small-limits'],
+    ['cuts', 'membership', 'late-packets'],
+    ['restarts', 'late-packets', 'small-limits'],
+  ],
 };
-
-/** A feature needs the class of one of its faults. */
-const faultsOf: Partial<Record<Feature, readonly string[]>> = {
-  restarts: ['crash', 'power-loss'],
-  cuts: ['partition', 'disconnect'],
-  stalls: ['pause', 'disk-stall', 'stop-reading'],
-  clocks: ['clock-step'],
-  failovers: ['crash', 'power-loss', 'partition'],
-  'short-terms': ['partition'],
-  'slow-links': ['grey'],
-  'late-packets': ['straggler'],
-  loss: ['drop'],
-  'disk-errors': ['failed-sync'],
-  rot: ['rot'],
-  'lost-nodes': ['wipe'],
-};
-
-/** Each of these often makes a cluster unavailable. Two of them seldom leave it the time to accept a message. */
-const disruptive: readonly Feature[] = ['restarts', 'cuts', 'stalls', 'failovers', 'short-terms'];
 
 export interface SwarmConfig {
   readonly role: TargetRole;
   readonly features: ReadonlySet<Feature>;
   /** The commands that are given often. */
   readonly commands: readonly CommandSpec[];
-  /** Whether the scenario allows the class of this fault, which has its name from the catalogue. */
+  /** Whether the seed has the class of this fault, which has its name from the catalogue. */
   allows(fault: string): boolean;
 }
 
 export function drawSwarmConfig(
   random: RandomStream,
   protocol: SystemUnderTest,
-  classes: readonly FaultClass[],
+  { classes, seedsBefore }: SeedClasses,
 ): SwarmConfig {
   const allows = (fault: string) => classes.some((name) => name === classOfFault(fault));
   const role = random.weighted<TargetRole>([
@@ -96,48 +106,18 @@ export function drawSwarmConfig(
     [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
     [4, 'client'],
   ]);
-  const column = ['replica', 'gateway', 'client'].indexOf(role);
-  const weighted = (features: readonly Feature[]) =>
-    features
-      .filter((feature) => faultsOf[feature]?.some(allows) ?? true)
-      .map((feature) => [isPossible(feature, protocol) ? (weights[feature][column] ?? 0) : 0, feature] as const);
-  const all = Object.keys(weights).sort() as Feature[];
-  const features = new Set<Feature>();
-  const addOneOf = (candidates: readonly Feature[]) => {
-    const feature: Feature | undefined = random.weighted(weighted(candidates));
-    if (feature !== undefined) features.add(feature);
+  const isPossible = (feature: Feature) => {
+    const { faults, observes } = featureSpecs[feature];
+    // The protocol must claim to survive a damaged disk.
+    if (feature === 'rot' && !protocol.faultBudget?.badCopies) return false;
+    if (feature === 'commands') return roles.some((owner) => commandsOf(protocol, owner).length > 0);
+    return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };
-  for (let left = random.integer(2, 4); left > 0; left--) {
-    const isDisrupted = disruptive.some((feature) => features.has(feature)) && random.chance(70);
-    const excluded = isDisrupted ? disruptive : [];
-    const candidates = all.filter((feature) => !features.has(feature) && !excluded.includes(feature));
-    addOneOf(candidates);
-  }
-  for (const feature of [...features]) {
-    const needed = needs[feature];
-    if (needed?.every((other) => !features.has(other))) addOneOf(needed);
-  }
-  const commands = features.has('commands') ? drawCommands(random.fork('commands'), protocol, role) : [];
+  const possibleSets = sets[role].filter(([first]) => isPossible(first));
+  const drawn = drawFeatures(random, possibleSets, seedsBefore, extraPercent);
+  const features = new Set([...drawn].filter(isPossible));
+  const commands = features.has('commands') ? drawCommands(random.fork('frequent commands'), protocol, role) : [];
   return { role, features, commands, allows };
-}
-
-function isPossible(feature: Feature, protocol: SystemUnderTest): boolean {
-  const { observes = [], faultBudget } = protocol;
-  switch (feature) {
-    case 'short-terms':
-      return observes.includes('becameLeader');
-    case 'rot':
-      // The protocol must claim to survive a damaged disk.
-      return (faultBudget?.badCopies ?? 0) > 0;
-    case 'commands':
-      return roles.some((role) => commandsOf(protocol, role).length > 0);
-    case 'reads':
-      return observes.includes('readReturned');
-    case 'membership':
-      return observes.includes('memberJoined');
-    default:
-      return true;
-  }
 }
 
 /** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */

@@ -33,18 +33,17 @@ describe('a timeline', () => {
     expect(rows.some(({ kind }) => kind === 'copy')).toBe(true);
   });
 
-  it('finds every message in its packets: generated, scripted, of a burst, and probes', () => {
+  it('finds every message in its packets: generated, scripted and probes', () => {
     const mixed = {
       protocol: 'chat-server',
       topology: { clients: 1, rooms: 1 },
       workload: { broadcasts: 1 },
       operations: [{ at: '50ms', client: 'c1', broadcast: 'general' }],
-      faults: [{ at: '100ms', burst: 'c1', messages: 1, for: '10ms' }],
     };
     const mixedOptions = runOptionsOf(prepareScenario(mixed, {}), scheduleOfSeed('1'));
     const all = recordDiagram(mixedOptions, { entries: 10_000, nodes: 10 }).timeline.rows;
     const found = new Set(all.flatMap(({ kind, messageIds }) => (kind === 'packet' ? messageIds : [])));
-    expect([...found]).toEqual(['c1-1', 'c1-s1', 'c1-b1', 'probe-general-c1']);
+    expect([...found]).toEqual(['c1-1', 'c1-s1', 'probe-general-c1']);
   });
 
   it('has each fault from its start to its end', () => {

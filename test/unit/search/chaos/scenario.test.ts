@@ -2,22 +2,25 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { InvalidTopologyError, type Protocol } from '../../../../src/contract/index.ts';
+import { classOfFault } from '../../../../src/faults/index.ts';
 import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
 import { rooms } from '../../../../src/protocols/rooms/index.ts';
 import type { Scenario } from '../../../../src/scenario/index.ts';
 import { scenarioForSchedule } from '../../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
+const firstMixedSeed = 8;
+
 function drawn(count: number, stated: object = {}, protocol: Protocol = rooms): Scenario[] {
   const prepared = prepareScenario({ protocol: protocol.name, chaos: 'everything', ...stated }, { protocol });
   return Array.from(
     { length: count },
-    (_, seed) => scenarioForSchedule(prepared, scheduleOfSeed(String(seed))).scenario,
+    (_, seed) => scenarioForSchedule(prepared, scheduleOfSeed(String(firstMixedSeed + seed))).scenario,
   );
 }
 
 describe('drawn scenarios', () => {
-  const scenarios = drawn(100);
+  const scenarios = drawn(93);
 
   it('depend only on the seed', () => {
     expect(drawn(3)).toEqual(scenarios.slice(0, 3));
@@ -42,7 +45,7 @@ describe('drawn scenarios', () => {
     const events = rules.flatMap(({ timing }) => (timing.kind === 'after' ? [timing.event] : []));
     expect(
       events.filter((event) => 'packet' in event && event.packet.startsWith('requestVote')).length,
-    ).toBeGreaterThan(8);
+    ).toBeGreaterThan(3);
     expect(rules.some(({ verb, timing }) => verb === 'grey' && timing.kind === 'at')).toBe(true);
     expect(scenarios.some(({ heal }) => heal.mode === 'quorum')).toBe(true);
   });
@@ -93,6 +96,16 @@ describe('drawn scenarios', () => {
       expect(faults.map(({ verb }) => verb)).not.toContain('rot');
     }
   });
+});
+
+it('the first seeds have no faults and then one class each, and later seeds mix classes', () => {
+  const prepared = prepareScenario({ protocol: 'rooms', chaos: ['network', 'deploys', 'crashes', 'clocks'] }, {});
+  const classesOf = (seed: number) => {
+    const { faults } = scenarioForSchedule(prepared, scheduleOfSeed(String(seed))).scenario;
+    return [...new Set(faults.map(({ verb }) => classOfFault(verb)))];
+  };
+  expect([1, 2, 3, 4].map(classesOf)).toEqual([[], ['network'], ['crashes'], ['clocks']]);
+  expect([5, 6, 7, 8].some((seed) => classesOf(seed).length > 1)).toBe(true);
 });
 
 it('the generator names no setting, rare event or mutant of a protocol', () => {

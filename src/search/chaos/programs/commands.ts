@@ -2,9 +2,9 @@
  * Places the commands of operators near the drawn faults. A command starts rare work, such as a compaction, and a fault
  * interrupts that work, or exposes the state that it has left.
  */
-import { formatDuration, type Scenario } from '../../scenario/index.ts';
-import { duration, type QuantityKind, readRange, size } from '../../scenario/values/units.ts';
-import type { RandomStream, ScenarioFragment } from './random-stream.ts';
+import { formatDuration, type Scenario } from '../../../scenario/index.ts';
+import { duration, type QuantityKind, readRange, size } from '../../../scenario/values/units.ts';
+import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 
 /** The work of a command takes between a write and several timeouts. */
 const minGapUs = 200;
@@ -17,7 +17,7 @@ const messagesPerCommand = 4;
  * Mostly `leadUs` before a fault, and otherwise during it or after its end. Any time up to `endUs` if no rule says when
  * it begins.
  */
-export function drawCommandTime(
+function drawCommandTime(
   random: RandomStream,
   faults: readonly ScenarioFragment[],
   endUs: number,
