@@ -74,7 +74,7 @@ function stepOf(value: number): number {
   return Math.floor((exponent + whole / 2 ** exponent - 1) * stepsPerDoubling);
 }
 
-export function roundToTwoDigits(value: number): number {
+function roundToTwoDigits(value: number): number {
   return Number(Math.round(value).toPrecision(2));
 }
 

@@ -23,7 +23,7 @@ export interface ProgramInput {
 /** Unless the scenario states `workload.size`. */
 const defaultSizeBytes = { min: 0, max: 4_000_000 };
 
-/** Runs grow in the first rounds of each cycle, so a search that starts at a later cycle also begins with small runs. */
+/** Each cycle begins with small runs and small extremes, so that a search can start at any cycle. */
 const roundsPerCycle = 100;
 
 /** The cost of a run's episodes in simulator events, and their number: for the first seed of each class, and later. */
