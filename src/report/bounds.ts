@@ -23,7 +23,7 @@ export function triedLines(runs: readonly RunResult[]): string[] {
   const messages = most(({ broadcasts }) => broadcasts);
   const texts = [
     `up to ${pluralize(messages, 'message')}`,
-    bound('messageBytes', sizeUnits, (size) => `${size} each`),
+    bound('messageBytes', sizeUnits, (size) => `the largest ${size}`),
     `with ${has('hasQuotes', 'quotes')} and ${has('hasLineBreaks', 'line breaks')}`,
   ];
   const times = [

@@ -80,7 +80,7 @@ export function resultTable(survival: Survival, out: string, unwritten: Readonly
     facts: [
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: [checkedText(runs)] },
-      { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict !== 'vacuous')) },
+      { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
     ],
     advice: adviceOf(survival).slice(0, maxAdvice),
   };

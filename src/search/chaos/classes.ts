@@ -45,7 +45,7 @@ export interface SeedClasses {
   readonly round: number;
   /** The seed's place in its round, from 0. */
   readonly slot: number;
-  /** The number of earlier seeds with this class alone; for a mix, the number of earlier mixes. */
+  /** The number of earlier seeds with this class alone, or of earlier mixes. Both power losses count as one class. */
   readonly seedsBefore: number;
 }
 
@@ -59,7 +59,7 @@ export function classesOfSeed(seed: string): SeedClasses {
   const index = indexOf(seed);
   const [roundIndex, slot] = [Math.floor(index / seedsPerRound), index % seedsPerRound];
   const name = roundPlan[slot]!;
-  const countIn = (slots: typeof roundPlan) => slots.filter((each) => each === name).length;
+  const countIn = (slots: typeof roundPlan) => slots.filter((each) => each.endsWith(name.replace('posix-', ''))).length;
   const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
   const classes =
     name === 'none' ? [] : name === 'mixed' ? mixOf(seedsBefore, RandomStream.ofSeed(seed).fork('mix')) : [name];

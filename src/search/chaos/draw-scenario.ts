@@ -20,11 +20,8 @@ export function drawScenario(input: ChaosInput, seed: string): ScenarioFragment 
   const { scenario } = input;
   const hasPrograms = scenario.programs !== undefined;
   const classes = allowedClassesOfSeed(seed, classesForSeeds(scenario), hasPrograms);
-  const { chaos: _, ...drawn } = (hasPrograms ? drawForPrograms : drawProtocolRun)(
-    RandomStream.ofSeed(seed),
-    input,
-    classes,
-  );
+  const draw = hasPrograms ? drawForPrograms : drawProtocolRun;
+  const { chaos: _, ...drawn } = draw(RandomStream.ofSeed(seed), input, classes);
   // `at-least: 0`: the run is valid even if a generated fault never happens.
   const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
   return withDrawn(drawn, { 'at-least': Object.fromEntries(optional) });
@@ -42,7 +39,7 @@ function drawForPrograms(random: RandomStream, input: ChaosInput, classes: SeedC
   const { scenario, data } = input;
   const profile = measuredTimings.get(data) ?? measurePrograms(input);
   measuredTimings.set(data, profile);
-  const drawn = withAcceptedTexts(input, profile, drawProgramRun(random, { scenario, data, profile }, classes));
+  const drawn = withAcceptedTexts(input, profile, drawProgramRun(random, { ...input, profile }, classes));
   const operations = drawProgramCommands(random.fork('commands'), scenario, drawn);
   return withDrawn(withDrawn(data, drawn), { operations });
 }

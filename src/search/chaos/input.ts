@@ -10,6 +10,10 @@ export interface ChaosInput extends Pick<RunOptions, 'scenario' | 'system' | 'on
   parse(data: ScenarioFragment): Scenario | undefined;
 }
 
+export function isStated(data: ScenarioFragment, section: string, key: string): boolean {
+  return key in ((data[section] ?? {}) as ScenarioFragment);
+}
+
 /**
  * Merges generated values (`drawn`) into those that the user wrote (`stated`). Stated keys win. Drawn entries are
  * appended to a stated list, unless that list is empty.

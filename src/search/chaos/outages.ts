@@ -37,6 +37,9 @@ export interface OutageKind {
   rule(outage: Outage): ScenarioFragment;
 }
 
+/** The latency within a city: between the presets `zone` (one availability zone) and `wan`. */
+export const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
+
 /** A fault that lasts for the outage. */
 const lasting =
   (verb: string, keys?: ScenarioFragment) =>

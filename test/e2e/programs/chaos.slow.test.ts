@@ -102,7 +102,7 @@ describe('drawn scenarios', () => {
 
   it("end many faults at the client's timer of 100 ms, or before it expires again", () => {
     const lengthsUs = scenarios
-      .filter(({ summary }) => summary.includes('timers'))
+      .filter(({ summary }) => summary.includes('timers') && !summary.includes('again'))
       .flatMap(({ faults }) => faults.map(lengthOf));
     expect(lengthsUs.filter((us) => us >= 90_000 && us <= 200_000).length).toBeGreaterThan(lengthsUs.length / 3);
   });

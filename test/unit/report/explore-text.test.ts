@@ -79,7 +79,7 @@ describe('an exploration as text', () => {
     const told = text(summary);
     expect(told.match(/^ {2}✗ \w+/gm)).toEqual(['  ✗ lost', '  ✗ duplicated']);
     for (const { file } of summary.failures) expect(told).toContain(file.name);
-    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*\n {2}tried .*$/);
+    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*$/);
   });
 
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {

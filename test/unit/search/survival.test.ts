@@ -115,14 +115,20 @@ describe('the table', () => {
     expect(survivalIn(runs).passingSettings?.chaos).toEqual(firstClasses);
   });
 
-  it('states the largest of each bound, and never more than was tried', () => {
+  it('states the largest of each bound, and never more than has held', () => {
     const { bounds } = resultWith();
     const runs = [
       resultWith({ broadcasts: 2_400, bounds: { ...bounds, messageBytes: 1_599_999, offlineUs: 5, hasQuotes: true } }),
       resultWith({ broadcasts: 3, bounds: { ...bounds, offlineUs: 7_200e6, clockStepUs: 3 * 86_400e6 } }),
+      {
+        ...runOf('3', sound),
+        verdict: 'violated' as const,
+        violations: [violationOf('contract/threw')],
+        broadcasts: 9_000,
+      },
     ];
     expect(textOf(runs)).toMatch(
-      /tried +up to 2,400 messages, 1.5 MB each, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d\n/,
+      /tried +up to 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d\n/,
     );
   });
 

@@ -10,7 +10,7 @@ import { clientName, type PlannedOperation, type WorkloadPlan } from '../../../s
 import { formatSize, readQuantity, size } from '../../../scenario/values/units.ts';
 import type { Simulator, TraceEntry } from '../../../simulator/index.ts';
 import { scheduleOfSeed } from '../../../simulator/random/index.ts';
-import type { ChaosInput } from '../input.ts';
+import { type ChaosInput, isStated } from '../input.ts';
 import type { ScenarioFragment } from '../random-stream.ts';
 import type { ProgramProfile } from './profile.ts';
 
@@ -70,12 +70,12 @@ function runTrials(input: ChaosInput, { nodes }: ProgramProfile, alphabet: Alpha
     .map((client) => clientName(client, scenario.programs))
     .find((client) => nodes.some(({ name, handledRequests }) => name === client && handledRequests.has('broadcast')));
   if (sender === undefined) return { maxBytes: size.max, isCarried: false };
-  const isStated = 'size' in ((data.workload ?? {}) as ScenarioFragment);
-  const allSizes = isStated ? [...trialSizes.filter((bytes) => bytes < sizeBytes.max), sizeBytes.max] : trialSizes;
+  const hasLimit = isStated(data, 'workload', 'size');
+  const allSizes = hasLimit ? [...trialSizes.filter((bytes) => bytes < sizeBytes.max), sizeBytes.max] : trialSizes;
   const sizes = allSizes.filter((bytes) => bytes <= upTo);
   const operations = sizes.map((bytes, nth): PlannedOperation => {
     // The margin is for longer ids, and for texts that need more escapes.
-    const withMargin = isStated && bytes === sizeBytes.max ? bytes : Math.floor(1.02 * bytes);
+    const withMargin = hasLimit && bytes === sizeBytes.max ? bytes : Math.floor(1.02 * bytes);
     const operation = { kind: 'broadcast', room, text: '', sizeBytes: withMargin } as const;
     return { atUs: trialGapUs / 2 + nth * trialGapUs, node: sender, operation };
   });

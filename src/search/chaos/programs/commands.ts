@@ -44,7 +44,7 @@ export function drawProgramCommands(
 ): readonly ScenarioFragment[] {
   const { faults = [], operations = [] } = drawn as Record<string, readonly ScenarioFragment[]>;
   const lastUs = Math.max(0, ...[...faults, ...operations].map(({ at, from }) => maxOf(duration, at ?? from)));
-  const endUs = Math.min(lastUs + maxGapUs, Math.floor(limits.virtualUs / 2));
+  const endUs = Math.max(lastUs, Math.min(lastUs + maxGapUs, Math.floor(limits.virtualUs / 2)));
   const clients = programs.flatMap(({ role, nodes }) => (role === 'client' ? nodes : []));
   const absentClients = clients.slice(topology.clients);
   const message = smallestMessageOf(operations);

@@ -1,12 +1,12 @@
 /**
  * Draws operations and faults as a series of episodes. Each episode is one outage with the messages around it:
  *
- *     messages   silence   in flight │ outage: messages, a nested fault │ recovery: messages, a second fault
+ *     messages   silence   in flight │ outage: messages, a nested fault │ recovery: the outage again, messages
  *
  * The seed's swarm configuration decides which parts occur. Costs are estimates of simulator events.
  */
 import { formatDuration, type Scenario } from '../../../scenario/index.ts';
-import type { OutageKind } from '../outages.ts';
+import { type OutageKind, outageKinds } from '../outages.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
 import { nodesHitBy, type Phase, type ProfiledNode, type ProgramProfile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
@@ -47,10 +47,12 @@ const ordinaryEvents = 1_500;
 
 /** No episode begins after so many faults, because each makes a failure harder to shrink. */
 const maxFaults = 40;
+const maxSeries = 6;
 
 export class Episodes {
-  /** Entries for the scenario file's `faults:`. */
+  /** Entries for the scenario file's `faults:` and `operations:`. */
   readonly faults: ScenarioFragment[] = [];
+  readonly operations: readonly ScenarioFragment[];
   nowUs: number;
   readonly #random: RandomStream;
   readonly #options: EpisodeOptions;
@@ -63,7 +65,6 @@ export class Episodes {
   /** The estimated cost of the faults so far. */
   #faultEvents = 0;
   #maxCost = 0;
-  #hasBacklog = false;
 
   constructor(random: RandomStream, options: EpisodeOptions) {
     const { profile, swarm, roundTripUs } = options;
@@ -80,10 +81,7 @@ export class Episodes {
       hasLargeMessages: swarm.has('large'),
       messageEvents: profile.messageEvents,
     });
-  }
-
-  get operations(): readonly ScenarioFragment[] {
-    return this.#traffic.operations;
+    this.operations = this.#traffic.operations;
   }
 
   /** Adds episodes until they cost `events` more, or number `count`. */
@@ -92,16 +90,17 @@ export class Episodes {
     this.#maxCost = this.#cost + events;
     for (let done = 0; done < count && (done < 2 || this.#hasBudget) && this.nowUs < endUs; done++) {
       this.addMessages();
-      if (this.#has('silences', 60)) this.nowUs += this.#drawSilence();
+      if (this.#has('silences', 60)) this.nowUs += this.#allowedLength(this.#drawSilence());
       const member = this.#has('membership', 50) ? this.#random.oneOf(this.#options.members) : undefined;
       if (member) this.#changeMembership('leave', member);
       const kindsOfClass = kinds[done >= kinds.length && this.#random.chance(50) ? 0 : done % kinds.length];
       const kind = done < kinds.length ? kindsOfClass?.[0] : this.#random.oneOf(kindsOfClass ?? []);
-      if (kind && !kind.restarts && this.#mainClient && this.#has('repeats', 60))
-        this.#addRepeated(kind, this.#mainClient);
-      else if (kind) this.#addEpisode(kind);
+      const client = this.#random.chance(80) ? this.#mainClient : this.#random.oneOf(this.#clients);
+      if (kind) this.#addEpisode(kind, client);
       if (member) this.#changeMembership('join', member);
     }
+    const slowReader = kinds.flat().find(({ needsBacklog }) => needsBacklog);
+    if (slowReader || (kinds.length === 0 && this.#has('large'))) this.#addBacklog(slowReader);
   }
 
   /** Adds one episode that spends `events` on the number of messages, on their size, or on the length of its outage. */
@@ -123,17 +122,14 @@ export class Episodes {
     if (kind === undefined || !isBacklog) this.nowUs += lengthUs;
     if (kind === undefined) return;
     const outage = this.#drawOutage(kind, this.#mainClient, isBacklog ? lengthUs : this.#drawLength(kind));
-    this.#addFault(outage, { at: formatDuration(this.nowUs) });
+    this.#addFault(outage);
     this.nowUs += outage.lengthUs + this.#recoveryUs(outage);
   }
 
   /** Restarts the nodes after the last confirmation, so that no later sync or retry can hide a loss of data. */
   addFinalRestart(kind: OutageKind): void {
     const targets = this.#serversFor(kind).map(({ name }) => name);
-    this.#addFault(
-      { kind, targets, client: undefined, lengthUs: this.#allowedLength(100_000) },
-      { at: formatDuration(this.nowUs) },
-    );
+    this.#addFault({ kind, targets, client: undefined, lengthUs: this.#allowedLength(100_000) });
   }
 
   /** All senders keep sending for several periods of a timer, or as long as the budget lasts. */
@@ -195,71 +191,66 @@ export class Episodes {
     if (verb === 'join') this.#traffic.absent = undefined;
   }
 
-  /** With `previous`, the outage hits the recovery from that one. */
-  #addEpisode(kind: OutageKind, previous?: Placed): void {
+  #addEpisode(kind: OutageKind, client: string | undefined): void {
     const random = this.#random;
     const traffic = this.#traffic;
-    const client = previous?.client ?? (random.chance(80) ? this.#mainClient : random.oneOf(this.#clients));
-    const lengthUs = this.#drawLength(kind);
-    const outage = this.#drawOutage(kind, client, lengthUs);
-    this.#addFault(outage, previous ? this.#drawStartInRecovery(previous) : this.#drawStartInTraffic(outage));
-    if (kind.needsBacklog && !this.#hasBacklog) this.#addBacklog(outage);
-    else if (this.#has('during', 90) || this.#has('nested')) {
-      const senders = [...traffic.notFrom(client), ...(random.chance(60) ? traffic.from(client) : [])];
+    const isSeries = this.#has('again', 80);
+    // A mere stall ends a connection only by a timeout.
+    const isStall = isSeries && !kind.restarts && !outageKinds.disconnects.includes(kind);
+    const wantedUs = isStall ? this.#drawNearTimer(2 * this.#options.profile.reconnectUs) : this.#drawLength(kind);
+    const outage = this.#drawOutage(kind, client, wantedUs);
+    const { lengthUs } = outage;
+    this.#addFault(outage, this.#drawStartInTraffic(outage));
+    if (this.#has('during', 90) || this.#has('nested')) {
+      const senders = [...traffic.notFrom(client), ...(random.chance(50) ? traffic.from(client) : [])];
       for (const sender of senders)
         traffic.spread([sender], this.nowUs, lengthUs, random.logUniform(1, this.#has('bursts') ? 20 : 4));
     }
     if (this.#options.kinds.length > 1 ? random.chance(75) : this.#has('nested', 55)) this.#addNested(outage);
     this.nowUs += lengthUs;
-    if (this.#has('busy-recovery')) {
-      const spanUs = this.#returnUs(outage);
-      traffic.spread(traffic.notFrom(client), this.nowUs, spanUs, random.logUniform(10, 60));
-    }
-    if (this.#has('again', previous ? (kind.restarts ? 0 : 40) : 80))
-      this.#addEpisode(random.oneOf(random.oneOf(this.#options.kinds)), outage);
-    else this.nowUs += this.#recoveryUs(outage) + (previous ? this.#returnUs(previous) : 0);
-  }
-
-  /** One outage again and again, each time at some event of the recovery from the last. The client keeps sending. */
-  #addRepeated(kind: OutageKind, client: string): void {
-    const outage = this.#drawOutage(kind, client, this.#allowedLength(this.#drawNearTimer()));
-    const everyUs = Math.floor(outage.lengthUs / 2);
-    for (let nth = 0; nth < 8 && this.#hasBudget; nth++) {
-      this.#traffic.send(this.#traffic.from(client), { atUs: this.nowUs, count: 2, everyUs });
-      this.#addFault(outage, this.#drawEvent('reconnect', [client]) ?? { at: formatDuration(this.nowUs) });
-      this.nowUs += outage.lengthUs + this.#latencyUs;
-    }
+    if (isSeries) this.#addRepetitions(outage);
+    if (this.#has('busy-recovery'))
+      traffic.spread(traffic.notFrom(client), this.nowUs, this.#returnUs(outage), random.logUniform(20, 60));
     this.nowUs += this.#recoveryUs(outage);
   }
 
+  /** The outage comes back during its own recovery or just after it, while one client keeps sending. */
+  #addRepetitions(outage: Placed): void {
+    const random = this.#random;
+    const { profile, limits } = this.#options;
+    const { kind, targets, client, lengthUs } = outage;
+    const isAimed = random.chance(this.#has('at-events') ? 90 : 40);
+    const senders = isAimed ? this.#traffic.from(client) : this.#traffic.notFrom(client);
+    const nodes = kind.restarts || client === undefined ? targets : [client];
+    const phase = kind.restarts && kind.hits !== 'client' ? 'restart' : 'reconnect';
+    const recoveryUs = this.#recoveryUs(outage);
+    const maxCost = this.#cost + ordinaryEvents / 2;
+    // Two faults must not wait for the same reconnect. Together they can be one long absence.
+    const gapUs = Math.max(lengthUs, profile.reconnectUs);
+    for (let nth = 1; nth < Math.min(maxSeries, Math.floor(limits.absenceUs / gapUs)) && this.#cost < maxCost; nth++) {
+      const atEvent = isAimed ? this.#drawEvent(phase, nodes) : undefined;
+      if (!atEvent)
+        this.nowUs += random.chance(kind.restarts ? 50 : 15) ? random.logUniform(1_000, recoveryUs) : recoveryUs;
+      this.#addFault(outage, atEvent);
+      this.#traffic.send(senders, { atUs: this.nowUs, count: 2, everyUs: Math.floor(lengthUs / 2) });
+      this.nowUs += atEvent ? gapUs : lengthUs;
+    }
+  }
+
   /** The outage begins while some message is at each stage of its path, or in an idle system. */
-  #drawStartInTraffic({ kind, client, targets }: Placed): ScenarioFragment {
+  #drawStartInTraffic({ kind, client, targets }: Placed): ScenarioFragment | undefined {
     const random = this.#random;
     const traffic = this.#traffic;
     // A service that syncs each write has unsynced data for about a millisecond.
     const atWrite =
       kind.losesUnsyncedData && random.chance(50) ? this.#drawEvent('message', targets, 'disk write') : undefined;
-    if (atWrite === undefined && !this.#has('at-events', 85)) return { at: formatDuration(this.nowUs) };
+    if (atWrite === undefined && !this.#has('at-events', 85)) return undefined;
     const atEvent = atWrite ?? (random.chance(50) ? this.#drawEvent('message', targets) : undefined);
     const count = random.integer(2, 4) * (this.#has('bursts', 70) ? 5 : 1);
     const everyUs = Math.ceil(this.#latencyUs / count);
     traffic.send([...traffic.from(client), ...traffic.notFrom(client)], { atUs: this.nowUs, count, everyUs });
     this.nowUs += atEvent ? 2 * this.#latencyUs : random.integer(everyUs, Math.ceil(1.3 * this.#latencyUs));
-    return atEvent ?? { at: formatDuration(this.nowUs) };
-  }
-
-  #drawStartInRecovery(previous: Placed): ScenarioFragment {
-    const { kind, targets, client } = previous;
-    const nodes = kind.restarts || client === undefined ? targets : [client];
-    const atEvent = this.#random.chance(this.#has('at-events') ? 85 : 60)
-      ? this.#drawEvent(kind.restarts && kind.hits !== 'client' ? 'restart' : 'reconnect', nodes)
-      : undefined;
-    if (atEvent) return atEvent;
-    const recoveryUs = this.#recoveryUs(previous);
-    this.nowUs += this.#random.chance(kind.restarts ? 50 : 15)
-      ? this.#random.logUniform(1_000, recoveryUs)
-      : recoveryUs;
-    return { at: formatDuration(this.nowUs) };
+    return atEvent;
   }
 
   /** One of the next events of these nodes, of a kind that the profiling run has shown in this phase. */
@@ -273,10 +264,7 @@ export class Episodes {
     );
     if (shown.length === 0) return undefined;
     const { after, count } = this.#random.oneOf(shown);
-    const nth = this.#random.weighted([
-      [1, this.#random.integer(1, count)],
-      [1, this.#random.logUniform(1, count)],
-    ]);
+    const nth = this.#random.oneOf([this.#random.integer(1, count), this.#random.logUniform(1, count)]);
     return { from: formatDuration(this.nowUs), after, nth };
   }
 
@@ -289,7 +277,7 @@ export class Episodes {
       ? 1
       : random.logUniform(1, Math.min(8, outer.lengthUs / 50_000));
     for (let nth = 0; nth < count; nth++) {
-      const lengthUs = this.#allowedLength(random.logUniform(2_000, outer.lengthUs / count));
+      const lengthUs = random.logUniform(2_000, outer.lengthUs / count);
       const inner = this.#drawOutage(random.oneOf(others), outer.client, lengthUs, outer.targets);
       if (inner.kind.restarts && outer.kind.restarts && outer.targets.includes(inner.targets[0]!)) continue;
       const afterUs = nth === 0 && random.chance(50) ? 0 : random.integer(0, outer.lengthUs);
@@ -297,15 +285,18 @@ export class Episodes {
     }
   }
 
-  /** Fills the buffers in the first third of the outage. Queues are bounded by bytes or by count, so both are tried. */
-  #addBacklog({ client, lengthUs }: Placed): void {
-    this.#hasBacklog = true;
-    const series = this.#traffic.affordable(3 * ordinaryEvents, this.#random.logUniform(4_000, 100_000));
-    const everyUs = Math.floor(lengthUs / (3 * series.count));
-    this.#traffic.send(this.#traffic.notFrom(client), { ...series, atUs: this.nowUs + 1, everyUs });
+  /** Fills the buffers, which are bounded by bytes or by count: early in a long outage, or else with one burst. */
+  #addBacklog(kind: OutageKind | undefined): void {
+    const series = this.#traffic.affordable(3 * ordinaryEvents, this.#random.logUniform(4_000, 20_000));
+    const outage = kind && this.#drawOutage(kind, this.#mainClient, this.#drawLong(kind));
+    const everyUs = Math.min(this.#latencyUs, Math.floor((outage?.lengthUs ?? 0) / (3 * series.count)));
+    if (outage) this.#addFault(outage);
+    this.#traffic.send(this.#traffic.notFrom(this.#mainClient), { ...series, atUs: this.nowUs + 1, everyUs });
+    this.nowUs += outage ? outage.lengthUs + this.#recoveryUs(outage) : series.count * this.#latencyUs;
   }
 
-  #drawOutage(kind: OutageKind, client: string | undefined, lengthUs: number, spared: readonly string[] = []): Placed {
+  #drawOutage(kind: OutageKind, client: string | undefined, wantedUs: number, spared: readonly string[] = []): Placed {
+    const lengthUs = this.#allowedLength(wantedUs);
     if (kind.hits === 'client') return { kind, client, lengthUs, targets: [client!] };
     const all = this.#serversFor(kind);
     const one = this.#random.oneOf(all.filter(({ name }) => !spared.includes(name))) ?? this.#random.oneOf(all);
@@ -320,10 +311,11 @@ export class Episodes {
     return copies.length > 0 ? copies : all;
   }
 
-  #addFault({ kind, targets, lengthUs }: Placed, timing: ScenarioFragment): void {
+  #addFault({ kind, targets, lengthUs }: Placed, start: ScenarioFragment = { at: formatDuration(this.nowUs) }): void {
     const { profile, limits, endUs } = this.#options;
     if (this.nowUs + lengthUs > endUs) return;
-    this.#faultEvents += (kind.restarts ? profile.restartEvents : 0) + lengthUs / this.#eventGapUs(kind);
+    const retries = lengthUs / this.#eventGapUs(kind) - lengthUs / profile.idleEventGapUs;
+    this.#faultEvents += retries + (kind.restarts ? profile.restartEvents : 0);
     const target = targets.length === 1 ? targets[0]! : targets;
     const rule = kind.rule({
       random: this.#random,
@@ -335,7 +327,7 @@ export class Episodes {
       maxStepUs: limits.clockStepUs,
       hasOwnGrace: profile.nodes.some(({ name, stopGraceUs }) => targets.includes(name) && stopGraceUs !== undefined),
     });
-    this.faults.push({ ...timing, ...rule });
+    this.faults.push({ ...start, ...rule });
   }
 
   /** From the end of an outage until clients are connected again, if they do not back off. */
@@ -352,13 +344,15 @@ export class Episodes {
   /** Most outages are short. Some end just when a timer of the programs expires, and some outlast several. */
   #drawLength(kind: OutageKind): number {
     const random = this.#random;
-    const { needsBacklog } = kind;
-    if (random.chance(this.#has('timers') ? 70 : 20)) return this.#allowedLength(this.#drawNearTimer());
-    const isLong = random.chance(needsBacklog && !this.#hasBacklog ? 65 : this.#has('one-program') ? 30 : 10);
-    if (isLong) return this.#allowedLength(random.logUniform(8 * secondUs, this.#longUs(kind)));
+    if (random.chance(this.#has('timers') ? 70 : 20)) return this.#drawNearTimer();
+    if (random.chance(this.#has('one-program') ? 30 : 10)) return this.#drawLong(kind);
     // After a short outage, a retry races with the first attempt.
-    const [minUs, maxUs] = !needsBacklog && this.#has('at-events', 50) ? [2_000, 200_000] : [50_000, 5 * secondUs];
-    return this.#allowedLength(random.logUniform(minUs, maxUs));
+    const [minUs, maxUs] = this.#has('at-events', 50) ? [2_000, 200_000] : [50_000, 5 * secondUs];
+    return random.logUniform(minUs, maxUs);
+  }
+
+  #drawLong(kind: OutageKind): number {
+    return this.#random.logUniform(8 * secondUs, this.#longUs(kind));
   }
 
   #allowedLength(us: number): number {
@@ -369,29 +363,26 @@ export class Episodes {
   /** Long enough for sessions to expire and for the cleanup that follows. */
   #drawSilence(): number {
     if (this.#has('timers', 80)) return this.#drawNearTimer();
-    return Math.min(
-      writeBackUs + this.#random.integer(0, 5 * Math.max(writeBackUs, this.#drawTimer())),
-      this.#longUs(),
-    );
+    const cleanupUs = this.#random.integer(0, 5 * Math.max(writeBackUs, this.#drawTimer()));
+    return Math.min(writeBackUs + cleanupUs, this.#longUs());
   }
 
   /** Ends within a message's latency of a timer, or between its first and its second expiry. */
-  #drawNearTimer(): number {
-    const timerUs = this.#drawTimer();
+  #drawNearTimer(minUs = 0): number {
+    const timerUs = this.#drawTimer(1, minUs);
     const marginUs = Math.min(Math.floor(timerUs / 2), this.#latencyUs);
     return timerUs + this.#random.integer(-marginUs, this.#random.chance(50) ? marginUs : timerUs);
   }
 
   /** A timer of the programs, of which so many periods fit into an ordinary episode. */
-  #drawTimer(periods = 1): number {
-    return (
-      this.#random.oneOf(this.#options.profile.timersUs.filter((us) => periods * us <= this.#longUs())) ?? secondUs
-    );
+  #drawTimer(periods = 1, minUs = 0): number {
+    const timersUs = this.#options.profile.timersUs.filter((us) => us >= minUs && periods * us <= this.#longUs());
+    return this.#random.oneOf(timersUs) ?? secondUs;
   }
 
   /** The longest wait of an ordinary episode. */
   #longUs(kind?: OutageKind): number {
-    const affordableUs = ordinaryEvents * this.#eventGapUs(kind);
-    return Math.min(Math.max(10 * secondUs, affordableUs), Math.floor(this.#options.endUs / 3));
+    const affordableUs = Math.max(10 * secondUs, ordinaryEvents * this.#eventGapUs(kind));
+    return Math.min(affordableUs, this.#options.limits.absenceUs, Math.floor(this.#options.endUs / 3));
   }
 }

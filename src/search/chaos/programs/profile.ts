@@ -128,7 +128,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     {
       ...options,
       scenario: profilingScenarioOf(scenario),
-      schedule: { ...profilingSchedule, healAtUs: plan.endUs },
+      schedule: { ...scheduleOfSeed('calm'), healAtUs: plan.endUs },
       keepGoing: true,
     },
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
@@ -146,19 +146,17 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
       if ((oneShots ?? finishedOneShots(simulator)).has(name)) return [];
       const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
       const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
-      return [
-        {
-          name,
-          program: programName,
-          isClient,
-          isQueueWorker: workers.includes(id),
-          isReliable,
-          isBackend,
-          usesDisk,
-          handledRequests,
-          stopGraceUs: stop?.graceUs,
-        },
-      ];
+      return {
+        name,
+        program: programName,
+        isClient,
+        isQueueWorker: workers.includes(id),
+        isReliable,
+        isBackend,
+        usesDisk,
+        handledRequests,
+        stopGraceUs: stop?.graceUs,
+      };
     }),
     rooms: profiling.rooms,
     broadcastUs: profiling.broadcastUs ?? guesses.broadcastUs,
@@ -185,9 +183,6 @@ function workersAmong(nodes: readonly { readonly id: number; readonly spec: SimN
     !program!.handledRequests.has('broadcast') && consumers.some(({ spec }) => spec.program!.name === program!.name);
   return nodes.filter((node) => consumers.includes(node) || isIdleCopy(node.spec)).map(({ id }) => id);
 }
-
-/** The random choices of the run come from a fixed seed, whose name has no meaning. */
-const profilingSchedule = scheduleOfSeed('calm');
 
 /** A one-shot is a server program that does its work and exits, such as a migration. Success makes it `isReady`. */
 function finishedOneShots({ nodes }: Simulator): ReadonlySet<string> {

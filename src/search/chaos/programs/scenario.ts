@@ -6,17 +6,15 @@
 import { clientName, type FaultClass, type Scenario } from '../../../scenario/index.ts';
 import { latencyDistribution } from '../../../simulator/index.ts';
 import { type SeedClasses, singleClassSeeds } from '../classes.ts';
-import { drawOutageKinds } from '../outages.ts';
+import { type ChaosInput, isStated } from '../input.ts';
+import { drawOutageKinds, metro } from '../outages.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import { Episodes, type Extreme } from './episodes.ts';
 import { nodesHitBy, type ProgramProfile } from './profile.ts';
 import { drawSwarmConfig, type SwarmConfig } from './swarm.ts';
 import type { Sender } from './traffic.ts';
 
-export interface ProgramInput {
-  readonly scenario: Scenario;
-  /** The scenario file as data. */
-  readonly data: ScenarioFragment;
+interface ProgramInput extends ChaosInput {
   readonly profile: ProgramProfile;
 }
 
@@ -30,7 +28,7 @@ const roundsPerCycle = 100;
 const small = { events: 1_500, count: 3 };
 const ordinary = { events: 3_500, count: 20 };
 
-/** In every third round, from the second on, one seed of each class ends with an extreme episode. These take turns. */
+/** Every third round, a seed of each class ends with one of these: from round 2 on, and for harsh classes from 3. */
 const extremes: readonly Extreme[] = ['count', 'size', 'time'];
 
 /** The cost of the first extreme episodes. It grows with the square root of their number. */
@@ -39,10 +37,7 @@ const extremeEvents = 12_000;
 /** Unless the scenario states `limits.virtual`. */
 const defaultEndUs = 40 * 86_400_000_000;
 
-/**
- * The sections to add to the scenario file. `seedsBefore` counts earlier seeds of the same class; if this seed mixes
- * classes, earlier seeds that do too.
- */
+/** The sections to add to the scenario file. */
 export function drawProgramRun(
   random: RandomStream,
   input: ProgramInput,
@@ -70,7 +65,7 @@ export function drawProgramRun(
   if (swarm.has('steady') && growth + seedsBefore > 0) episodes.addSteadyTraffic();
   episodes.addOrdinary(growth === 0 && slot < singleClassSeeds ? small : ordinary);
   // An extreme comes last, because each later restart or reconnect would pay for it again.
-  if (growth % 3 === 1 && slot < singleClassSeeds) {
+  if (growth % 3 === (slot <= singleClassSeeds / 2 ? 1 : 2) && slot < singleClassSeeds) {
     const turn = Math.floor(growth / 3);
     const events = Math.min(extremeEvents * Math.sqrt(turn + 1), limits.events / 10);
     episodes.addExtreme(extremes[(slot + turn) % extremes.length]!, Math.floor(events));
@@ -99,10 +94,6 @@ function programInTurn(profile: ProgramProfile, seedsBefore: number): string | u
   const servers = nodesHitBy({ hits: 'server' }, profile);
   const programs = [...new Set([...servers.filter(({ isBackend }) => isBackend), ...servers].map((n) => n.program))];
   return programs[Math.floor(seedsBefore / 4) % programs.length];
-}
-
-function isStated(data: ScenarioFragment, section: string, key: string): boolean {
-  return key in ((data[section] ?? {}) as ScenarioFragment);
 }
 
 type Rooms = Scenario['topology']['rooms'];
@@ -157,21 +148,18 @@ function workloadOf(
   };
 }
 
-/** The latency within a city: between the presets `zone` and `wan`. */
-const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
-
 function drawNetwork(
   random: RandomStream,
   { scenario, data }: ProgramInput,
   classes: readonly FaultClass[],
   swarm: SwarmConfig,
 ) {
-  const latency = random.oneOf([metro, 'wan', { 'client-server': 'wan' }]);
+  const latency = random.oneOf([metro, 'wan', 'wan', { 'client-server': 'wan' }]);
   const slowUs = latency === metro ? 5_000 : 40_000;
   const isSlow = swarm.has('slow-links') && !isStated(data, 'network', 'latency');
   const stated = scenario.network.regions.length > 0 ? 'wan' : scenario.network['client-server'].latency;
   const oneWayUs = Math.max(isSlow ? slowUs : 0, latencyDistribution(stated).medianUs);
-  const isFlaky = classes.includes('network') && random.chance(60);
+  const isFlaky = classes.includes('network') && swarm.has('flaky');
   const network = {
     ...(isSlow && { latency }),
     ...(isFlaky && random.chance(70) && { loss: random.percentFromPpm(3_000, 50_000) }),

@@ -10,10 +10,8 @@ const extraPercent = {
   during: 40,
   /** Clients send during the recovery. */
   'busy-recovery': 15,
-  /** A second fault follows the first, with no ordinary traffic between them. */
-  again: 15,
-  /** One fault hits its own recovery many times. */
-  repeats: 15,
+  /** An outage repeats several times, with no ordinary traffic in between. */
+  again: 20,
   /** A second fault hits other nodes while the first one lasts. */
   nested: 10,
   /** A long idle period precedes a fault. */
@@ -26,11 +24,13 @@ const extraPercent = {
   steady: 15,
   /** Messages contain more than letters and digits. */
   'hostile-texts': 40,
-  /** Many messages need more than one packet. */
+  /** Many messages need more than one packet. In a run without faults, one burst fills the buffers. */
   large: 5,
   /** Slow links and slow disks widen every race. */
   'slow-links': 25,
   'slow-disks': 15,
+  /** In the class `network`, packets are lost, duplicated or reordered. */
+  flaky: 15,
   /** Messages go to several rooms. */
   rooms: 10,
   /** The client that most faults hit does not send, so only a heartbeat shows it a dead connection. */
@@ -49,14 +49,14 @@ export type SwarmConfig = ReadonlySet<Feature>;
 
 const withFaults: readonly (readonly Feature[])[] = [
   ['at-events', 'during', 'one-program'],
-  ['during', 'again', 'nested', 'steady', 'slow-links'],
-  ['at-events', 'busy-recovery', 'during', 'again', 'timers', 'repeats'],
+  ['during', 'again', 'nested', 'steady', 'slow-links', 'busy-recovery', 'flaky'],
+  ['at-events', 'busy-recovery', 'during', 'again', 'timers', 'slow-links'],
   ['silences', 'during', 'lurker', 'one-program'],
-  ['at-events', 'bursts', 'slow-disks', 'repeats'],
-  ['busy-recovery', 'lurker', 'nested'],
+  ['at-events', 'bursts', 'slow-disks', 'again', 'flaky'],
+  ['busy-recovery', 'lurker', 'nested', 'slow-links'],
   ['at-events', 'large', 'hostile-texts', 'all-servers'],
-  ['silences', 'again', 'membership'],
-  ['at-events', 'timers', 'repeats', 'steady', 'slow-links'],
+  ['silences', 'again', 'membership', 'flaky'],
+  ['at-events', 'timers', 'again', 'steady'],
 ];
 
 const withoutFaults: readonly (readonly Feature[])[] = [

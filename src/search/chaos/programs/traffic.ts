@@ -61,9 +61,9 @@ export class Traffic {
     return this.#drawSender((sender) => sender.client !== client);
   }
 
-  send(senders: readonly Sender[], { atUs, count, everyUs, sizeBytes = this.#drawSize(count) }: Series): void {
-    if (atUs + count * everyUs > this.#options.endUs) return;
-    for (const { client, room } of new Set(senders)) {
+  send(senders: readonly Sender[], { atUs, everyUs, count: all, sizeBytes = this.#drawSize(all) }: Series): void {
+    const count = Math.min(all, Math.floor((this.#options.endUs - atUs) / Math.max(1, everyUs)));
+    for (const { client, room } of new Set(count > 0 ? senders : [])) {
       this.events += count * this.#costOf(sizeBytes);
       this.operations.push({
         at: formatDuration(atUs),

@@ -2,6 +2,7 @@
  * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults
  * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other.
  */
+import { metro } from '../outages.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
@@ -13,9 +14,6 @@ export function drawLatencies(random: RandomStream): ScenarioFragment {
     disk: { latency: random.oneOf(['ssd', 'ssd', 'ssd', networkDisk, networkDisk, overloadedDisk, 'hdd']) },
   };
 }
-
-/** The latency within a city: between the presets `zone` (one availability zone) and `wan`. */
-const metro = { p50: '5ms', p90: '15ms', p99: '40ms', max: '100ms' };
 
 /** Between `ssd` and `hdd`, with a long tail. */
 const networkDisk = { p50: '300us', p90: '2ms', p99: '20ms', max: '100ms' };

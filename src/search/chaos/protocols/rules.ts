@@ -187,7 +187,10 @@ export class RuleGenerator {
       [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
       [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
     ]);
-    return [{ every: around(gapUs), ...fault }];
+    if (!usesDisks || !this.#allows('disk-stall') || random.chance(50)) return [{ every: around(gapUs), ...fault }];
+    // The old leader still has a write in progress when it learns of its successor.
+    const stall = { 'disk-stall': 'leader', for: around(2 * gapUs) };
+    return [stall, fault].map((each) => ({ every: duration(3 * gapUs), ...each }));
   }
 
   /**

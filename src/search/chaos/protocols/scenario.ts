@@ -19,12 +19,7 @@ export function drawProtocolRun(random: RandomStream, input: ChaosInput, classes
   const swarm = drawSwarmConfig(random.fork('swarm'), input.system, classes);
   const { data, profile } = drawCluster(random, input, swarm);
   const { scenario, failoverUs } = profile;
-  const { workload, durationUs } = drawWorkload(
-    random.fork('workload'),
-    profile,
-    swarm,
-    (data.workload ?? {}) as ScenarioFragment,
-  );
+  const { workload, durationUs } = drawWorkload(random.fork('workload'), profile, swarm, data);
   const network = drawNetwork(random.fork('network'), profile, swarm, (data.network ?? {}) as ScenarioFragment);
   const { operations, commands } = drawOperations(random.fork('operations'), profile, swarm, durationUs);
   const deadlineUs = Math.max(minDeadlineUs, deadlineFailovers * failoverUs);

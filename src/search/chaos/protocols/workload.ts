@@ -3,6 +3,7 @@
  * kinds of them frequent (swarm testing).
  */
 import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../../contract/index.ts';
+import { isStated } from '../input.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
 import type { Profile } from './profile.ts';
 import { commandsOf, type SwarmConfig } from './swarm.ts';
@@ -12,13 +13,13 @@ const maxProfiledEvents = 4_000;
 
 /**
  * The workload takes 6 to 30 times `failoverUs`, unless the scenario states its rate. Limits on events and virtual time
- * may shorten it. `stated` is the `workload:` section that the user wrote.
+ * may shorten it. `data` is the scenario file that the user wrote.
  */
 export function drawWorkload(
   random: RandomStream,
   { protocol, scenario, failoverUs, eventGapUs }: Profile,
   { features }: SwarmConfig,
-  stated: ScenarioFragment,
+  data: ScenarioFragment,
 ): { readonly workload: ScenarioFragment; readonly durationUs: number } {
   const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
   const wantedUs = Math.min(
@@ -27,9 +28,9 @@ export function drawWorkload(
     scenario.limits.virtualUs / 4,
   );
   const drawnBroadcasts = random.logUniform(30, 150);
-  const broadcasts = 'broadcasts' in stated ? scenario.workload.broadcasts : drawnBroadcasts;
+  const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
   const { min, max } = scenario.workload.everyUs;
-  const gapUs = 'every' in stated ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
+  const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
   const hasNoMembers = scenario.topology.rooms.every(({ members }) => members.length === 0);
   const canRead = reports('readReturned');
   const countOf = (feature: 'reads' | 'membership') =>
