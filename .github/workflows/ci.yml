@@ -26,3 +26,19 @@ jobs:
       - name: Allow the user namespaces that bubblewrap needs
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
+
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo apt-get update && sudo apt-get install -y bubblewrap busybox-static gosu redis-server postgresql nats-server
+      - run: npm ci
+      - run: npx vitest run --mode build $(cat test/arm64/tests.txt)
+        env:
+          TUTTI_REQUIRE_LINUX: 1

@@ -51,6 +51,8 @@ export interface Failure {
   readonly fingerprint: string;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
+  /** `process.arch`, if a Linux program ran. */
+  readonly architecture?: string;
   /** The secrets and environment files that a replay reads. Their paths start in `folder`. */
   readonly secretFiles?: readonly string[];
   /** The seed, or the explicit faults, operations and random values of the run. */
@@ -135,6 +137,7 @@ export function failureOfRun(
     ...(mutant !== undefined && { mutant }),
     fingerprint,
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
+    ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation,

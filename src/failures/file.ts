@@ -114,6 +114,7 @@ export const failureSchema = z.strictObject({
     .record(z.string(), z.string())
     .optional()
     .describe('hash or version of each binary of the programs, by name'),
+  architecture: z.string().optional().describe('the processor on which Linux programs ran: x64 or arm64'),
   secretFiles: z
     .array(z.string())
     .optional()

@@ -54,6 +54,8 @@ export interface Replay {
   readonly isChanged: boolean;
   /** The values of `--set` that have changed the stored scenario. */
   readonly sets: readonly string[];
+  /** Whether the file's Linux programs ran on another architecture. Then no binary counts as changed. */
+  readonly isOtherArchitecture: boolean;
   /** The binaries that differ from those in the file, by name. */
   readonly changedBinaries: readonly string[];
   /** Set if the scenario file now differs from the stored scenario, which the replay has used. */
@@ -106,14 +108,14 @@ export function replay(
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
   // The place of the first difference matters only if the run was to be the same.
+  const changes = changesSinceRecording(failure, prepared);
   const divergenceRange =
-    isSameRun || sets.length > 0
+    isSameRun || sets.length > 0 || changes.isOtherArchitecture
       ? undefined
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
-  const changes = changesSinceRecording(failure, prepared);
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const outcome = outcomeOf(failure, violation, isExact || isOtherRun);
+  const outcome = outcomeOf(failure, violation, isExact || isOtherRun || changes.isOtherArchitecture);
   // Without a fingerprint, the code counts as changed.
   const hasChange = isOtherRun || changes.isChanged || failure.fingerprint === '';
   return {
@@ -141,12 +143,14 @@ function hasNoNewFinding({ verdict, violations, counts }: RunResult, { otherKind
 export function changesSinceRecording(
   failure: Failure,
   prepared: PreparedScenario,
-): Pick<Replay, 'isChanged' | 'sets' | 'changedBinaries' | 'changedScenario'> {
+): Pick<Replay, 'isChanged' | 'sets' | 'isOtherArchitecture' | 'changedBinaries' | 'changedScenario'> {
   const { sets, folder } = prepared;
+  const isOtherArchitecture = (failure.architecture ?? process.arch) !== process.arch;
   return {
     isChanged: isProtocolChanged(failure, prepared),
     sets,
-    changedBinaries: changedBinariesOf(failure, prepared),
+    isOtherArchitecture,
+    changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
     changedScenario: sets.length > 0 ? undefined : changedScenarioOf(failure, folder),
   };
 }

@@ -13,7 +13,7 @@ import type { Image } from './images/image.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
-import { canTrapCpuid } from './linux/tracer/cpuid-traps.ts';
+import { processor } from './linux/processor/index.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import { type DiskImage, realFiles } from './machine/files/overlay.ts';
 import { find } from './machine/files/resolve-path.ts';
@@ -79,10 +79,7 @@ export function programSystem(
     enforcesHandlerLimit: true,
     captureTraffic: (names, write) => new Capture(names, write),
     projects: programs.map(({ paths }) => paths.sourceRoot),
-    explainDivergence: () =>
-      programs.some(({ run }) => run === undefined) && !canTrapCpuid()
-        ? 'hardware randomness (rdrand or rdseed), because this machine cannot trap cpuid'
-        : undefined,
+    explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
     layout({ clients, rooms }) {

@@ -210,9 +210,10 @@ function uniqueTexts(texts: readonly string[]): string[] {
 
 /** Differences between the code that wrote a failure file and the current code. */
 export interface ChangesSinceRecording {
-  readonly failure: Pick<Failure, 'toolVersion'>;
+  readonly failure: Pick<Failure, 'toolVersion' | 'architecture'>;
   /** Whether the code under test has changed. */
   readonly isChanged: boolean;
+  readonly isOtherArchitecture: boolean;
   readonly changedBinaries: readonly string[];
   readonly changedScenario: ChangedScenario | undefined;
   /** Name and version of this tutti. */
@@ -220,10 +221,12 @@ export interface ChangesSinceRecording {
 }
 
 export function changesSinceRecordingSection(
-  { failure, isChanged, changedBinaries, changedScenario, toolVersion }: ChangesSinceRecording,
+  { failure, isChanged, isOtherArchitecture, changedBinaries, changedScenario, toolVersion }: ChangesSinceRecording,
   colors: Colors,
 ): string[] {
   const lines = isChanged ? ['the code under test has changed since the file was written'] : [];
+  if (isOtherArchitecture)
+    lines.push(`the file was written on ${failure.architecture}, so this replay compares only the finding`);
   for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
   if (changedScenario !== undefined) {
     const { file, sections, seed } = changedScenario;

@@ -2,6 +2,9 @@ import { expect, it } from 'vitest';
 import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux } from './compare.ts';
 
+/** These loops add to memory without a register. Compilers for arm64 emit no such instruction by default. */
+const onX86 = (...names: string[]) => (process.arch === 'x64' ? names : []);
+
 describeLinux('a thread that waits in user space', ['gcc'], () => {
   const wait = (folder: string, how: string, delayMs = 30, handler = '10s') =>
     runAlone(folder, `main ${how} ${delayMs}`, { key: 'exec', limits: { handler }, within: `${delayMs + 1_000}ms` });
@@ -14,9 +17,9 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     'mutex',
     'spinlock',
     'backoff',
-    'statistics',
+    ...onX86('statistics'),
     'clock',
-    'rdtsc',
+    'counter',
     'signal',
     'process',
     'turns',
@@ -32,11 +35,14 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     expect(Math.floor(waitedMs(wait(compiled(), how, 10_000, '1s').lines) / 100)).toBe(100);
   });
 
-  it.each(['compute', 'compute-in-lane'])('is not confused with a computation whose registers repeat: %s', (how) => {
-    expect(wait(compiled(), how, 1).lines[0]).toBe('interrupted 0');
-  });
+  it.each(onX86('compute', 'compute-in-lane'))(
+    'is not confused with a computation whose registers repeat: %s',
+    (how) => {
+      expect(wait(compiled(), how, 1).lines[0]).toBe('interrupted 0');
+    },
+  );
 
-  it.each(['register', 'memory', 'vector', 'narrow-counter', 'fast-counter'])(
+  it.each(['register', 'memory', 'vector', ...onX86('narrow-counter', 'fast-counter')])(
     'is named if it counts its rounds in a %s',
     (place) => {
       const { result } = wait(compiled(), `count-in-${place}`, 1, '200ms');

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, readFileSync, symlinkSync } from 'node:fs';
+import { machine } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { findBinary } from '../../src/programs/binaries.ts';
@@ -108,7 +109,7 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     const linker = /\/lib[\w/]*\/ld-[\w.-]+/.exec(main)?.[0];
     // Only the image has the targets of these links.
     const script = 'for f; do mkdir -p .$(dirname $f); cp $f store; ln -s /store/$(basename $f) .$f; done';
-    const libc = compiler === 'gcc' ? ['/lib/x86_64-linux-gnu/libc.so.6'] : [];
+    const libc = compiler === 'gcc' ? [`/lib/${machine()}-linux-gnu/libc.so.6`] : [];
     execFileSync('sh', ['-ec', script, 'sh', ...(linker === undefined ? [] : [linker]), ...libc], { cwd: root });
     expect(runProgram({ image: imageOf(root, { Cmd: ['/main'] }) }).lines).toEqual(['hello']);
   });

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, symlinkSync } from
 import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { libc } from '../../src/programs/linux/tracer/libc.ts';
-import { injection } from '../../src/programs/linux/x86-64.ts';
+import { injection } from '../../src/programs/linux/tracer/shared-pages.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { compile, describeLinux } from './compare.ts';
@@ -45,7 +45,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
   it('goes on after unsupported calls, which fail with a warning', () => {
     const { lines, result } = misbehave(compile('misbehave.c'), 'unsupported');
     const errors = {
-      tuxcall: 'ENOSYS',
+      nfsservctl: 'ENOSYS',
       9999: 'ENOSYS',
       unshare: 'EPERM',
       ptrace: 'EPERM',

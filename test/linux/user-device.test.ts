@@ -68,4 +68,12 @@ describeLinux('a failure file', [], () => {
       changedBinaries: ['sh'],
     });
   });
+
+  it('compares only the finding on another architecture, where no finding is no fix', () => {
+    const elsewhere = { architecture: 'riscv64', binaries: { sh: '0' }, digest: '0'.repeat(16) };
+    const failure = { ...runScript(assertion).failure()!, ...elsewhere };
+    expect(replay(failure)).toMatchObject({ outcome: 'reproduced', isOtherArchitecture: true, divergence: undefined });
+    const unfound = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
+    expect(replay(unfound)).toMatchObject({ outcome: 'not-reproduced', isFixed: false, changedBinaries: [] });
+  });
 });

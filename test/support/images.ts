@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Header, type HeaderData } from 'tar/header';
 import { onTestFinished, vi } from 'vitest';
+import { processor } from '../../src/programs/linux/processor/index.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 /** For `describeLinux`. */
@@ -65,7 +66,7 @@ export class Layout {
   /** Returns the descriptor of its manifest. */
   addImage(tars: readonly Buffer[], fields: object = {}, compress: (tar: Buffer) => Buffer = gzipSync) {
     const rootfs = { type: 'layers', diff_ids: tars.map(digestOf) };
-    const config = this.addBlob({ os: 'linux', architecture: 'amd64', rootfs, ...fields });
+    const config = this.addBlob({ os: 'linux', architecture: processor.names.image, rootfs, ...fields });
     return this.addBlob({ config, layers: tars.map((tar) => this.addBlob(compress(tar))) });
   }
 

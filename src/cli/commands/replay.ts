@@ -167,6 +167,7 @@ function replayJson(
     codeChanged: isChanged,
     ...(changes.sets.length > 0 && { set: changes.sets }),
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
+    ...(changes.isOtherArchitecture && { recordedOn: failure.architecture }),
     ...(changes.changedScenario && { changedScenario: changes.changedScenario }),
     unusedDecisions: { count: unusedDecisions.length, first: unusedDecisions.slice(0, 3) },
     counterexample,

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { processor } from '../linux/processor/index.ts';
 import { quoted } from './file-tree.ts';
 import { DamagedImage, type ImageConfig, ImageError } from './image.ts';
 import { checkDigest, type TarFile, unpack } from './unpacker.ts';
@@ -14,7 +15,7 @@ export interface PackedImage {
 }
 
 /** The only platform on which tutti runs Linux programs. */
-export const platform = 'linux/amd64';
+export const platform = `linux/${processor.names.image}`;
 const maxJsonBytes = 16 * 2 ** 20;
 const tagAnnotation = 'org.opencontainers.image.ref.name';
 

@@ -1,6 +1,9 @@
 /** Finds out whether the real machine can run Linux programs (`exec`), by building an empty sandbox. */
 import { readFileSync } from 'node:fs';
-import { CallFailure } from './kernel/errno.ts';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { CallFailure, ProgramViolation } from './kernel/errno.ts';
+import { processors } from './processor/index.ts';
 import { libc } from './tracer/libc.ts';
 import { Sandbox, SandboxError, stackBytes } from './tracer/sandbox.ts';
 import { compileFilter } from './tracer/seccomp.ts';
@@ -10,12 +13,15 @@ interface Obstacle {
   readonly remedy: string;
 }
 
-const inDocker = 'in Docker: --security-opt seccomp=unconfined --security-opt apparmor=unconfined';
+const dockerOptions = '--security-opt seccomp=unconfined --security-opt apparmor=unconfined';
+const inDocker = `in Docker: ${dockerOptions}`;
+const packageFolder = resolve(fileURLToPath(import.meta.url), '../../../..');
+const containerfile = join(packageFolder, 'scenarios/linux/Containerfile');
 
 const obstacles = {
   platform: {
-    message: `\`exec\` needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`,
-    remedy: 'use such a machine, for example in CI; Node programs work everywhere with `run`',
+    message: `\`exec\` needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`,
+    remedy: `run tutti in a container: docker build -t tutti -f "${containerfile}" "${packageFolder}" && docker run --rm -v .:/work ${dockerOptions} tutti explore`,
   },
   koffi: { message: '`exec` needs the optional package koffi, which cannot be loaded', remedy: 'npm install koffi' },
   bubblewrap: {
@@ -45,7 +51,7 @@ export function whyLinuxIsUnavailable(): Obstacle | undefined {
 }
 
 function findObstacle(): Obstacle | undefined {
-  if (process.platform !== 'linux' || process.arch !== 'x64') return obstacles.platform;
+  if (process.platform !== 'linux' || !(process.arch in processors)) return obstacles.platform;
   try {
     libc();
   } catch {
@@ -57,8 +63,8 @@ function findObstacle(): Obstacle | undefined {
     sandbox.start({ mounts: [], filter: compileFilter({}), onWatchdogTick: () => undefined });
     return undefined;
   } catch (error) {
-    // The real machine forbids process_vm_readv(2).
-    if (error instanceof CallFailure) return obstacles.ptrace;
+    // The real machine forbids process_vm_readv(2), or its own seccomp filter answers calls that should stop.
+    if (error instanceof CallFailure || error instanceof ProgramViolation) return obstacles.ptrace;
     if (!(error instanceof SandboxError)) throw error;
     const { message, remedy } = obstacles[error.missing];
     return { message: error.missing === 'namespaces' ? `${message} (${error.message})` : message, remedy };

@@ -27,9 +27,14 @@ export const serviceRules: Rules<Service> = {
     draft.keys.image = { build: draft.placeOf(context).path, dockerfile, target, args: args && setValuesOf(args) };
     applyRules(draft, build, buildRules, 'build.');
   },
+  // Each image is taken for the real machine's architecture.
   platform(draft, platform) {
-    if (/^linux(\/(amd64|x86_64)(\/.*)?)?$/.test(platform)) return;
-    unsupported(`use an image for linux/amd64, or ${leaveOut}`)(draft, platform, `the platform ${platform}`);
+    if (/^linux(\/(amd64|x86_64|arm64|aarch64)(\/.*)?)?$/.test(platform)) return;
+    unsupported(`use an image for linux/amd64 or linux/arm64, or ${leaveOut}`)(
+      draft,
+      platform,
+      `the platform ${platform}`,
+    );
   },
   entrypoint(draft, entrypoint) {
     const words = [...entrypoint, ...(draft.service.command ?? [])];

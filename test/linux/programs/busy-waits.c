@@ -9,6 +9,7 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
+#include "processor.h"
 
 #define WHEN(name) if (strcmp(how, name) == 0)
 
@@ -57,14 +58,14 @@ int main(int count, char **args) {
     _exit(0);
   }
 
-  WHEN("pause") while (!*flag) __builtin_ia32_pause();
+  WHEN("pause") while (!*flag) __asm__ volatile(PAUSE);
   WHEN("mutex") for (int seen = 0; !seen; pthread_mutex_unlock(&mutex)) pthread_mutex_lock(&mutex), seen = *flag;
   WHEN("spinlock") for (int seen = 0; !seen; pthread_spin_unlock(&spinlock)) pthread_spin_lock(&spinlock), seen = *flag;
   WHEN("backoff") while (!*flag) for (volatile int i = 0; i < 20; i++) {}
   WHEN("clock") while (!*flag) rounds++, nowNs();
-  WHEN("rdtsc") while (!*flag) rounds++, __builtin_ia32_rdtsc();
+  WHEN("counter") while (!*flag) rounds++, read_counter();
   WHEN("turns") for (; rounds < 20; rounds++) for (turn = 1; turn != 0;) {}
-  WHEN("count-in-register") while (!*flag) __asm__ volatile("inc %0" : "+r"(rounds));
+  WHEN("count-in-register") for (; !*flag; rounds++) __asm__ volatile("" : "+r"(rounds));
   WHEN("count-in-memory") for (volatile long sum = 0; !*flag;) sum++;
   WHEN("statistics") {
     static atomic_long sums[2];
@@ -72,6 +73,9 @@ int main(int count, char **args) {
     rounds = sums[0] ^ sums[1];
     if (sums[0] != -3 * sums[1]) abort();
   }
+#ifdef __aarch64__
+  WHEN("count-in-vector") for (double sum = 0; !*flag;) __asm__ volatile("fadd %d0, %d0, %d1" : "+w"(sum) : "w"(1.0));
+#else
   WHEN("count-in-vector") for (double sum = 0; !*flag;) __asm__ volatile("addsd %1, %0" : "+x"(sum) : "x"(1.0));
   WHEN("count-in-narrow-counter") while (!*flag) __asm__ volatile("incl %0" : "+m"(narrow));
   WHEN("count-in-fast-counter") while (!*flag) __asm__ volatile("addq $1000003, %0" : "+m"(bytes));
@@ -88,6 +92,7 @@ int main(int count, char **args) {
     __asm__ volatile("1: subq $1, %0; jz 2f; or $1, %%eax; jmp 1b; 2:" : "+m"(left) : : "eax");
     printf("interrupted %d\n", *flag);
   }
+#endif
   while (!*flag) {}
   printf("done after %ld ms\n%ld rounds, %ld ns\n", (nowNs() - startNs) / 1000000, rounds, nowNs() - startNs);
 }

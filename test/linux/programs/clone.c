@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "processor.h"
 
 static __thread long local = 1;
 static volatile int shared;
@@ -64,8 +65,10 @@ int main(int count, char **args) {
 
   pthread_create(&thread, NULL, set_later, NULL);
   while (shared != 2) close(-1);
-  unsigned processor;
-  for (unsigned long long start = __builtin_ia32_rdtsc(); __builtin_ia32_rdtscp(&processor) < start + 1000;) {}
+  for (unsigned long long start = read_counter(); read_counter() < start + 1000;) {}
+#ifdef __x86_64__
+  __builtin_ia32_rdtscp(&(unsigned){0});
+#endif
 
   in_child_thread("exit", exit_all);
   in_child_thread("the leader ends first", outlive);

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include "processor.h"
 
 #define WHEN(name) if (strcmp(args[1], name) == 0)
 
@@ -55,7 +56,7 @@ int main(int count, char **args) {
   }
   WHEN("crash") return *(volatile int *)NULL;
   WHEN("unsupported") {
-    if (syscall(SYS_tuxcall) < 0) printf("tuxcall %#m\n");
+    if (syscall(SYS_nfsservctl) < 0) printf("nfsservctl %#m\n");
     if (syscall(9999) < 0) printf("9999 %#m\n");
     // The real kernel would accept these two.
     if (syscall(SYS_unshare, 0) < 0) printf("unshare %#m\n");
@@ -68,6 +69,6 @@ int main(int count, char **args) {
   WHEN("race") {
     for (int i = 0; i < 3; i++) pthread_create(&threads[i], NULL, say, "abc" + i);
     for (int i = 0; i < 3; i++) pthread_join(threads[i], NULL);
-    printf("\n%p %p %lx %llu %ld %d\n", &all, malloc(1), *(long *)getauxval(AT_RANDOM), __builtin_ia32_rdtsc(), time(NULL), getpid());
+    printf("\n%p %p %lx %llu %ld %d\n", &all, malloc(1), *(long *)getauxval(AT_RANDOM), read_counter(), time(NULL), getpid());
   }
 }

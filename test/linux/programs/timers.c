@@ -26,7 +26,10 @@ static void clocks(void) {
   SHOW(now(99));
   SHOW(clock_getres(CLOCK_MONOTONIC, NULL));
   SHOW(syscall(SYS_gettimeofday, &day, NULL));
-  SHOW(labs(day.tv_sec - time(NULL)) < 100 && labs(day.tv_sec - syscall(SYS_time, NULL)) < 100);
+  SHOW(labs(day.tv_sec - time(NULL)) < 100);
+#ifdef SYS_time
+  SHOW(labs(day.tv_sec - syscall(SYS_time, NULL)) < 100);
+#endif
   for (clock_t start = clock(); clock() < start + 50;) continue;
   SHOW(getrusage(RUSAGE_SELF, &(struct rusage){}));
   SHOW(times(&(struct tms){}) > 0);

@@ -140,7 +140,7 @@ describe('bad input', () => {
     ['a truncated header', () => craftedImage([tar.subarray(0, 100)]), /truncated/],
     ['no tar', () => craftedImage([Buffer.alloc(1_024, 'x')]), /tar file/],
     ['another layer', () => craftedImage([tar], {}, () => tarOf(file('b'))), /digest/],
-    ['another architecture', () => craftedImage([tar], { architecture: 'arm64' }), /arm64/],
+    ['another architecture', () => craftedImage([tar], { architecture: 'riscv64' }), /riscv64/],
     ['a path as digest', () => new Layout().tag({ digest: 'sha256:../../../etc/passwd' }), /format/],
     ['a missing blob', () => new Layout().tag({ digest: digestOf(tar) }), /lacks/],
     ['a missing tag', () => craftedImage([tar]).replace(/v1$/, 'v2'), /tag "v2"/],
@@ -173,7 +173,10 @@ describe('the store', () => {
       ...layout.addImage([tarOf(file(architecture))], { architecture }),
       platform: { os: 'linux', architecture },
     }));
-    expect(pathsOf(imageOf(layout.tag(layout.addBlob({ manifests })), '.'))).toEqual(['/', '/amd64']);
+    expect(pathsOf(imageOf(layout.tag(layout.addBlob({ manifests })), '.'))).toEqual([
+      '/',
+      process.arch === 'arm64' ? '/arm64' : '/amd64',
+    ]);
   });
 
   it('unpacks once, with progress, and again if the entry is damaged', () => {

@@ -4,6 +4,7 @@ import { openFlags } from '../../machine/files/calls.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { i32 } from '../kernel/struct.ts';
+import { processor } from '../processor/index.ts';
 import { type MaybeBlocking, O_CLOEXEC, O_DIRECT, O_NONBLOCK, type OpenDescription } from './description.ts';
 import { descriptorsOf } from './table.ts';
 
@@ -94,9 +95,9 @@ function fcntl(call: Call): MaybeBlocking<Result> {
       entry.closesOnExec = (argument & FD_CLOEXEC) !== 0;
       return 0;
     case F_GETFL:
-      return description.flags;
+      return processor.convertOpenFlags(description.flags);
     case F_SETFL:
-      return setFlags(description, changeableFlags, argument);
+      return setFlags(description, changeableFlags, processor.convertOpenFlags(argument));
     case F_SETOWN:
       call.kernel.machine.process.warn('asks for SIGIO or SIGURG with F_SETOWN, and the simulator sends neither');
       return 0;

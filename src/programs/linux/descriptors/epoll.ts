@@ -4,8 +4,8 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { array, type ValueOf } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
-import { epollEvent } from '../x86-64.ts';
 import { O_CLOEXEC, O_RDWR, OpenDescription, POLLIN } from './description.ts';
 import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalSignalMask } from './readiness.ts';
 import { descriptorsOf } from './table.ts';
@@ -16,7 +16,7 @@ const EPOLL_CTL_MOD = 3;
 const EPOLLONESHOT = 1 << 30;
 const EPOLLET = 1 << 31;
 
-type EpollEvent = ValueOf<typeof epollEvent>;
+type EpollEvent = ValueOf<typeof processor.epollEvent>;
 
 export const epollCalls: CallTable = {
   epoll_create: (call) => (call.int(0) > 0 ? create(call, 0) : fail('EINVAL')),
@@ -41,7 +41,7 @@ function control(call: Call): Result {
   const epoll = epollOf(call);
   if (target === epoll) fail('EINVAL');
   const interest = epoll.find(descriptor, target);
-  const wanted = () => call.memory.get(call.pointer(3), epollEvent);
+  const wanted = () => call.memory.get(call.pointer(3), processor.epollEvent);
   if (operation === EPOLL_CTL_ADD) epoll.add(descriptor, interest ? fail('EEXIST') : target, wanted());
   else if (operation === EPOLL_CTL_MOD) epoll.modify(interest ?? fail('ENOENT'), wanted());
   else if (operation === EPOLL_CTL_DEL) epoll.remove(interest ?? fail('ENOENT'));
@@ -55,7 +55,7 @@ function wait(call: Call, deadlineNs: number | undefined): Blocking<Result> {
   const maxEvents = call.int(2) > 0 ? call.int(2) : fail('EINVAL');
   const takeEvents = () => {
     const events = epoll.take(call, maxEvents);
-    if (events.length > 0) call.memory.set(call.pointer(1), array(epollEvent, events.length), events);
+    if (events.length > 0) call.memory.set(call.pointer(1), array(processor.epollEvent, events.length), events);
     return events.length;
   };
   return awaitReadiness(call, [epoll], deadlineNs, takeEvents, { isInterruptedByStop: true });

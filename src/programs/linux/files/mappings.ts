@@ -12,10 +12,11 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { memoryMap } from '../system/memory-map.ts';
-import { trapCpuidInMapping } from '../tracer/cpuid-traps.ts';
 import { InodeDescription } from './descriptions.ts';
 import { awaitDisk } from './disk.ts';
+import { AT_FDCWD } from './paths.ts';
 import { regionBytes, regionOf } from './region.ts';
 
 const PROT_WRITE = 0x2;
@@ -121,7 +122,7 @@ function mmap(call: Call): Result {
     const address = map(descriptor, start + offset);
     if (address >= 0 && protection & PROT_EXEC && !(flags & MAP_SHARED)) {
       const binary = { path: `/proc/${thread.tracee.realTid}/fd/${descriptor}`, start, size: file.status.size };
-      trapCpuidInMapping(thread, { start: address, end: address + call.long(1), offset }, binary);
+      processor.setTrapsInMapping?.(thread, { start: address, end: address + call.long(1), offset }, binary);
     }
     return address;
   };
@@ -134,7 +135,7 @@ function mmap(call: Call): Result {
 }
 
 function withRealFile(call: Call, path: string, use: (descriptor: number) => Result): Result {
-  const descriptor = call.injectSyscall('open', path, O_RDONLY);
+  const descriptor = call.injectSyscall('openat', AT_FDCWD, path, O_RDONLY);
   if (descriptor < 0) return descriptor;
   const result = use(descriptor);
   call.injectSyscall('close', descriptor);

@@ -9,6 +9,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';
 import { fail, failedWith } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { O_NOCTTY, Terminals } from '../terminals/terminals.ts';
 import { Watchdog } from '../tracer/watchdog.ts';
 import { TuttiDeviceDescription } from '../user-device.ts';
@@ -26,8 +27,8 @@ export const MFD_CLOEXEC = 1;
 const standardStreams = ['stdin', 'stdout', 'stderr'];
 
 export const openCalls: CallTable = {
-  open: (call) => open(call, pathArgument(call, 0), call.int(1), call.int(2)),
-  openat: (call) => open(call, pathAt(call, 0), call.int(2), call.int(3)),
+  open: (call) => open(call, pathArgument(call, 0), processor.convertOpenFlags(call.int(1)), call.int(2)),
+  openat: (call) => open(call, pathAt(call, 0), processor.convertOpenFlags(call.int(2)), call.int(3)),
   creat: (call) => open(call, pathArgument(call, 0), O_CREAT | O_WRONLY | O_TRUNC, call.int(1)),
   memfd_create: memfdCreate,
   openat2: 'ENOSYS',

@@ -8,7 +8,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { ownerOf } from '../kernel/credentials.ts';
 import { fail, orFail } from '../kernel/errno.ts';
 import { chars, i64, struct, timespec, u32 } from '../kernel/struct.ts';
-import { statStruct } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
 import { AnonymousInodes } from './anonymous-inodes.ts';
 import { lookUp, pathArgument, type ResolvedFile, targetAt, targetOf } from './paths.ts';
 import { emptyStatus } from './synthetic.ts';
@@ -120,7 +120,7 @@ function fieldsOf(call: Call, target: ResolvedFile) {
 
 /** stat(2) */
 function stat(call: Call, target: ResolvedFile, address: number): Result {
-  call.memory.set(address, statStruct, fieldsOf(call, target));
+  call.memory.set(address, processor.statStruct, fieldsOf(call, target));
   return 0;
 }
 

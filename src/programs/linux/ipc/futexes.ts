@@ -5,8 +5,8 @@ import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i32, i64, struct } from '../kernel/struct.ts';
 import type { WaitQueue } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { memoryMap } from '../system/memory-map.ts';
-import { pageBytes } from '../x86-64.ts';
 
 export const FUTEX_BITSET_MATCH_ANY = -1;
 export const FUTEX_WAITERS = 1 << 31;
@@ -41,7 +41,8 @@ export class Futex {
   equals(other: Futex): boolean {
     if (this.#address === other.#address && this.#thread.process.addressSpace === other.#thread.process.addressSpace)
       return true;
-    if (this.#isPrivate || other.#isPrivate || (this.#address - other.#address) % pageBytes !== 0) return false;
+    if (this.#isPrivate || other.#isPrivate || (this.#address - other.#address) % processor.pageBytes !== 0)
+      return false;
     return other.#locate() !== '' && other.#locate() === this.#locate();
   }
 

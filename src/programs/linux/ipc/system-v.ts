@@ -7,9 +7,9 @@ import { errno, ProgramViolation } from '../kernel/errno.ts';
 import type { Subsystem } from '../kernel/kernel.ts';
 import { array, chars, encode, i16, i32, i64, struct, timespec, u16, type ValueOf } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
 import { maxMemoryMb } from '../tracer/watchdog.ts';
-import { ipcTimes, pageBytes } from '../x86-64.ts';
 
 const IPC_STAT = 2;
 const GETVAL = 12;
@@ -26,13 +26,13 @@ export const systemVCalls: CallTable = {
   shmget,
   shmat: 'passed',
   shmdt: 'passed',
-  shmctl: control(1, [IPC_STAT, SHM_STAT, SHM_STAT_ANY], ipcTimes.sharedMemory),
+  shmctl: control(1, [IPC_STAT, SHM_STAT, SHM_STAT_ANY], { offset: 56, size: 24 }),
   semget: 'passed',
-  semctl: control(2, [IPC_STAT, SEM_STAT, SEM_STAT_ANY], ipcTimes.semaphores),
+  semctl: control(2, [IPC_STAT, SEM_STAT, SEM_STAT_ANY], { offset: 48, size: processor.semaphoreTimesBytes }),
   semop: (call) => semop(call, undefined),
   semtimedop: (call) => semop(call, deadlineAfter(call, call.pointer(3))),
   msgget: 'passed',
-  msgctl: control(1, [IPC_STAT, MSG_STAT, MSG_STAT_ANY], ipcTimes.messages),
+  msgctl: control(1, [IPC_STAT, MSG_STAT, MSG_STAT_ANY], { offset: 48, size: 24 }),
   msgsnd: msgop(3),
   msgrcv: msgop(4),
   mq_open: 'ENOSYS',
@@ -53,11 +53,11 @@ function shmget(call: Call): Result {
   const id = call.runInRealKernel();
   const info = Buffer.alloc(shmInfo.size);
   call.injectSyscall('shmctl', 0, SHM_INFO, info);
-  if (shmInfo.decode(info).residentPages * pageBytes <= maxMemoryMb * 2 ** 20) return id;
+  if (shmInfo.decode(info).residentPages * processor.pageBytes <= maxMemoryMb * 2 ** 20) return id;
   throw new ProgramViolation('limit-exceeded', `needs more than ${maxMemoryMb} MB of memory`);
 }
 
-/** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. */
+/** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. `times` is the place of its timestamps. */
 function control(
   commandIndex: number,
   statCommands: readonly number[],

@@ -1,9 +1,9 @@
 /** The address space of a process. A bad address ends the current system call with `EFAULT`. */
-import { pageBytes } from '../x86-64.ts';
 import { fail } from './errno.ts';
 import { type Codec, encode } from './struct.ts';
 
 const PATH_MAX = 4096;
+const minPageBytes = 4096;
 export const MAX_RW_COUNT = 0x7ffff000;
 
 export abstract class Memory {
@@ -24,7 +24,7 @@ export abstract class Memory {
     const parts: Buffer[] = [];
     for (let length = 0; length < maxBytes; ) {
       // The next page may be unmapped.
-      const part = this.read(address + length, Math.min(256, pageBytes - ((address + length) % pageBytes)));
+      const part = this.read(address + length, Math.min(256, minPageBytes - ((address + length) % minPageBytes)));
       const end = part.indexOf(0);
       if (end >= 0 && length === 0) return part.toString('utf8', 0, end);
       parts.push(part);

@@ -6,10 +6,10 @@
  */
 import type { Clock } from '../kernel/clock.ts';
 import type { Wait } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
+import { sharedAddress } from '../processor/processor.ts';
 import { stops } from '../tracer/ptrace.ts';
 import type { Tracee } from '../tracer/tracee.ts';
-import { clockTrapAddress } from '../x86-64.ts';
-import { withoutArithmeticFlags } from '../x86-64-decoder.ts';
 import { type Cycle, findCycle } from './cycle.ts';
 
 const maxSleepMs = 10;
@@ -51,7 +51,7 @@ export class BusyWaits {
   /** The tracer has emulated the instruction at `address`, such as a read of the time stamp counter. */
   onTrap(address: number): Wait | undefined {
     const before = Math.floor(this.#traps / trapsPerParking);
-    this.#traps += address === clockTrapAddress ? trapsPerParking : 1;
+    this.#traps += address === sharedAddress + processor.clockTrapOffset ? trapsPerParking : 1;
     if (this.#traps < (before + 1) * trapsPerParking) return undefined;
     return this.#sleep(Math.floor(before / parkingsPerMs));
   }
@@ -70,7 +70,7 @@ export class BusyWaits {
         if (++known!.misses === maxMisses) this.#known = undefined;
       } else if (stop === stops.tick) {
         // A computation almost never has the same registers at two ticks.
-        const sample = withoutArithmeticFlags(tracee.registers);
+        const sample = processor.stateOf(tracee.registers);
         samples ??= new Set();
         const isRepeated = samples.has(sample);
         samples.add(sample);
@@ -106,7 +106,7 @@ export class BusyWaits {
       const stop = tracee.step();
       if (stop !== stops.step) return stop;
       index = (index + 1) % cycle.states.length;
-      if (!cycle.states[index]!.startsWith(withoutArithmeticFlags(tracee.registers))) return undefined;
+      if (!cycle.states[index]!.startsWith(processor.stateOf(tracee.registers))) return undefined;
     } while (!cycle.parkingPoints.includes(index));
     this.#parked = { cycle, index, count: count + 1 };
     return this.#sleep(count + 1);

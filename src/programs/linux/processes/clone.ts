@@ -3,8 +3,8 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { unsupported } from '../kernel/unsupported.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { SIGCHLD } from '../tracer/ptrace.ts';
-import { cloneArguments } from '../x86-64.ts';
 import { ForkBackoff } from './fork-backoff.ts';
 import { ProcessTable } from './process-table.ts';
 
@@ -55,7 +55,7 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
   const child = isThread
     ? table.addThread(process, id, tracee, thread)
     : table.addProcess(id, tracee, thread, (flags & CLONE_VM) !== 0);
-  if (flags & CLONE_CHILD_CLEARTID) child.clearTidAddress = call.pointer(cloneArguments.childTid);
+  if (flags & CLONE_CHILD_CLEARTID) child.clearTidAddress = call.pointer(processor.childTidArgument);
   const { addressSpace } = child.process;
   while (flags & CLONE_VFORK && child.process.addressSpace === addressSpace)
     yield { queues: [table.addressSpaceReleased], interruption: 'none' };
@@ -65,7 +65,7 @@ function* clone(call: Call, flags: number, stack: number): Blocking<Result> {
 const statusOf = (call: Call) => ({ code: call.int(0) & 0xff });
 
 export const cloneCalls: CallTable = {
-  clone: (call) => clone(call, call.int(cloneArguments.flags), call.pointer(cloneArguments.stack)),
+  clone: (call) => clone(call, call.int(0), call.pointer(1)),
   fork: (call) => clone(call, SIGCHLD, 0),
   vfork: (call) => clone(call, CLONE_VM | CLONE_VFORK | SIGCHLD, 0),
   // C libraries fall back to clone(2).

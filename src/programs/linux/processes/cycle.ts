@@ -7,10 +7,10 @@
 import { createHash } from 'node:crypto';
 import { getOrCreate } from '../../../contract/maps.ts';
 import { u64 } from '../kernel/struct.ts';
+import { processor } from '../processor/index.ts';
+import type { Effects } from '../processor/processor.ts';
 import { stops } from '../tracer/ptrace.ts';
 import type { Tracee } from '../tracer/tracee.ts';
-import { maxInstructionBytes, registers } from '../x86-64.ts';
-import { type Effects, effectsOf, withoutArithmeticFlags } from '../x86-64-decoder.ts';
 
 /** The same loop gives the same cycle, wherever the proof began. */
 export interface Cycle {
@@ -84,13 +84,13 @@ class Recorder {
 
   nextStep(): Step {
     const tracee = this.#tracee;
-    const address = tracee.get(registers.instruction);
+    const address = tracee.get(processor.registers.instruction);
     const { isAtomic, isIncrement, flagsRead, flagsWritten, ...effects } = this.#decode(address);
     const operands = effects.operands.map((each) => ({ ...each, address: each.addressIn(tracee.registers) }));
     const sum = isIncrement ? operands.pop() : undefined;
     const increment = sum && { ...sum, value: readInteger(tracee, sum) };
-    const vectors = createHash('sha1').update(tracee.vectorRegisters).digest('binary');
-    let state = withoutArithmeticFlags(tracee.registers) + vectors;
+    const vectors = createHash('sha1').update(processor.readVectorRegisters(tracee.realTid)).digest('binary');
+    let state = processor.stateOf(tracee.registers) + vectors;
     for (const { address, size, isRead } of operands)
       if (isRead) state += tracee.memory.peek(address, size).toString('latin1');
     for (const { flags, value } of this.#taints) if (flags & flagsRead) state += value;
@@ -98,12 +98,12 @@ class Recorder {
       flags & ~flagsWritten ? { flags: flags & ~flagsWritten, value } : [],
     );
     if (increment !== undefined) this.#taints.push({ flags: flagsWritten, value: increment.value });
-    return { state, isAtomic, address, stack: tracee.get(registers.stack), operands, increment };
+    return { state, isAtomic, address, stack: tracee.get(processor.registers.stack), operands, increment };
   }
 
   #decode(address: number) {
     return getOrCreate(this.#code, address, () => {
-      const effects = effectsOf(this.#tracee.memory.peek(address, maxInstructionBytes), address);
+      const effects = processor.effectsOf(this.#tracee.memory.peek(address, processor.instructionBytes.max), address);
       return { ...effects, isAtomic: this.#tracee.nextInstruction === 'atomic' };
     });
   }

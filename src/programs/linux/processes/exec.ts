@@ -10,7 +10,7 @@ import { afterExec } from '../kernel/credentials.ts';
 import { CallFailure, errorName, ProgramViolation } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { i64 } from '../kernel/struct.ts';
-import { trapCpuidInProgram } from '../tracer/cpuid-traps.ts';
+import { processor } from '../processor/index.ts';
 import { auxvRandomBytes, prepareProgram } from '../tracer/new-program.ts';
 import { ProcessTable } from './process-table.ts';
 
@@ -31,7 +31,7 @@ const startFailures: Readonly<Record<string, string>> = {
   ENOENT:
     'its machine lacks this command, or the interpreter or loader that it names; correct the command or the image',
   EACCES: 'it is no executable file; run chmod +x, or name an interpreter before it',
-  ENOEXEC: 'it is neither a binary for x86-64 nor a script with a #! line',
+  ENOEXEC: `it is neither a binary for ${processor.names.common} nor a script with a #! line`,
 };
 
 /** The first execve(2) of a machine's process. Before the first fault, a failure is a mistake in the scenario. */
@@ -81,7 +81,7 @@ export function execute(call: Call, path: string, givenArgs: ExecStrings, env: E
   if (result < 0) return result;
   thread.credentials = afterExec(thread.credentials);
   prepareProgram(thread.tracee, kernel.randomBytes(auxvRandomBytes), thread.credentials);
-  trapCpuidInProgram(thread);
+  processor.setTraps(thread);
   process.executable = file.path;
   process.args = texts;
   kernel.get(ProcessTable).replaceProgram(thread);

@@ -11,10 +11,10 @@ import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { type Wait, WaitQueue } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
 import { describeLocation } from '../system/code-location.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { stops } from '../tracer/ptrace.ts';
-import { registers } from '../x86-64.ts';
 import type { BusyWaits } from './busy-waits.ts';
 
 /** After half of these steps, the next atomic instruction is taken, so that the steps are not wasted. */
@@ -35,10 +35,11 @@ const durations = 5;
 const breakpointPoints = 8;
 /**
  * A decision has the value `place * durations + exponent`. The place is a point to step to, or the address of a
- * breakpoint times `breakpointPoints`, plus its point. So a decision still holds when the shrinker removes the steps
- * that found the address. Addresses have 47 bits, and none is this low.
+ * breakpoint times `placesPerByte`, plus its point. So a decision still holds when the shrinker removes the steps that
+ * found the address. No address is this low, and each value has at most 53 bits.
  */
 const minBreakpointPlace = 4096;
+const placesPerByte = breakpointPoints / processor.instructionBytes.alignment;
 
 /** Other threads may poll for a lock of a parked thread. After this many of their stops, it gets a processor again. */
 const maxStopsWhileParked = 512;
@@ -86,14 +87,14 @@ export class Preemptions {
     }
     const atomics = this.#atomics.get(thread.process);
     if (atomics === undefined || !this.#budget.takeBreakpoint(mix32(word + 4))) return 0;
-    return valueAt(atomics[below(atomics.length, 1)]! * breakpointPoints + below(breakpointPoints, 2));
+    return valueAt(atomics[below(atomics.length, 1)]! * placesPerByte + below(breakpointPoints, 2));
   }
 
   /** A system call, a fault or a wait in user space before that point ends the attempt. */
   #runTo(thread: Thread, busyWaits: BusyWaits, place: number, durationMs: number): number | Wait | undefined {
     const { tracee } = thread;
     for (let pointsLeft = place % breakpointPoints; ; pointsLeft -= 2) {
-      tracee.target = Math.floor(place / breakpointPoints);
+      tracee.target = (place - (place % breakpointPoints)) / placesPerByte;
       const stop = busyWaits.run();
       tracee.target = undefined;
       if (stop !== stops.target) return stop;
@@ -111,7 +112,8 @@ export class Preemptions {
     const { tracee } = thread;
     for (let steps = 0, pointsLeft = point; steps < maxSteps; steps++) {
       const isAtomic = tracee.nextInstruction === 'atomic';
-      if (isAtomic) getOrCreate(this.#atomics, thread.process, () => []).push(tracee.get(registers.instruction));
+      if (isAtomic)
+        getOrCreate(this.#atomics, thread.process, () => []).push(tracee.get(processor.registers.instruction));
       if (isAtomic && (--pointsLeft === 0 || steps >= maxSteps / 2)) return this.#park(thread, durationMs, 'before');
       this.#budget.spend(1);
       const stop = tracee.step();

@@ -5,10 +5,9 @@ import { CallFailure, errno } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { unsupportedCall } from '../kernel/unsupported.ts';
 import type { Blocking, Wait, Wakeup } from '../kernel/wait.ts';
-import { SIGSEGV, stops } from '../tracer/ptrace.ts';
+import { processor } from '../processor/index.ts';
+import { stops } from '../tracer/ptrace.ts';
 import { TracedCall } from '../tracer/traced-call.ts';
-import { registers } from '../x86-64.ts';
-import { emulateInstruction } from '../x86-64-traps.ts';
 import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
 import type { Preemptions } from './preemptions.ts';
@@ -103,8 +102,8 @@ export class Task {
 
   #handleFault(signal: number): void {
     const { thread } = this;
-    const address = thread.tracee.get(registers.instruction);
-    if (signal === SIGSEGV && emulateInstruction(thread)) {
+    const address = thread.tracee.get(processor.registers.instruction);
+    if (processor.emulateInstruction(thread, signal)) {
       const wait = this.#busyWaits.onTrap(address);
       if (wait !== undefined) this.#startWaiting(wait);
     } else {
@@ -142,7 +141,7 @@ export class Task {
     call.log(result);
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
-    this.thread.tracee.set(registers.result, result);
+    this.thread.tracee.setResult(result);
   }
 
   #startWaiting(wait: Wait): void {

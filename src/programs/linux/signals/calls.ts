@@ -76,7 +76,7 @@ function changeMask(call: Call): Result {
 /** sigreturn(2). The real kernel takes the mask from the frame, where the handler may have changed it. */
 function sigreturn(call: Call): Result {
   const { thread } = call;
-  const result = call.runInRealKernel();
+  const result = thread.tracee.returnFromHandler();
   const mask = thread.tracee.signalMask;
   if (mask !== 0n) thread.tracee.signalMask = 0n;
   signalsOf(call.process).setMask(thread, mask);

@@ -2,8 +2,8 @@
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
+import { processor } from '../processor/index.ts';
 import { secondNs } from '../time/time-values.ts';
-import { machineName, pageBytes } from '../x86-64.ts';
 import { freeMemoryBytes, kernelRelease, kernelVersion, totalMemoryBytes } from './hardware.ts';
 
 /** `GRND_NONBLOCK`, `GRND_RANDOM` and `GRND_INSECURE` */
@@ -76,7 +76,7 @@ function uname(call: Call): Result {
     node: call.kernel.processSpec.hostName,
     release: kernelRelease,
     version: kernelVersion,
-    machine: machineName,
+    machine: processor.names.machine,
     domain: '(none)',
   });
   return 0;
@@ -105,6 +105,6 @@ function getrandom(call: Call): Result {
 /** mincore(2). Every mapped page counts as resident. */
 function mincore(call: Call): Result {
   const result = call.runInRealKernel();
-  if (result === 0) call.memory.write(call.pointer(2), Buffer.alloc(Math.ceil(call.long(1) / pageBytes), 1));
+  if (result === 0) call.memory.write(call.pointer(2), Buffer.alloc(Math.ceil(call.long(1) / processor.pageBytes), 1));
   return result;
 }

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { orUndefined } from '../../machine/files/source-tree.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
-import { registers } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
 import { memoryMap } from './memory-map.ts';
 
 const fileHeader = struct({ start: chars(40), sectionsAt: i64, sizes: chars(12), sectionCount: u16 });
@@ -29,7 +29,7 @@ const maxNameBytes = 100;
 /** `main.produce+0x4c (server)`, or `libc.so.6+0x8f2a1` with the offset in the file. */
 export function describeLocation(thread: Thread): string {
   const { tracee } = thread;
-  const address = tracee.get(registers.instruction);
+  const address = tracee.get(processor.registers.instruction);
   const mapping = memoryMap(thread).find(({ end }) => address < end);
   if (!mapping?.name.startsWith('/')) return `generated code at ${hex(address)}`;
   const offset = address - mapping.start + mapping.offset;

@@ -1,6 +1,5 @@
 /** The real mappings of a process, from proc_pid_maps(5). */
 import { readFileSync } from 'node:fs';
-import type { Thread } from '../kernel/kernel.ts';
 
 interface Mapping {
   readonly start: number;
@@ -13,7 +12,7 @@ interface Mapping {
   readonly name: string;
 }
 
-export function memoryMap(thread: Thread): Mapping[] {
+export function memoryMap(thread: { readonly tracee: { readonly realTid: number } }): Mapping[] {
   const text = readFileSync(`/proc/${thread.tracee.realTid}/maps`, 'utf8');
   const lines = [...text.matchAll(/^(\w+)-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm)];
   return lines.map(([, start, end, permissions, offset, file, name]) => ({

@@ -8,8 +8,8 @@ import { CAP_LAST_CAP, type Ids } from '../kernel/credentials.ts';
 import { initPid, type Kernel, type Process } from '../kernel/kernel.ts';
 import { limitsTable } from '../processes/limits.ts';
 import { ProcessTree } from '../processes/process-tree.ts';
+import { processor } from '../processor/index.ts';
 import { secondNs, tickNs, toTimespec } from '../time/time-values.ts';
-import { pageBytes } from '../x86-64.ts';
 import {
   allCpus,
   cpuList,
@@ -29,7 +29,7 @@ export type Content = string | readonly string[] | { readonly target: string };
 /** File contents by path. Directories are derived from the paths. */
 type Files = Readonly<Record<string, string | ((process: Process) => Content)>>;
 
-const residentPages = residentBytes / pageBytes;
+const residentPages = residentBytes / processor.pageBytes;
 const maxNameLength = 15;
 /** A random UUID has two more digits, which are fixed. */
 const uuidBytes = 15;
@@ -103,9 +103,11 @@ const processFiles: Files = {
   '/fd': (process) => descriptorsOf(process).numbers.map(String),
   '/io': ({ io }) => fields(io, ' '),
   '/limits': limitsTable,
-  '/maps': maps,
+  '/maps': (process) => maps(process, false),
   '/mountinfo': '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n',
   '/mounts': '/dev/sda1 / ext4 rw 0 0\n',
+  // Redis does not start on arm64 without it. Elsewhere programs read it only for statistics, and often.
+  ...(processor.names.common === 'arm64' && { '/smaps': (process: Process) => maps(process, true) }),
   '/stat': processStat,
   '/statm': `${residentPages} ${residentPages} 0 0 0 0 0\n`,
   '/status': processStatus,
@@ -242,14 +244,16 @@ function processStatus(process: Process): string {
   });
 }
 
-/** proc_pid_maps(5). glibc finds the stack of the main thread here. */
-function maps({ threads: [thread] }: Process): string {
+/**
+ * proc_pid_maps(5), where glibc finds the stack of the main thread, or proc_pid_smaps(5). The real counts of pages
+ * differ between runs, so all writable pages count as dirty and shared, as just after fork(2).
+ */
+function maps({ threads: [thread] }: Process, hasSizes: boolean): string {
   const hex = (value: number) => value.toString(16).padStart(8, '0');
   if (thread === undefined) return '';
-  return memoryMap(thread)
-    .map(
-      ({ start, end, permissions, offset, name }) =>
-        `${hex(start)}-${hex(end)} ${permissions} ${hex(offset)} 00:00 0 ${name}\n`,
-    )
-    .join('');
+  const entries = memoryMap(thread).map(({ start, end, permissions, offset, name }) => {
+    const sizes = { Size: kB(end - start), Shared_Dirty: kB(permissions.includes('w') ? end - start : 0) };
+    return `${hex(start)}-${hex(end)} ${permissions} ${hex(offset)} 00:00 0 ${name}\n${hasSizes ? fields(sizes) : ''}`;
+  });
+  return entries.join('');
 }

@@ -48,28 +48,30 @@ const programHeaders = struct({
     align: i64,
   }),
 });
-const [ET_EXEC, EM_X86_64, PT_LOAD, PF_R_X] = [2, 62, 1, 5];
+const [ET_EXEC, PT_LOAD, PF_R_X] = [2, 1, 5];
 const loadAddress = 0x400000;
 
 /** A static binary that the kernel loads without any other file. Its only bytes are its headers, so it must not run. */
-export const emptyProgram = encode(programHeaders, {
-  identification: `${elf64Magic}\x01\x01`,
-  type: ET_EXEC,
-  machine: EM_X86_64,
-  version: 1,
-  entry: loadAddress,
-  segmentsOffset: header.size,
-  headerBytes: header.size,
-  segmentBytes: programHeaders.size - header.size,
-  segmentCount: 1,
-  segment: {
-    type: PT_LOAD,
-    flags: PF_R_X,
-    address: loadAddress,
-    fileSize: programHeaders.size,
-    size: programHeaders.size,
-  },
-});
+export function emptyProgram(machine: number): Buffer {
+  return encode(programHeaders, {
+    identification: `${elf64Magic}\x01\x01`,
+    type: ET_EXEC,
+    machine,
+    version: 1,
+    entry: loadAddress,
+    segmentsOffset: header.size,
+    headerBytes: header.size,
+    segmentBytes: programHeaders.size - header.size,
+    segmentCount: 1,
+    segment: {
+      type: PT_LOAD,
+      flags: PF_R_X,
+      address: loadAddress,
+      fileSize: programHeaders.size,
+      size: programHeaders.size,
+    },
+  });
+}
 
 export function sectionsOf(read: ReadFile) {
   if (read(0, elf64Magic.length).toString('latin1') !== elf64Magic) return [];

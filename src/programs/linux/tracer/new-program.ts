@@ -4,9 +4,10 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Credentials } from '../kernel/credentials.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { array, i64, struct, u32 } from '../kernel/struct.ts';
-import { callNumbers, jumpTo, mmapStub, registers, sharedAddress, sharedCode } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
+import { sharedAddress } from '../processor/processor.ts';
 import { sectionsOf } from './elf.ts';
-import { sharedMapping } from './shared-pages.ts';
+import { injection, sharedMapping } from './shared-pages.ts';
 import type { Tracee } from './tracee.ts';
 
 /** getauxval(3) */
@@ -27,12 +28,15 @@ interface Patch {
   readonly bytes: Buffer;
 }
 
+/** Stands in for `injectSyscall` in the call that maps the shared pages, because `injectSyscall` lies in those pages. */
+const mmapStub = Buffer.concat([processor.mmapCode, processor.jumpTo(injection.duringCall)]);
+
 /** All processes have the same vDSO. */
 let vdsoPatches: readonly Patch[] | undefined;
 
 /**
  * Maps the pages that the process shares with the simulator, redirects the functions of vdso(7) to the code there, and
- * replaces the kernel's random bytes and ids.
+ * replaces the kernel's random bytes, ids and feature bits.
  */
 export function prepareProgram(tracee: Tracee, randomBytes: Buffer, credentials?: Credentials): void {
   const { memory } = tracee;
@@ -41,14 +45,15 @@ export function prepareProgram(tracee: Tracee, randomBytes: Buffer, credentials?
   const file = openSync(`/proc/${tracee.realTid}/mem`, 'r+');
   const patch = (address: number, bytes: Buffer) => writeSync(file, bytes, 0, bytes.length, address);
   try {
-    const entry = tracee.get(registers.instruction);
+    const entry = tracee.get(processor.registers.instruction);
     const original = memory.read(entry, mmapStub.length);
     patch(entry, mmapStub);
-    tracee.callAt(entry, callNumbers.get('mmap')!, sharedMapping);
+    tracee.callAt(entry, processor.callNumbers.get('mmap')!, sharedMapping);
     patch(entry, original);
-    for (const { type, value, address } of auxiliaryVector(memory, tracee.get(registers.stack))) {
-      const id = ids?.[type] ?? value;
-      if (id !== value) memory.set(address, auxiliaryEntry, { type, value: id });
+    for (const { type, value, address } of auxiliaryVector(memory, tracee.get(processor.registers.stack))) {
+      const mask = processor.featureMasks[type];
+      const shown = mask === undefined ? ids?.[type] : (value & mask) >>> 0;
+      if (shown !== undefined && shown !== value) memory.set(address, auxiliaryEntry, { type, value: shown });
       if (type === AT_RANDOM) memory.write(value, randomBytes);
       if (type !== AT_SYSINFO_EHDR) continue;
       vdsoPatches ??= findPatches(memory, value);
@@ -84,9 +89,11 @@ function findPatches(memory: Memory, vdso: number): readonly Patch[] {
   const sections = sectionsOf((offset, length) => memory.read(vdso + offset, length));
   const table = sections.find(({ type }) => type === SHT_DYNSYM)!;
   const names = vdso + sections[table.link]!.offset;
-  const replacements = new Map(Object.entries(sharedCode));
+  const replacements = new Map(Object.entries(processor.sharedCode));
   return memory.get(vdso + table.offset, array(elfSymbol, table.size / elfSymbol.size)).flatMap(({ name, value }) => {
     const replacement = replacements.get(memory.string(names + name));
-    return replacement === undefined ? [] : [{ offset: value, bytes: jumpTo(sharedAddress + replacement.offset) }];
+    return replacement === undefined
+      ? []
+      : [{ offset: value, bytes: processor.jumpTo(sharedAddress + replacement.offset) }];
   });
 }

@@ -14,6 +14,7 @@ export const PTRACE = {
   GETSIGINFO: 0x4202,
   SETSIGINFO: 0x4203,
   GETREGSET: 0x4204,
+  SETREGSET: 0x4205,
   SEIZE: 0x4206,
   GETSIGMASK: 0x420a,
   SETSIGMASK: 0x420b,
@@ -22,6 +23,7 @@ export const PTRACE = {
 /** `PTRACE_O_EXITKILL`, `TRACESECCOMP`, `TRACEEXEC`, `TRACECLONE`, `TRACEFORK` and `TRACESYSGOOD`. */
 export const traceOptions = 0x100000 | 0x80 | 0x10 | 0x8 | 0x2 | 0x1;
 
+export const SIGILL = 4;
 export const SIGTRAP = 5;
 export const SIGKILL = 9;
 export const SIGSEGV = 11;

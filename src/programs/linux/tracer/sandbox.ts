@@ -5,6 +5,7 @@
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { array, encode, i64 } from '../kernel/struct.ts';
+import { processor } from '../processor/index.ts';
 import { unpinTracer } from './affinity.ts';
 import { emptyProgram } from './elf.ts';
 import { checked, libc, memoryFile } from './libc.ts';
@@ -42,8 +43,6 @@ const isolation = '--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop
 
 const O_CLOEXEC = 0o2000000;
 const ADDR_NO_RANDOMIZE = 0x40000;
-const PR_SET_TSC = 26;
-const PR_TSC_SIGSEGV = 2;
 const RLIMIT_STACK = 3;
 const SIG_IGN = 1;
 /** `RLIMIT_STACK`. It also decides where mappings begin. */
@@ -76,7 +75,6 @@ export class Sandbox {
     // bubblewrap passes on the descriptors that tutti has inherited. Linux has this call since 5.9.
     init.injectSyscall('close_range', sharedDescriptor + 1, -1, 0);
     call('personality', ADDR_NO_RANDOMIZE);
-    call('prctl', PR_SET_TSC, PR_TSC_SIGSEGV);
     call('setrlimit', RLIMIT_STACK, encode(array(i64, 2), [stackBytes, stackBytes]));
     const first = this.fork().tracee;
     // The real kernel then removes each process that ends.
@@ -110,7 +108,8 @@ export class Sandbox {
     const opened = [log, filterFile, stubFile, ...pipe];
     try {
       writeSync(filterFile, filter, 0, filter.length, 0);
-      writeSync(stubFile, emptyProgram, 0, emptyProgram.length, 0);
+      const program = emptyProgram(processor.elfMachine);
+      writeSync(stubFile, program, 0, program.length, 0);
       const command = ['bwrap', '--args', `${optionsDescriptor}`, stub];
       const group = new TracedGroup(
         spawn(command, [log, log, log, this.pages.descriptor, filterFile, pipe[0]!, stubFile]),

@@ -2,7 +2,8 @@
 import type { CallTable } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { encode, i64, struct, u8, u16, u32 } from '../kernel/struct.ts';
-import { AUDIT_ARCH, callNumbers, injection } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
+import { injection } from './shared-pages.ts';
 
 const sockFilter = struct({ code: u16, skipIfTrue: u8, skipIfFalse: u8, operand: u32 });
 const BPF_LD_W_ABS = 0x20;
@@ -47,7 +48,8 @@ function verdictOf(entry: CallTable[string]): readonly Buffer[] {
 function rulesOf(table: CallTable): Buffer {
   const rules = Object.entries(table).flatMap(([name, entry]) => {
     const verdict = verdictOf(entry);
-    return verdict.length === 0 ? [] : [when(BPF_JEQ, callNumbers.get(name)!, ...verdict)];
+    const number = processor.callNumbers.get(name);
+    return verdict.length === 0 || number === undefined ? [] : [when(BPF_JEQ, number, ...verdict)];
   });
   return Buffer.concat([load(data.number), ...rules, end(SECCOMP_RET_TRACE)]);
 }
@@ -55,7 +57,7 @@ function rulesOf(table: CallTable): Buffer {
 export function compileFilter(table: CallTable): Buffer {
   return Buffer.concat([
     load(data.architecture),
-    encode(sockFilter, { code: BPF_JEQ, operand: AUDIT_ARCH, skipIfTrue: 1 }),
+    encode(sockFilter, { code: BPF_JEQ, operand: processor.auditArchitecture, skipIfTrue: 1 }),
     end(SECCOMP_RET_TRAP),
     // `injection.duringCall` is the instruction pointer of an injected call.
     load(data.instructionLow),

@@ -6,7 +6,8 @@ import { ftruncateSync } from 'node:fs';
 import { fail } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
 import { alignUp, i64 } from '../kernel/struct.ts';
-import { pageBytes, sharedAddress, sharedCode } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
+import { clockOffset, sharedAddress } from '../processor/processor.ts';
 import { libc, memoryFile } from './libc.ts';
 
 const PROT_READ_WRITE = 3;
@@ -17,7 +18,7 @@ const MAP_FIXED_NOREPLACE = 0x100000;
 /** The descriptor of the pages in each tracee, in the host's kernel and not the simulated one. */
 export const sharedDescriptor = 3;
 
-const argumentsOffset = 2 * pageBytes;
+const argumentsOffset = 2 * clockOffset;
 /** Large enough for `ARG_MAX`. */
 const sharedBytes = argumentsOffset + 2 ** 21;
 
@@ -30,6 +31,19 @@ export const sharedMapping = [
   sharedDescriptor,
   0,
 ] as const;
+
+const { injectSyscall } = processor.sharedCode;
+
+/**
+ * The instruction pointer before `injectSyscall`, during its first call, and during its second. The first is the call
+ * that the simulator has put into the registers. The second only stops the thread, with the result of the first as its
+ * argument. A breakpoint would reset a blocked SIGTRAP.
+ */
+export const injection = {
+  start: sharedAddress + injectSyscall.offset,
+  duringCall: sharedAddress + injectSyscall.offset + processor.instructionBytes.call,
+  done: sharedAddress + injectSyscall.offset + injectSyscall.bytes.length,
+} as const;
 
 /** Pages are reused and never unmapped, because a view of unmapped memory would crash Node. */
 const unused: SharedPages[] = [];
@@ -44,7 +58,7 @@ export class SharedPages {
   static take(): SharedPages {
     const pages = unused.pop() ?? new SharedPages();
     pages.clockWords.fill(0n);
-    for (const { offset, bytes } of Object.values(sharedCode)) pages.#bytes.set(bytes, offset);
+    for (const { offset, bytes } of Object.values(processor.sharedCode)) pages.#bytes.set(bytes, offset);
     return pages;
   }
 
@@ -53,7 +67,7 @@ export class SharedPages {
     ftruncateSync(this.descriptor, sharedBytes);
     const memory = ffi.view(mmap(0, sharedBytes, PROT_READ_WRITE, MAP_SHARED, this.descriptor, 0), sharedBytes);
     this.#bytes = Buffer.from(memory);
-    this.clockWords = new BigInt64Array(memory, pageBytes, 3);
+    this.clockWords = new BigInt64Array(memory, clockOffset, 3);
   }
 
   release(): void {

@@ -4,9 +4,10 @@ import type { Call, Result } from '../kernel/call.ts';
 import { errorName } from '../kernel/errno.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
 import type { Argument, Memory } from '../kernel/memory.ts';
-import { callNumbers, registers } from '../x86-64.ts';
+import { processor } from '../processor/index.ts';
 
-const callNames = new Map([...callNumbers].map(([name, number]) => [number, name]));
+const { registers } = processor;
+const callNames = new Map([...processor.callNumbers].map(([name, number]) => [number, name]));
 
 /** For debugging: this file gets a line for each emulated call. */
 const logFile = process.env.TUTTI_STRACE;

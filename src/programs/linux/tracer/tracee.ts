@@ -3,25 +3,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
-import { array, encode, i32, i64, u16, u64 } from '../kernel/struct.ts';
-import {
-  callInstructionBytes,
-  callNumbers,
-  hardwareBreakpoint,
-  type InstructionKind,
-  injection,
-  instructionKind,
-  maxInstructionBytes,
-  registers,
-  savedMaskOffset,
-  trapFlag,
-  vectorRegisterSet,
-} from '../x86-64.ts';
+import { encode, i32, i64, u64 } from '../kernel/struct.ts';
+import { processor } from '../processor/index.ts';
+import type { InstructionKind } from '../processor/processor.ts';
 import { pinToTracerCpu } from './affinity.ts';
 import { addressOf, libc } from './libc.ts';
 import { killedFromOutside, PTRACE, request, SIGKILL, SIGSTOP, SIGTRAP, stops, type TracedGroup } from './ptrace.ts';
 import { RemoteMemory } from './remote-memory.ts';
-import type { SharedPages } from './shared-pages.ts';
+import { injection, type SharedPages } from './shared-pages.ts';
 
 /** The threads of a sandbox share these. */
 export interface TraceContext {
@@ -35,17 +24,15 @@ export interface TraceContext {
 const siginfoBytes = 128;
 const siginfoCodeOffset = 8;
 const TRAP_HWBKPT = 4;
-const noCall = -1;
+const { registers, callNumbers, instructionBytes } = processor;
 
 /** The registers before an injected call, and at a stop within it. */
 const injected = Buffer.alloc(registers.size);
 const stopped = Buffer.alloc(registers.size);
 
-const vectors = Buffer.alloc(vectorRegisterSet.size);
-
 function isStoppedAtInjectedCall(number: number): boolean {
   return (
-    i64.decode(stopped, registers.callNumber) === number &&
+    i64.decode(stopped, registers.currentCall) === number &&
     registers.arguments.every((register) => u64.decode(stopped, register) === u64.decode(injected, register))
   );
 }
@@ -55,7 +42,7 @@ export class Tracee {
   readonly memory: RemoteMemory;
   readonly registers = Buffer.alloc(registers.size);
   /** The number of the program's last system call. */
-  callNumber = noCall;
+  callNumber = -1;
   /** The instruction that the last `step` began with. */
   steppedInstruction: InstructionKind = 'other';
   /** Before the instruction at this address, `run` and `step` return `stops.target`. */
@@ -68,6 +55,8 @@ export class Tracee {
   #isInCall = false;
   /** Whether the program's code last ran in single steps. */
   #isStepping = false;
+  /** The result of a call may take its place. */
+  readonly #firstArgument = Buffer.alloc(u64.size);
   #breakpoint: number | undefined;
   #childId = 0;
   #pinnedCpu: number | undefined;
@@ -94,6 +83,11 @@ export class Tracee {
     if (value !== this.get(register)) i64.encodeInto(this.registers, register, value);
   }
 
+  setResult(result: number): void {
+    this.registers.copy(this.#firstArgument, 0, registers.arguments[0]);
+    this.set(registers.result, result);
+  }
+
   /** The real mask: signal n is bit n - 1. Each access is one ptrace request. */
   get signalMask(): bigint {
     return u64.decode(this.#query(PTRACE.GETSIGMASK, u64.size));
@@ -114,14 +108,7 @@ export class Tracee {
   }
 
   get nextInstruction(): InstructionKind {
-    return instructionKind(this.memory.peek(this.get(registers.instruction), maxInstructionBytes));
-  }
-
-  /** The next read overwrites the result. */
-  get vectorRegisters(): Buffer {
-    const { type, size, header } = vectorRegisterSet;
-    request(PTRACE.GETREGSET, this.realTid, type, encode(array(i64, 2), [addressOf(vectors), size]));
-    return vectors.fill(0, header.start, header.end);
+    return processor.instructionKind(this.memory.peek(this.get(registers.instruction), instructionBytes.max));
   }
 
   /**
@@ -129,13 +116,18 @@ export class Tracee {
    * `stops.breakpoint` before the instruction at that address. A `target` takes the place of that breakpoint.
    */
   run(breakpoint?: number): number {
-    if (this.get(registers.instruction) === this.target) return stops.target;
+    const address = this.get(registers.instruction);
+    if (address === this.target) return stops.target;
+    if (address === breakpoint && this.target === undefined && processor.resumeFlag === undefined) {
+      const stop = this.step();
+      if (stop !== stops.step) return stop;
+    }
     this.#setBreakpoint(this.target ?? breakpoint);
     const stop = this.#runProgram(PTRACE.CONT);
     if (stop !== SIGTRAP || i32.decode(this.siginfo, siginfoCodeOffset) !== TRAP_HWBKPT) return stop;
     if (this.target === undefined) return stops.breakpoint;
     // The registers must not show whether a run or a step has reached the target.
-    this.set(registers.flags, this.get(registers.flags) & ~hardwareBreakpoint.resumeFlag);
+    this.set(registers.flags, this.get(registers.flags) & ~(processor.resumeFlag ?? 0));
     return stops.target;
   }
 
@@ -144,30 +136,29 @@ export class Tracee {
    * would reset a blocked or ignored SIGTRAP, but masks and ignored signals exist only in the tracer.
    */
   step(): number {
-    const address = this.get(registers.instruction);
-    if (address === this.target) return stops.target;
+    if (this.get(registers.instruction) === this.target) return stops.target;
     const kind = this.nextInstruction;
-    const wasInCall = this.#isInCall;
     this.#setBreakpoint(undefined);
-    let stop = this.#runProgram(PTRACE.SINGLESTEP);
-    // The kernel reports the return from a call as a step of its own.
-    if (wasInCall && stop === SIGTRAP && this.get(registers.instruction) === address)
-      stop = this.#runProgram(PTRACE.SINGLESTEP);
+    const stop = processor.step(this, kind, this.#stepOnce);
     this.steppedInstruction = kind;
-    if (kind === 'systemCall') this.set(registers.savedFlags, this.get(registers.savedFlags) & ~trapFlag);
-    if (stop !== SIGTRAP || kind === 'breakpoint') return stop;
-    if (kind === 'pushFlags') {
-      const stack = this.get(registers.stack);
-      this.memory.set(stack, u16, this.memory.get(stack, u16) & ~trapFlag);
-    }
-    return stops.step;
+    return stop === SIGTRAP && kind !== 'breakpoint' ? stops.step : stop;
   }
 
-  /** Runs the program's current system call in the real kernel. */
+  /** Runs the program's current system call in the real kernel. The copy of the registers keeps its arguments. */
   runInRealKernel(): number {
     if (!this.#isAtCall) return this.callAt(injection.start, this.callNumber, []);
     this.#resume(PTRACE.SYSCALL);
+    return i64.decode(this.#peekRegisters(), registers.result);
+  }
+
+  /** Runs the program's sigreturn(2), which replaces all registers, in the real kernel. */
+  returnFromHandler(): number {
+    const { hiddenRegister } = processor;
+    const frame = this.get(registers.stack);
+    this.#resume(PTRACE.SYSCALL);
     this.#loadRegisters();
+    if (hiddenRegister)
+      this.memory.peek(frame + hiddenRegister.savedOffset, u64.size).copy(this.registers, hiddenRegister.register);
     return this.get(registers.result);
   }
 
@@ -187,13 +178,13 @@ export class Tracee {
         this.#childId = i64.decode(this.#query(PTRACE.GETEVENTMSG, i64.size));
         continue;
       }
-      request(PTRACE.GETREGS, this.realTid, 0, stopped);
+      this.#peekRegisters();
       if (stop === stops.seccomp && i64.decode(stopped, registers.instruction) === injection.done)
         return i64.decode(stopped, registers.arguments[0]);
       if (stop !== stops.seccomp || !isStoppedAtInjectedCall(number))
         throw new ProgramViolation(
           'banned',
-          'is no program for x86-64, or has overwritten the code that tutti maps into it',
+          `is no program for ${processor.names.common}, or has overwritten the code that tutti maps into it`,
         );
     }
   }
@@ -202,9 +193,7 @@ export class Tracee {
   takeChild(isThread: boolean): Tracee {
     this.#context.group.awaitStart(this.#childId);
     const child = new Tracee(this.#context, this.#childId, isThread ? this.realPid : this.#childId);
-    const own = [registers.result, registers.stack, registers.threadPointer].map(
-      (name) => [name, child.get(name)] as const,
-    );
+    const own = registers.setByClone.map((register) => [register, child.get(register)] as const);
     child.registers.set(this.registers);
     for (const [register, value] of own) child.set(register, value);
     return child;
@@ -212,8 +201,9 @@ export class Tracee {
 
   /** Makes the thread repeat the system call that has just ended. */
   restartCall(): void {
-    this.set(registers.result, this.callNumber);
-    this.set(registers.instruction, this.get(registers.instruction) - callInstructionBytes);
+    this.#firstArgument.copy(this.registers, registers.arguments[0]);
+    this.set(registers.nextCall, this.callNumber);
+    this.set(registers.instruction, this.get(registers.instruction) - instructionBytes.call);
   }
 
   /**
@@ -222,7 +212,7 @@ export class Tracee {
    */
   enterHandler(signal: number, siginfo: Buffer, savedMask: bigint): void {
     // SIGSTOP cannot be blocked. At its delivery, the tracer replaces it with the signal.
-    request(PTRACE.SETREGS, this.realTid, 0, this.registers);
+    processor.writeRegisters(this.realTid, this.#registersAddress, this.#isInCall);
     libc().tgkill(this.realPid, this.realTid, SIGSTOP);
     this.#resumeOnce(PTRACE.CONT, 0);
     request(PTRACE.SETSIGINFO, this.realTid, 0, Buffer.concat([siginfo], siginfoBytes));
@@ -231,7 +221,7 @@ export class Tracee {
       throw new ProgramViolation('limit-exceeded', `has no room on its stack for the handler of signal ${signal}`);
     }
     this.#loadRegisters();
-    this.memory.set(this.get(registers.arguments[2]) + savedMaskOffset, u64, savedMask);
+    this.memory.set(this.get(registers.stack) + processor.savedMaskOffset, u64, savedMask);
   }
 
   /**
@@ -254,30 +244,36 @@ export class Tracee {
     if (libc().kill(this.realPid, SIGKILL) === 0) this.#context.group.awaitStop(this.realPid);
   }
 
+  readonly #stepOnce = (): number => {
+    const [address, wasInCall] = [this.get(registers.instruction), this.#isInCall];
+    const stop = this.#runProgram(PTRACE.SINGLESTEP);
+    // The kernel reports the return from a call as a step of its own.
+    const hasOnlyReturned = wasInCall && stop === SIGTRAP && this.get(registers.instruction) === address;
+    return hasOnlyReturned ? this.#runProgram(PTRACE.SINGLESTEP) : stop;
+  };
+
   #runProgram(type: number): number {
     this.#isStepping = type === PTRACE.SINGLESTEP;
-    request(PTRACE.SETREGS, this.realTid, 0, this.#registersAddress);
+    processor.writeRegisters(this.realTid, this.#registersAddress, this.#isInCall);
     const stop = this.#resume(type, 0, true);
     this.callNumber = this.#loadRegisters();
     this.#isAtCall = stop === stops.seccomp;
     return stop;
   }
 
-  /** Errors are ignored: on a machine without debug registers, the thread stops at the next tick instead. */
+  /** On a machine without debug registers, the thread stops at the next tick instead. */
   #setBreakpoint(address: number | undefined): void {
     if (address === this.#breakpoint) return;
     this.#breakpoint = address;
-    const poke = (offset: number, value: number) => libc().ptrace(PTRACE.POKEUSER, this.realTid, offset, value);
-    if (address !== undefined) poke(hardwareBreakpoint.address, address);
-    poke(hardwareBreakpoint.control, address === undefined ? 0 : hardwareBreakpoint.enabled);
+    processor.setBreakpoint(this.realTid, address);
   }
 
   #prepareCall(address: number, number: number, values: readonly (number | bigint)[]): void {
     injected.set(this.registers);
     i64.encodeInto(injected, registers.instruction, address);
-    i64.encodeInto(injected, registers.result, number);
+    i64.encodeInto(injected, registers.nextCall, number);
     for (const [index, value] of values.entries()) u64.encodeInto(injected, registers.arguments[index]!, BigInt(value));
-    request(PTRACE.SETREGS, this.realTid, 0, injected);
+    processor.writeRegisters(this.realTid, addressOf(injected), this.#isInCall);
   }
 
   #onExec(): number {
@@ -289,12 +285,14 @@ export class Tracee {
 
   /** Returns the number of the current call. The real kernel skips that call once the registers are written back. */
   #loadRegisters(): number {
-    request(PTRACE.GETREGS, this.realTid, 0, this.#registersAddress);
-    const number = this.get(registers.callNumber);
-    this.set(registers.callNumber, noCall);
-    // After a step over `popf`, the kernel takes its own trap flag for the program's, and would leave it set.
-    if (this.#isStepping) this.set(registers.flags, this.get(registers.flags) & ~trapFlag);
-    return number;
+    processor.readRegisters(this.realTid, this.#registersAddress);
+    return processor.cleanRegisters(this.registers, this.#isStepping);
+  }
+
+  /** The real registers, without a change of the copy. */
+  #peekRegisters(): Buffer {
+    processor.readRegisters(this.realTid, addressOf(stopped));
+    return stopped;
   }
 
   #query(type: number, size: number): Buffer {
@@ -309,9 +307,7 @@ export class Tracee {
     for (; stop === SIGSTOP; stop = this.#resumeOnce(type, 0)) {
       this.#context.onWatchdogTick();
       if (!runsProgram || type !== PTRACE.CONT) continue;
-      // The real kernel may have to restart a call that the tick has interrupted.
-      request(PTRACE.GETREGS, this.realTid, 0, stopped);
-      if (i64.decode(stopped, registers.callNumber) === noCall) return stops.tick;
+      if (!processor.mayRestartCall(this.#peekRegisters())) return stops.tick;
     }
     if (stop === stops.gone) throw killedFromOutside();
     return stop;

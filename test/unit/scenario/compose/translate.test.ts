@@ -134,7 +134,7 @@ describe('a service', () => {
     [{ extra_hosts: ['db=127.0.0.1'] }, 'extra_hosts'],
     [{ ...bind('/shop/uploads'), scale: 2 }, 'replicas'],
     [{ network_mode: 'host' }, 'network_mode'],
-    [{ platform: 'linux/arm64' }, 'linux/arm64'],
+    [{ platform: 'windows/amd64' }, 'windows/amd64'],
     [{ entrypoint: [] }, 'entrypoint'],
     [bind('/var/run/docker.sock'), 'container engine'],
     [bind('/etc/ssl'), 'outside'],

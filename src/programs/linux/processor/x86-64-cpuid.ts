@@ -4,36 +4,24 @@
  */
 import { closeSync, fstatSync, openSync, readlinkSync, readSync, writeSync } from 'node:fs';
 import { getOrCreate } from '../../../contract/maps.ts';
-import type { Thread } from '../kernel/kernel.ts';
 import { memoryMap } from '../system/memory-map.ts';
-import { callNumbers } from '../x86-64.ts';
-import { ARCH_SET_CPUID, findCpuid, rewrittenCpuid } from '../x86-64-traps.ts';
-import { functionsOf, type ReadFile } from './elf.ts';
-import { libc } from './libc.ts';
+import { functionsOf, type ReadFile } from '../tracer/elf.ts';
+import { libc } from '../tracer/libc.ts';
+import type { Binary, CodeMapping, Thread } from './processor.ts';
+import { findCpuid, rewrittenCpuid } from './x86-64-traps.ts';
 
-/** A binary in a real file. It may be a part of that file. */
-interface Binary {
-  readonly path: string;
-  readonly start?: number;
-  readonly size?: number;
-}
-
-/** The addresses of a private mapping, and its offset in the binary. */
-interface CodeMapping {
-  readonly start: number;
-  readonly end: number;
-  readonly offset: number;
-}
+const SYS_arch_prctl = 158;
+const ARCH_SET_CPUID = 0x1012;
 
 let canTrap: boolean | undefined;
 
 export function canTrapCpuid(): boolean {
   // The value 1 allows the instruction, so it changes nothing for tutti itself.
-  canTrap ??= libc().syscall(callNumbers.get('arch_prctl')!, ARCH_SET_CPUID, 1) === 0;
+  canTrap ??= libc().syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) === 0;
   return canTrap;
 }
 
-/** Call it after each execve(2). Threads and child processes inherit the traps. */
+/** Threads and child processes inherit the traps. */
 export function trapCpuidInProgram(thread: Thread): void {
   if (canTrapCpuid()) {
     thread.tracee.injectSyscall('arch_prctl', ARCH_SET_CPUID, 0);

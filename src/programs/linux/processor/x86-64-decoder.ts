@@ -1,6 +1,55 @@
-/** The memory and the flags that an instruction uses. */
+/** The registers of x86-64, and the memory and the flags that an instruction uses. */
 import { createRequire } from 'node:module';
-import { registers } from './x86-64.ts';
+import type { Effects, InstructionKind } from './processor.ts';
+
+export const registers = {
+  size: 216,
+  /** rdi, rsi, rdx, r10, r8, r9 */
+  arguments: [112, 104, 96, 56, 72, 64],
+  /** rax and orig_rax */
+  nextCall: 80,
+  currentCall: 120,
+  result: 80,
+  instruction: 128,
+  flags: 144,
+  stack: 152,
+  /** rax, rsp and fs_base */
+  setByClone: [80, 152, 168],
+  /** r11, into which `syscall` copies the flags. */
+  savedFlags: 48,
+  /** The registers that `cpuid` and `rdtsc` write. */
+  outputs: { eax: 80, ebx: 40, ecx: 88, edx: 96 },
+} as const;
+
+export function code(...instructions: readonly string[]): Buffer {
+  return Buffer.from(instructions.join('').replaceAll(' ', ''), 'hex');
+}
+
+const lockPrefix = 0xf0;
+const legacyPrefixes = new Set([lockPrefix, 0xf2, 0xf3, 0x26, 0x2e, 0x36, 0x3e, 0x64, 0x65, 0x66, 0x67]);
+const isPrefix = (byte: number) => legacyPrefixes.has(byte) || (byte & 0xf0) === 0x40;
+
+export function instructionKind(bytes: Uint8Array): InstructionKind {
+  let index = 0;
+  for (; index < bytes.length && isPrefix(bytes[index]!); index++) if (bytes[index] === lockPrefix) return 'atomic';
+  const next = bytes[index + 1] ?? 0;
+  switch (bytes[index]) {
+    case 0x86: // xchg
+    case 0x87:
+      return next < 0xc0 ? 'atomic' : 'other';
+    case 0xcc: // int3
+    case 0xf1: // int1
+      return 'breakpoint';
+    case 0xcd: // int
+      return next === 3 ? 'breakpoint' : 'other';
+    case 0x9c:
+      return 'pushFlags';
+    case 0x0f:
+      return next === 0x05 ? 'systemCall' : 'other';
+    default:
+      return 'other';
+  }
+}
 
 let loaded: typeof import('iced-x86') | undefined;
 
@@ -10,21 +59,11 @@ export function loadDecoder(): NonNullable<typeof loaded> {
   return loaded;
 }
 
-export interface Effects {
-  readonly operands: readonly { addressIn(values: Buffer): number; readonly size: number; readonly isRead: boolean }[];
-  /** It adds to its only operand in memory, and copies the sum to no register. */
-  readonly isIncrement: boolean;
-  /** Sets of bits. */
-  readonly flagsRead: number;
-  readonly flagsWritten: number;
-}
-
 /** The offsets of rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi and r8 to r15, which instructions number in this order. */
 const numberedRegisters = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0];
-const gsBase = 176;
+const [fsBase, gsBase] = [168, 176];
 const arithmeticFlags = 0x8d5;
 
-/** The registers as a string, without the flags that arithmetic sets. */
 export function withoutArithmeticFlags(values: Buffer): string {
   const copy = Buffer.from(values);
   copy.writeUInt16LE(copy.readUInt16LE(registers.flags) & ~arithmeticFlags, registers.flags);
@@ -63,7 +102,7 @@ export function effectsOf(bytes: Uint8Array, address: number): Effects {
 /** 0 for a register that adds nothing to an address. */
 function registerValue(register: number, values: Buffer): bigint {
   const { Register } = loadDecoder();
-  if (register === Register.FS) return values.readBigUInt64LE(registers.threadPointer);
+  if (register === Register.FS) return values.readBigUInt64LE(fsBase);
   if (register === Register.GS) return values.readBigUInt64LE(gsBase);
   const [wide, narrow] = [Register.RAX, Register.EAX].map((first) => numberedRegisters[register - first]);
   if (wide !== undefined) return values.readBigUInt64LE(wide);

@@ -2,12 +2,10 @@
  * Emulates the instructions whose results would differ between runs. They trap with SIGSEGV. `rdrand`, `rdseed` and
  * `rdpid` cannot trap, so `cpuid` denies that they exist.
  */
-import type { Thread } from './kernel/kernel.ts';
-import { libc } from './tracer/libc.ts';
-import { code, pageBytes, registers } from './x86-64.ts';
-import { loadDecoder } from './x86-64-decoder.ts';
-
-export const ARCH_SET_CPUID = 0x1012;
+import { libc } from '../tracer/libc.ts';
+import { SIGSEGV } from '../tracer/ptrace.ts';
+import { readCounter, type Thread } from './processor.ts';
+import { code, loadDecoder, registers } from './x86-64-decoder.ts';
 
 const cpuidBytes = code('0fa2');
 /** `hlt`, which is privileged, and the second byte of `cpuid`. No compiler emits this pair. */
@@ -22,8 +20,8 @@ const instructions: readonly { bytes: Buffer; emulate(thread: Thread): Partial<O
   { bytes: rewrittenCpuid, emulate: cpuid },
 ];
 
-/** Call it at a SIGSEGV. Returns false if the fault has another cause. */
-export function emulateInstruction(thread: Thread): boolean {
+export function emulateInstruction(thread: Thread, signal: number): boolean {
+  if (signal !== SIGSEGV) return false;
   const { tracee } = thread;
   const address = tracee.get(registers.instruction);
   const instruction = instructions.find(({ bytes }) => tracee.memory.hasBytesAt(address, bytes));
@@ -34,13 +32,9 @@ export function emulateInstruction(thread: Thread): boolean {
   return true;
 }
 
-const tscReadNs = 100;
-
-/** The time stamp counter (TSC) counts nanoseconds. */
-function rdtsc({ process }: Thread): Partial<Outputs> {
-  const { clock } = process.kernel;
-  clock.spend(tscReadNs);
-  return { eax: clock.nowNs % 2 ** 32, edx: Math.floor(clock.nowNs / 2 ** 32) };
+function rdtsc(thread: Thread): Partial<Outputs> {
+  const nowNs = readCounter(thread);
+  return { eax: nowNs % 2 ** 32, edx: Math.floor(nowNs / 2 ** 32) };
 }
 
 /** Bits of leaf 1 and leaf 7. Hardware transactions (HLE, RTM) abort at real interrupts. */
@@ -89,8 +83,8 @@ let callCpuid: ((leaf: number, subleaf: number, outputs: Uint32Array) => void) |
 function realCpuid(leaf: number, subleaf: number): Outputs {
   if (callCpuid === undefined) {
     const { koffi, mmap } = libc();
-    const page = mmap(0, pageBytes, PROT_READ_WRITE_EXEC, MAP_PRIVATE_ANONYMOUS, -1, 0);
-    Buffer.from(koffi.view(page, pageBytes)).set(cpuidFunction);
+    const page = mmap(0, cpuidFunction.length, PROT_READ_WRITE_EXEC, MAP_PRIVATE_ANONYMOUS, -1, 0);
+    Buffer.from(koffi.view(page, cpuidFunction.length)).set(cpuidFunction);
     callCpuid = koffi.decode(page, koffi.proto('void', ['uint32', 'uint32', 'void *']));
   }
   const outputs = new Uint32Array(4);

@@ -1,0 +1,54 @@
+/** Short runs of real servers, because emulation is about 30 times slower. On x86-64, `test/linux` has longer ones. */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { replay, simulate } from '../../src/api/index.ts';
+import { findBinary } from '../../src/programs/binaries.ts';
+import { describeLinux } from '../linux/compare.ts';
+import { craftedImage } from '../support/images.ts';
+import { runAlone } from '../support/single-program.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const powerLoss = (node: string, at = '300ms') => `faults=[{ at: ${at}, power-loss: ${node}, restart: 100ms }]`;
+const short = ['workload={ broadcasts: 6, every: 100ms }', 'heal.within=15s', 'limits.handler=300s'];
+
+const servers = {
+  Redis: ['test/linux/systems/redis/redis.yaml', powerLoss('redis')],
+  Postgres: ['test/linux/systems/postgres/postgres.yaml', powerLoss('db')],
+  'NATS, in Go,': ['test/arm64/nats.yaml'],
+  'a Python server with Python clients': ['scenarios/linux/sqlite/sqlite-full.yaml', powerLoss('server')],
+} as const;
+
+describe.runIf(process.arch === 'arm64')('on arm64', () => {
+  describeLinux('with real servers', ['redis-server', 'postgres', 'nats-server', 'python3', 'busybox'], () => {
+    for (const [name, [file, ...set]] of Object.entries(servers)) {
+      it.each([1, 2, 3])(`${name} delivers through a power loss, and repeats its digest with seed %i`, (seed) => {
+        const run = () => simulate(file, { seed, set: [...short, ...set] });
+        const { verdict, reason, violations, faults, digest } = run();
+        expect({ verdict, reason, violations }).toMatchObject({ verdict: 'held' });
+        expect(faults.get('power-loss')).toBe(1);
+        expect(run().digest).toBe(digest);
+      });
+    }
+
+    it('Redis loses a message with `everysec`, and the failure replays', () => {
+      const failure = simulate('scenarios/linux/redis/redis-everysec.yaml').failure()!;
+      expect(failure).toMatchObject({ architecture: 'arm64', violation: { kind: 'lost' } });
+      expect(replay(failure)).toMatchObject({ outcome: 'reproduced', result: { digest: failure.digest } });
+    });
+
+    it('a failure of x86-64 replays with the same finding', () => {
+      const replayed = replay('test/fixtures/failures/redis-everysec.json');
+      expect(replayed).toMatchObject({ outcome: 'reproduced', isOtherArchitecture: true });
+    });
+
+    it('an image runs', () => {
+      const root = temporaryFolder();
+      copyFileSync(findBinary('busybox', '.')!, join(root, 'busybox'));
+      const layer = execFileSync('tar', ['-c', '-C', root, '.'], { maxBuffer: 2 ** 26 });
+      const main = { image: craftedImage([layer], { config: { Cmd: ['/busybox', 'uname', '-m'] } }) };
+      expect(runAlone(root, '', { scenario: { programs: { main } } }).lines).toEqual(['aarch64']);
+    });
+  });
+});
