@@ -1,4 +1,4 @@
-/** Short runs of real servers, because emulation is about 30 times slower. On x86-64, `test/linux` has longer ones. */
+/** Short runs of real servers, because emulation is slow. On x86-64, `test/linux` has longer ones. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
