@@ -105,14 +105,14 @@ export class Episodes {
 
   /** Adds one episode that spends `events` on the number of messages, on their size, or on the length of its outage. */
   addExtreme(extreme: Extreme, events: number): void {
-    const random = this.#random;
-    const traffic = this.#traffic;
-    const { kinds } = this.#options;
+    const [random, traffic] = [this.#random, this.#traffic];
+    const { kinds, profile } = this.#options;
     const kind = kinds.flat().find(({ hits, restarts }) => hits === 'client' && !restarts) ?? kinds[0]?.[0];
     const wantedBytes = extreme === 'size' ? random.logUniform(120_000, 250 * events) : random.logUniform(10, 200);
     const series = traffic.affordable(extreme === 'time' ? 0 : events, extreme === 'time' ? 0 : wantedBytes);
-    // The service keeps up with the messages: overload is no fault of this run.
+    // The service keeps up with the messages, because overload is no fault of this run. The waits cost events too.
     const everyUs = this.#latencyUs * Math.ceil(series.sizeBytes / 20_000 + 0.1);
+    series.count = Math.min(series.count, Math.ceil((events * profile.idleEventGapUs) / everyUs));
     const wantedUs = extreme === 'time' ? events * this.#eventGapUs(kind) : (series.count + 2) * everyUs;
     const lengthUs = this.#allowedLength(wantedUs);
     this.addMessages();
@@ -192,8 +192,7 @@ export class Episodes {
   }
 
   #addEpisode(kind: OutageKind, client: string | undefined): void {
-    const random = this.#random;
-    const traffic = this.#traffic;
+    const [random, traffic] = [this.#random, this.#traffic];
     const isSeries = this.#has('again', 80);
     // A mere stall ends a connection only by a timeout.
     const isStall = isSeries && !kind.restarts && !outageKinds.disconnects.includes(kind);
@@ -292,7 +291,8 @@ export class Episodes {
     const everyUs = Math.min(this.#latencyUs, Math.floor((outage?.lengthUs ?? 0) / (3 * series.count)));
     if (outage) this.#addFault(outage);
     this.#traffic.send(this.#traffic.notFrom(this.#mainClient), { ...series, atUs: this.nowUs + 1, everyUs });
-    this.nowUs += outage ? outage.lengthUs + this.#recoveryUs(outage) : series.count * this.#latencyUs;
+    if (outage) this.nowUs += outage.lengthUs + this.#recoveryUs(outage);
+    else this.nowUs += Math.min(series.count * this.#latencyUs, this.#longUs());
   }
 
   #drawOutage(kind: OutageKind, client: string | undefined, wantedUs: number, spared: readonly string[] = []): Placed {
