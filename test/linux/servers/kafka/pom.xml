@@ -3,11 +3,14 @@
   <groupId>tutti</groupId>
   <artifactId>kafka</artifactId>
   <version>1</version>
+  <properties>
+    <kafka>3.9.0</kafka>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>3.9.0</version>
+      <version>${kafka}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
