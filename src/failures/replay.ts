@@ -116,8 +116,8 @@ export function replay(
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
   const outcome = outcomeOf(failure, violation, isExact || isOtherRun || changes.isOtherArchitecture);
-  // Without a fingerprint, the code counts as changed.
-  const hasChange = isOtherRun || changes.isChanged || failure.fingerprint === '';
+  // Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change.
+  const hasChange = !changes.isOtherArchitecture && (isOtherRun || changes.isChanged || failure.fingerprint === '');
   return {
     outcome,
     isFixed: outcome === 'not-reproduced' && hasChange && hasNoNewFinding(reordered, failure),

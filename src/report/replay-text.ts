@@ -103,7 +103,7 @@ function holds(replay: Replay): boolean {
 
 /** A run that holds, or that equals the recorded one, has no difference worth printing. */
 function hasDifference(replay: Replay): boolean {
-  return replay.outcome !== 'reproduced' && !holds(replay) && replay.sets.length === 0;
+  return replay.outcome !== 'reproduced' && !holds(replay) && replay.sets.length === 0 && !replay.isOtherArchitecture;
 }
 
 function nextStepLines(replay: Replay): string[] {

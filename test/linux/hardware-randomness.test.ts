@@ -54,6 +54,9 @@ if (process.arch === 'arm64')
       expect(lines).toEqual(Array(2).fill(expect.stringMatching(/^rndr 0, id registers 0, signed 0, slept 5 s, /)));
       expect(run()).toEqual(lines);
     });
+
+    it('completes a load-exclusive with either of two stores while a thread waits', () =>
+      void expectSameOutput('arm64-exclusives.c'));
   });
 
 describeLinux('std::random_device', ['g++'], () => {

@@ -75,5 +75,6 @@ describeLinux('a failure file', [], () => {
     expect(replay(failure)).toMatchObject({ outcome: 'reproduced', isOtherArchitecture: true, divergence: undefined });
     const unfound = { ...failure, violation: { ...failure.violation, signature: 'persisted/overwritten' } };
     expect(replay(unfound)).toMatchObject({ outcome: 'not-reproduced', isFixed: false, changedBinaries: [] });
+    expect(replay({ ...unfound, fingerprint: '' }).isFixed).toBe(false);
   });
 });

@@ -282,18 +282,27 @@ const maxSequenceBytes = 128;
  */
 function stepAtomic(tracee: Tracee, stepOnce: () => number): number {
   const start = tracee.get(registers.instruction);
-  let end = start;
-  if (isLoadExclusive(wordAt(tracee, start)))
-    while (end < start + maxSequenceBytes && !isStoreExclusive(wordAt(tracee, end))) end += instructionBytes;
-  const store = wordAt(tracee, end);
+  const end = isLoadExclusive(wordAt(tracee, start)) ? lastStoreAfter(tracee, start) : start;
   for (let address = start; ; ) {
     const stop = stepOnce();
     const next = tracee.get(registers.instruction);
     // A branch leaves the sequence, as after a failed comparison.
-    if (stop !== SIGTRAP || !isStoreExclusive(store) || next <= address || next > end) return stop;
-    if (next === end) return storeExclusive(tracee, store) ? stop : stepOnce();
+    if (stop !== SIGTRAP || next <= address || next > end) return stop;
+    const word = wordAt(tracee, next);
+    if (isStoreExclusive(word)) return storeExclusive(tracee, word) ? stop : stepOnce();
     address = next;
   }
+}
+
+/** A 128-bit compare-and-swap has a store for each result of the comparison. Returns `load` if there is none. */
+function lastStoreAfter(tracee: Tracee, load: number): number {
+  let last = load;
+  for (let address = load + instructionBytes; address <= load + maxSequenceBytes; address += instructionBytes) {
+    const word = wordAt(tracee, address);
+    if (isLoadExclusive(word)) break;
+    if (isStoreExclusive(word)) last = address;
+  }
+  return last;
 }
 
 /** False if the address is bad. */
