@@ -5,7 +5,7 @@ import { tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 it('the commands of the CI recipe run in the project that init writes', async () => {
-  const recipe = readFileSync('src/search/README.md', 'utf8');
+  const recipe = readFileSync('scenarios/manual/ci.md', 'utf8');
   const [explore = '', merge = ''] = [...recipe.matchAll(/- run: npx tutti (.*)$/gm)].map(([, words]) => words);
   const folder = temporaryFolder({ 'echo-room.ts': protocolTemplate, 'tutti.yaml': scenarioTemplate });
   // Two shards show as much as four, and threads only make them slower.

@@ -33,7 +33,10 @@ const programs = {
 
 /** A compose file has these services. */
 function readCompose({ leftOut }: ComposeRequest) {
-  const services = Object.fromEntries(['api', 'db', 'adminer'].map((name) => [name, { image: name, command: null }]));
+  const services = {
+    db: { image: 'redis', command: ['redis-server', '--requirepass', 'hunter2'] },
+    adminer: { image: 'adminer', command: null },
+  };
   return translate('compose.yaml', {
     project: parseProject(JSON.stringify({ services })),
     placeOf: (path) => ({ path, isInProject: true, kind: 'file' }),
@@ -54,7 +57,7 @@ function scenarioErrors(block: string): readonly string[] {
 
 it.each(blocks)('the block at $place parses', ({ block }) => {
   const data = parse(block);
-  const isForOtherTool = 'jobs' in data || 'apiVersion' in data;
+  const isForOtherTool = 'jobs' in data || 'services' in data;
   if ('cluster' in data) {
     const filled = block.replaceAll('REPLACE', 'a1'.repeat(16));
     expect(readConfig(join(temporaryFolder({ 'cluster.yaml': filled }), 'cluster.yaml')).cluster).toBe(data.cluster);

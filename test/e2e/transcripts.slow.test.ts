@@ -1,3 +1,3 @@
-import { describeTranscripts, filesIn } from '../support/transcripts.ts';
+import { describeTranscripts, filesIn, withShippedScenarios } from '../support/transcripts.ts';
 
-describeTranscripts(filesIn('test/e2e/transcripts', '.txt'));
+describeTranscripts(filesIn('test/e2e/transcripts', '.txt'), withShippedScenarios);

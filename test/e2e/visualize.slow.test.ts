@@ -33,8 +33,8 @@ it('the picture of the README is what --svg writes', async () => {
 
 it('the picture of the manual is what --svg writes', () => {
   const svg = readFileSync(join(folder, 'run.svg'), 'utf8');
-  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('src/report/pictures/example.svg', svg);
-  expect(svg).toBe(readFileSync('src/report/pictures/example.svg', 'utf8'));
+  if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync('scenarios/manual/power-loss.svg', svg);
+  expect(svg).toBe(readFileSync('scenarios/manual/power-loss.svg', 'utf8'));
   expect(svg).toMatch(/loses power/);
 });
 

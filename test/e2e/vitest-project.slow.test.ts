@@ -7,8 +7,8 @@ import { compile, project, runTests } from '../support/user-project.ts';
 
 /** The tests in the documentation, by the file name in their first line. */
 function examples(): Record<string, string> {
-  const readme = readFileSync('src/search/README.md', 'utf8');
-  const blocks = readme.matchAll(/^```ts\n(\/\/ (\S+\.test\.ts)\n(?:.*\n)*?)```$/gm);
+  const page = readFileSync('scenarios/manual/ci.md', 'utf8');
+  const blocks = page.matchAll(/^```ts\n(\/\/ (\S+\.test\.ts)\n(?:.*\n)*?)```$/gm);
   return Object.fromEntries([...blocks].map(([, text = '', name = '']) => [name, text]));
 }
 

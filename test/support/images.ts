@@ -12,14 +12,17 @@ import { temporaryFolder } from './temporary-folder.ts';
 /** For `describeLinux`. */
 export const imageTools = ['buildah', 'busybox'];
 
-/** Gives the test its own cache and its own store of buildah, which needs no mounts. Returns their folder. */
-export function isolateImages(): string {
-  const folder = temporaryFolder();
+/** The variables for a cache and a store of buildah in this folder. The store needs no mounts. */
+export function imageEnvironment(folder: string): Record<string, string> {
   const storage = `[storage]\ndriver = "vfs"\ngraphroot = "${folder}/graph"\nrunroot = "${folder}/run"\n`;
   writeFileSync(join(folder, 'storage.conf'), storage);
-  vi.stubEnv('XDG_CACHE_HOME', folder);
-  vi.stubEnv('CONTAINERS_STORAGE_CONF', join(folder, 'storage.conf'));
-  vi.stubEnv('BUILDAH_ISOLATION', 'chroot');
+  return { XDG_CACHE_HOME: folder, CONTAINERS_STORAGE_CONF: join(folder, 'storage.conf'), BUILDAH_ISOLATION: 'chroot' };
+}
+
+/** Gives the test its own cache and its own store of buildah. Returns their folder. */
+export function isolateImages(): string {
+  const folder = temporaryFolder();
+  for (const [name, value] of Object.entries(imageEnvironment(folder))) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
   return folder;
 }

@@ -1,9 +1,10 @@
 /**
  * Transcripts: documents that show what the command prints. Commands are indented by four spaces (`$ tutti …`,
  * continued by `> `). Below each is its output, both streams, and `[code]` if the exit code is not 0. A line `…`
- * stands for any number of lines. Each document runs in its own folder, which has the shipped scenarios. A YAML block
- * that begins with its name (`# my.yaml`) becomes a file there, and a diff block changes the file that each of its
- * hunks names (`@@ server.mjs @@`). Everything else is prose.
+ * stands for any number of lines. Each document runs in its own folder, and a plain `cd` lasts. A block that begins
+ * with its name (`# my.yaml`, `// my.mjs`) becomes a file there, and a diff block changes the file that each of its
+ * hunks names (`@@ server.mjs @@`). In an `sh` block, each `npx tutti` runs and must exit with 0 or 1. Everything else
+ * is prose, also a `bash` block.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,15 +20,33 @@ const commandPattern = /^(?<typed> {4}\$ .*\n(?: {4}> .*\n)*)(?<shown>(?:\n*(?! 
 const fencePattern = /^```(?<language>.*)\n(?<content>(?:.*\n)*?)```$/;
 const blockPattern = new RegExp(`${fencePattern.source}|${commandPattern.source}`, 'gm');
 
+/** Fills the folder in which a document begins. Returns further variables for its commands. */
+type Setup = (work: string) => Readonly<Record<string, string>>;
+
+export const withShippedScenarios: Setup = (work) => {
+  cpSync('scenarios', join(work, 'scenarios'), { recursive: true });
+  return {};
+};
+
+/** A project that has installed tutti and the packages of the examples. */
+export const asUserProject: Setup = (work) => {
+  mkdirSync(join(work, 'node_modules/tutti'), { recursive: true });
+  for (const part of ['dist', 'scenarios', 'package.json'])
+    symlinkSync(resolve(part), join(work, 'node_modules/tutti', part));
+  symlinkSync(resolve('node_modules'), join(work, '../node_modules'));
+  return {};
+};
+
 /** Declares one test for each document. */
-export function describeTranscripts(paths: readonly string[]): void {
+export function describeTranscripts(paths: readonly string[], setup: Setup): void {
   describe.concurrent('the document', () => {
     it.for(paths)(
       '%s shows what its commands print (UPDATE_TRANSCRIPTS=1 records it)',
+      { timeout: 900_000 },
       async (path, { expect, onTestFinished }) => {
         expect(existsSync('dist/cli/main.js'), 'transcripts run the build: npm run build').toBe(true);
         const recorded = readFileSync(path, 'utf8');
-        const actual = await rendered(recorded, temporaryFolder({}, onTestFinished));
+        const actual = await rendered(recorded, temporaryFolder({}, onTestFinished), setup);
         if (process.env.UPDATE_TRANSCRIPTS === '1') writeFileSync(path, actual);
         else expect(actual).toBe(recorded);
       },
@@ -43,21 +62,25 @@ export function filesIn(folder: string, ending: string): string[] {
 }
 
 /** The document with the output that its commands give in this folder, which is empty at first. */
-export async function rendered(document: string, folder: string): Promise<string> {
-  const work = join(folder, 'work');
+async function rendered(document: string, folder: string, setup: Setup): Promise<string> {
+  let work = join(folder, 'work');
   const bin = join(folder, 'bin');
   mkdirSync(work);
   mkdirSync(bin);
-  cpSync('scenarios', join(work, 'scenarios'), { recursive: true });
   symlinkSync(resolve('dist/cli/main.js'), join(bin, 'tutti'));
+  const { PATH = '', HOME = '' } = process.env;
+  const env = { PATH: `${bin}${delimiter}${PATH}`, HOME, NO_COLOR: '1', LC_ALL: 'C', ...setup(work) };
   const outputs: string[] = [];
   for (const { groups } of document.matchAll(blockPattern)) {
     const { language, content = '', typed, shown = '' } = groups!;
-    const file = language === 'yaml' ? /^# (\S+\.yaml)\n/.exec(content)?.[1] : undefined;
+    const file = /^(?:#|\/\/) (\S+\.\w+)\n/.exec(content)?.[1];
     if (file !== undefined) writeFileSync(join(work, file), content);
     if (language === 'diff') applyDiff(content, work);
+    if (language === 'sh') await runEach(content.match(/^npx tutti .*/gm) ?? [], work, env);
     if (typed === undefined) continue;
-    const output = await outcomeOf(typed.replace(/^ {4}[$>] /gm, '').trimEnd(), work, bin);
+    const command = typed.replace(/^ {4}[$>] /gm, '').trimEnd();
+    const output = await outcomeOf(command, work, env);
+    work = join(work, /^cd (\S+)$/.exec(command)?.[1] ?? '.');
     outputs.push(typed + (isExcerpt(shown, output) ? shown : output));
   }
   return document.replace(blockPattern, (block) => (block.startsWith('```') ? block : outputs.shift()!));
@@ -78,10 +101,15 @@ function applyDiff(diff: string, folder: string): void {
   }
 }
 
-async function outcomeOf(command: string, work: string, bin: string): Promise<string> {
-  const { PATH = '', HOME = '' } = process.env;
-  const env = { PATH: `${bin}${delimiter}${PATH}`, HOME, NO_COLOR: '1', LC_ALL: 'C' };
-  const shell = spawn('sh', ['-c', `exec 2>&1; ${command.replaceAll('npx tutti', 'tutti')}`], {
+async function runEach(commands: readonly string[], work: string, env: NodeJS.ProcessEnv): Promise<void> {
+  for (const command of commands) {
+    const output = await outcomeOf(command, work, env);
+    if (/^ {4}\[(?!1])\w+]\n$/m.test(output)) throw new Error(`${command}\n${output}`);
+  }
+}
+
+async function outcomeOf(command: string, work: string, env: NodeJS.ProcessEnv): Promise<string> {
+  const shell = spawn('sh', ['-c', `exec 2>&1; ${command.replace(/npx (--package \S+ )?tutti/g, 'tutti')}`], {
     cwd: work,
     env,
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -1,4 +1,4 @@
-/** The three terminals of the README. */
+/** The three terminals of scenarios/manual/cluster.md. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lockFolder } from '../../../src/server/lock.ts';

@@ -1,0 +1,13 @@
+/** The pages of the manual, by the tools that their commands need. */
+import { filesIn } from './transcripts.ts';
+
+const pages = (...names: readonly string[]) => names.map((name) => `scenarios/manual/${name}.md`);
+
+export const slowPages = pages('node-service', 'client', 'failures', 'protocol');
+export const linuxPages = pages('broker', 'python-and-go', 'work-queue');
+export const composePages = pages('tutorial', 'compose');
+
+/** All others, so that no new page goes untested. */
+export const quickPages = filesIn('scenarios/manual', '.md').filter(
+  (page) => ![...slowPages, ...linuxPages, ...composePages].includes(page),
+);
