@@ -8,18 +8,29 @@ shift || true
 # Conda and Python environments have their own path built in, so they lie outside the project.
 prefix=${XDG_CACHE_HOME:-$HOME/.cache}/tutti/study/$name
 conda() { micromamba create -qy -p "$prefix" -c conda-forge --override-channels "$@"; }
+debian() { curl -fsS "http://deb.debian.org/debian/pool/main/$1" -o "$prefix/download" && echo "$2 $prefix/download" | sha256sum -c; }
 
 install() {
   case $name in
     kafka) mvn -q -f ../servers/kafka dependency:copy-dependencies -Dkafka=4.4.0 -DoutputDirectory="$PWD/kafka/libs" ;;
     mongodb) conda mongodb=8.3.7 ;;
-    mosquitto) conda mosquitto=2.0.20 ;;
+    mosquitto)
+      # Needs cmake, libcjson-dev and libsqlite3-dev.
+      mkdir -p "$prefix/source"
+      debian m/mosquitto/mosquitto_2.1.2.orig.tar.gz a8e37cc4c1d4141e56c5a8729c5fa36b1f0b1ca95378a12131d68f0509de122a
+      tar -xf "$prefix/download" -C "$prefix/source" --strip-components 1
+      cmake -S "$prefix/source" -B "$prefix/build" -DCMAKE_INSTALL_{PREFIX="$prefix",RPATH="$prefix/lib"} \
+        -DWITH_{TLS,TESTS,DOCS,APPS,LTO,WEBSOCKETS,HTTP_API,CTRL_SHELL,PLUGIN_EXAMPLES}=OFF
+      make -C "$prefix/build" install
+      ;;
     nats) GOTOOLCHAIN=go1.27.3 GOBIN=$prefix/bin go install github.com/nats-io/nats-server/v2@v2.15.4 ;;
     postgres) conda postgresql=18.6 ;;
     rabbitmq)
-      conda rabbitmq-server=4.2.5
-      # The package's wrapper changes into its own `var`, which programs do not see.
-      sed -i '/^cd /d' "$prefix/bin/rabbitmq-server"
+      conda erlang=29.0.1
+      debian r/rabbitmq-server/rabbitmq-server_4.3.6-1_all.deb a7a424c7c10444a297a6f9c58447309e1c2a075315e96843eb6ec3f6c964acc7
+      dpkg -x "$prefix/download" "$prefix"
+      mv "$prefix"/usr/lib/rabbitmq/lib/* "$prefix/lib/rabbitmq"
+      ln -s "$prefix"/lib/rabbitmq/sbin/* "$prefix/bin"
       ;;
     redis) conda redis-server=8.8.0 ;;
     synapse)
@@ -34,4 +45,4 @@ if [ ! -f "$prefix/installed" ]; then
   mkdir -p "$prefix" && touch "$prefix/installed"
 fi
 
-PATH=$prefix/bin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --for 15m --no-shrink "$@"
+PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --for 15m --no-shrink "$@"

@@ -1,5 +1,5 @@
 name: mosquitto
-summary: QoS 1 with persistent sessions, on a Mosquitto that saves after each change.
+summary: QoS 1 with persistent sessions, on a Mosquitto that commits to SQLite in each turn of its event loop.
 programs:
   broker:
     exec: mosquitto -c mosquitto.conf
@@ -10,10 +10,10 @@ programs:
         listener 1883
         allow_anonymous true
         max_queued_messages 0
-        persistence true
         persistence_location /data/
-        autosave_on_changes true
-        autosave_interval 1
+        global_plugin mosquitto_persist_sqlite.so
+        plugin_opt_sync extra
+        plugin_opt_flush_period 0
   client:
     run: ../../../../scenarios/libraries/clients/mqtt.mjs
     role: client
