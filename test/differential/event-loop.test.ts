@@ -21,3 +21,11 @@ it('keeps the messages of a referenced port until it has a listener', () => {
     setTimeout(() => port1.close(), 50);`;
   expectSameOutput('main.cjs', { files: { 'main.cjs': source } });
 });
+
+it('fires later timers after a callback has set and cleared the last one', () => {
+  const source = `setTimeout(() => {
+      clearTimeout(setTimeout(() => {}, 10));
+      setImmediate(() => setTimeout(() => console.log('fired'), 50));
+    }, 1);`;
+  expectSameOutput('main.cjs', { files: { 'main.cjs': source } });
+});

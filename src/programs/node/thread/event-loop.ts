@@ -145,10 +145,12 @@ function runTimers(): void {
   if (monotonicUs() < timersDueUs) return;
   sampleDueTimer();
   const nowMs = loopTimeMs();
+  timersDueUs = Infinity;
   const runDue = () => {
-    // The sign says whether a timer is referenced; 0 means that none is left.
+    // The sign says whether a timer is referenced. 0 means that none is left, but Node still counts on the wake-up
+    // for a timer that a callback has set and cleared.
     const expiryMs = Math.abs(processTimers(nowMs));
-    scheduleTimer(expiryMs === 0 ? Infinity : expiryMs - loopTimeMs());
+    if (expiryMs !== 0) scheduleTimer(expiryMs - loopTimeMs());
   };
   while (!runCatching(runDue));
   drainTicks();
