@@ -1,6 +1,6 @@
 /**
- * Faults that runs do not count show among the decisions of the scenario that the catalogue names. `digests.test.ts`
- * checks those that are counted.
+ * Faults that runs do not count show among the decisions of the scenario that the catalogue names.
+ * `digests.slow.test.ts` checks those that are counted.
  */
 import { expect, it } from 'vitest';
 import { catalogue, usageOf } from '../../src/faults/index.ts';

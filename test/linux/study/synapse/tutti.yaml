@@ -16,5 +16,7 @@ programs:
   init: { run: ./init.mjs, after: [synapse], reliable: true }
   client: { run: ./client.mjs, role: client, count: 2, after: [init] }
 topology: { rooms: [general] }
+# On a hard disk, Postgres syncs its files for over a minute after a crash.
+disk: { latency: ssd }
 heal: { within: 1m }
 chaos: everything
