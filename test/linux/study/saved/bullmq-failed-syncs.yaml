@@ -1,4 +1,4 @@
-summary: Syncs of Redis fail, and then its power. The survey drew this run from bullmq.yaml.
+summary: Syncs of Redis fail, and then its power. An earlier search drew this run.
 seed: 10
 programs:
   redis:
@@ -10,7 +10,7 @@ programs:
     restart: 1s
   client:
     {
-      run: ../../../scenarios/linux/bullmq/client.mjs,
+      run: ../../../../scenarios/linux/bullmq/client.mjs,
       role: client,
       count: 2,
       after: [redis],

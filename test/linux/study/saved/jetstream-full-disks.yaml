@@ -1,9 +1,9 @@
-summary: Disks fill up and reads fail. The survey drew this run from jetstream.yaml.
+summary: Disks fill up and reads fail. An earlier search drew this run.
 seed: 109
 programs:
   nats: { exec: nats-server -c nats.conf --name $HOSTNAME, count: 3, restart: 1s }
   client:
-    run: ../../../scenarios/libraries/clients/nats.mjs
+    run: ../../../../scenarios/libraries/clients/nats.mjs
     role: client
     count: 2
     after: [nats]

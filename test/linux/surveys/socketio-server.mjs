@@ -1,6 +1,0 @@
-import { createAdapter } from '@socket.io/redis-streams-adapter';
-import Redis from 'ioredis';
-import { Server } from 'socket.io';
-import { serve } from '../../bugs/shared/recovery-server.mjs';
-
-serve({ Server, Redis, createAdapter });
