@@ -8,7 +8,16 @@ listeners: [{ port: 8008, type: http, bind_addresses: [0.0.0.0], resources: [{ n
 database:
   name: psycopg2
   args:
-    { host: db, user: postgres, dbname: postgres, cp_min: 1, cp_max: 3, keepalives_idle: 10, keepalives_interval: 10, keepalives_count: 3 }
+    {
+      host: db,
+      user: postgres,
+      dbname: postgres,
+      cp_min: 1,
+      cp_max: 3,
+      keepalives_idle: 10,
+      keepalives_interval: 10,
+      keepalives_count: 3,
+    }
 enable_registration: true
 enable_registration_without_verification: true
 bcrypt_rounds: 4
