@@ -11,18 +11,14 @@ const options = {
   memoryMb: undefined,
 };
 
+const runTask = (): Task => ({ kind: 'run', testCase: 0, seedIndex: 0, seed: '1', deadline: new Deadline() });
+
 it('gives up a task that does not end after an interrupt', async () => {
   const text = 'summary: Endless.\nprotocol: loops-in-handler\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\n';
   const protocol = './test/fixtures/protocols/loops-in-handler.ts';
   const input = { file: 'endless.yaml', text: `${text}limits: { handler: 30m }` };
   const pool = await openPool([{ kind: 'scenario', input, protocol }], { ...options, workers: 1 });
-  const task: Task = {
-    kind: 'run',
-    testCase: 0,
-    seedIndex: 0,
-    seed: '1',
-    deadline: new Deadline(),
-  };
+  const task = runTask();
   const started = once(process, 'worker');
   const running = pool.run(task, 0);
   const [worker] = (await started) as [Worker];
@@ -37,13 +33,7 @@ it('gives up a task that does not end after an interrupt', async () => {
 it('replaces a worker that died while it was idle, and loses no task', async () => {
   const input = { file: 'a.yaml', text: 'protocol: newsfeed\ntopology: { clients: 2 }\nworkload: { broadcasts: 3 }\n' };
   const pool = openPool([{ kind: 'scenario', input, protocol: undefined }], { ...options, workers: 1 });
-  const task: Task = {
-    kind: 'run',
-    testCase: 0,
-    seedIndex: 0,
-    seed: '1',
-    deadline: new Deadline(),
-  };
+  const task = runTask();
   const started = once(process, 'worker');
   expect(await pool.run(task, 0)).toMatchObject({ kind: 'ran' });
   const [worker] = (await started) as [Worker];
