@@ -26,7 +26,7 @@ export default defineConfig(({ mode }) => {
     resolve: {
       alias: [
         { find: /^tutti$/, replacement: source('api/index.ts') },
-        { find: /^tutti\/contract$/, replacement: source('contract/index.ts') },
+        { find: /^tutti\/(contract|user)$/, replacement: source('$1/index.ts') },
         { find: /^tutti\/bytes$/, replacement: source('contract/bytes/index.ts') },
         { find: /^tutti\/(.+)$/, replacement: source('api/$1.ts') },
       ],

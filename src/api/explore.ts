@@ -1,7 +1,7 @@
 /** `explore()`: what `tutti explore` does, for a program or a test. It writes no files and prints nothing. */
 
-import { Deadline } from '../failures/deadline.ts';
 import type { Failure } from '../failures/failure.ts';
+import { Deadline } from '../harness/deadline.ts';
 import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/mutation-check.ts';
 import type { PlannedRun } from '../search/results.ts';

@@ -6,11 +6,11 @@ import { failureText, findProgramsFolder, readFailure } from '../failures/file.t
 import { availableFileName } from '../failures/file-names.ts';
 import { type Replay, replay as replayOf } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
-import { markOutputPath } from '../scenario/files/output-marker.ts';
-import { createFolder, writeAtomically } from '../scenario/files/write.ts';
-import { isProtocolFile, type PreparedScenario, prepare } from '../scenario/loader/prepare.ts';
-import { registry } from '../scenario/loader/registry.ts';
-import { refusalOfProtocol } from '../scenario/loader/trust.ts';
+import { markOutputPath } from '../files/output-marker.ts';
+import { createFolder, writeAtomically } from '../files/write.ts';
+import { registry } from '../harness/built-in-protocols.ts';
+import { isProtocolFile, type PreparedScenario, prepare } from '../harness/prepare.ts';
+import { refusalOfProtocol } from '../harness/trust.ts';
 import {
   InputError,
   type ProtocolSource,

@@ -17,9 +17,9 @@ export type {
 } from '../failures/failure.ts';
 export type { Replay, ReplayDivergence, ReplayOutcome } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
+export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { Colors } from '../report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
-export type { Batch, BatchDimension, BatchProblem } from '../run/evaluate-expectations.ts';
 export type {
   Bounds,
   CopiesBeforeLoss,
@@ -34,8 +34,8 @@ export type {
   Verdict,
 } from '../run/result.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
+export type { Batch, BatchDimension, BatchProblem } from '../run/verdict/batch.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
-export type { ChosenProtocol as LoadedProtocol } from '../scenario/loader/prepare.ts';
 export type { NodeOutput, ProgramUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   Count,

@@ -1,12 +1,10 @@
 /** Scenarios, protocols and options as callers of the library pass them, and errors about them. */
 import { fileURLToPath } from 'node:url';
 import type { Protocol } from '../contract/index.ts';
-import { ScheduleError, SetupError } from '../run/index.ts';
-import { InputError } from '../scenario/errors.ts';
-import { FileError } from '../scenario/files/file-error.ts';
-import { readText as readFile } from '../scenario/files/read.ts';
-import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
-import { loadOwnProtocol, scenarioTextOf } from '../scenario/loader/own-protocol.ts';
+import { FileError } from '../files/file-error.ts';
+import { readText as readFile } from '../files/read.ts';
+import { registry } from '../harness/built-in-protocols.ts';
+import { loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -14,11 +12,13 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../scenario/loader/prepare.ts';
-import { registry } from '../scenario/loader/registry.ts';
-import { validateProtocol } from '../scenario/loader/shape.ts';
-import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
+} from '../harness/prepare.ts';
+import { validateProtocol } from '../harness/validate-protocol.ts';
+import { ScheduleError, SetupError } from '../run/index.ts';
+import { InputError } from '../scenario/errors.ts';
+import { type Scenario, type ScenarioError, seedError } from '../scenario/index.ts';
 import { displayPath } from '../simulator/sandbox/stack-trace.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
 
 export { InputError };
 

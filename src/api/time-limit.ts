@@ -2,7 +2,7 @@
  * The time that vitest gives the test that calls tutti. vitest ends a test at its timeout, and the report of a failure
  * that was found by then is lost. So `explore()` and `shrink()` stop earlier. `tutti/vitest` provides the limit.
  */
-import type { Deadline } from '../failures/deadline.ts';
+import type { Deadline } from '../harness/deadline.ts';
 
 export interface TimeLimit {
   readonly timeoutMs: number;

@@ -6,8 +6,8 @@
 
 import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
-import { Deadline } from '../failures/deadline.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
+import { Deadline } from '../harness/deadline.ts';
 import { colorsAt, counterexampleText, explorationText, foundTexts, passText, runText } from '../report/index.ts';
 import type { RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';

@@ -1,6 +1,7 @@
 /** Turns the violations of a run into its findings: one for each root cause, without follow-up errors. */
+
+import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
-import { getOrCreate } from '../contract/maps.ts';
 import type { MessageVerdict } from './messages/events.ts';
 
 export interface RunFindings extends Omit<MessageVerdict, 'findings'> {

@@ -1,10 +1,10 @@
 /** The command `tutti`: parses the command line, runs one command, and turns errors into exit codes. */
 
 import { Command, CommanderError } from 'commander';
+import { FileError } from '../files/file-error.ts';
+import { ignoreSandboxRejections } from '../harness/rejections.ts';
 import { InputError } from '../scenario/errors.ts';
-import { FileError } from '../scenario/files/file-error.ts';
-import { ignoreSandboxRejections } from '../scenario/loader/rejections.ts';
-import { nearest } from '../scenario/values/wording.ts';
+import { nearest } from '../values/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
 import { ExitCode } from './exit-codes.ts';
 import type { CommandSetup } from './options.ts';

@@ -1,8 +1,8 @@
 import type { CommanderError } from 'commander';
+import { FileError } from '../files/file-error.ts';
 import type { ErrorJson } from '../report/index.ts';
 import { errorAt, formatError, InputError, type ScenarioError } from '../scenario/errors.ts';
-import { FileError } from '../scenario/files/file-error.ts';
-import { didYouMean } from '../scenario/values/wording.ts';
+import { didYouMean } from '../values/wording.ts';
 import { ExitCode } from './exit-codes.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 

@@ -1,9 +1,9 @@
 /** `--history`: executes a run again, and writes its messages and faults as a log for `tutti check`. */
 
 import type { HistoryEvent } from '../checker/index.ts';
-import { exportHistory } from '../checker/logs/export.ts';
+import { writeAtomically } from '../files/write.ts';
+import { exportHistory } from '../logs/export.ts';
 import { type RunOptions, runWithDetails } from '../run/index.ts';
-import { writeAtomically } from '../scenario/files/write.ts';
 import type { Terminal } from './terminal.ts';
 
 export function historyLines(options: RunOptions): Iterable<string> {

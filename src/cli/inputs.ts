@@ -13,10 +13,8 @@ import {
   readRegression,
   setupErrorIn,
 } from '../failures/file.ts';
-import { SetupError } from '../run/index.ts';
-import { kindOf, readFolder, readText } from '../scenario/files/read.ts';
-import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
-import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../scenario/loader/own-protocol.ts';
+import { kindOf, readFolder, readText } from '../files/read.ts';
+import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
@@ -24,8 +22,10 @@ import {
   type PreparedScenario,
   prepare,
   type ScenarioInput,
-} from '../scenario/loader/prepare.ts';
-import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../scenario/loader/shipped-scenarios.ts';
+} from '../harness/prepare.ts';
+import { linuxExamplesFolder, shippedFolder, shippedScenarios } from '../installation/shipped-scenarios.ts';
+import { SetupError } from '../run/index.ts';
+import { nearest, type ScenarioError, seedError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 import { defaultFolder, type OptionValues, type scenarioOptions } from './options.ts';
 import { OutputFolder, saveFailure } from './output-folder.ts';

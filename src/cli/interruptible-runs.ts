@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { Deadline } from '../failures/deadline.ts';
+import { Deadline } from '../harness/deadline.ts';
 import { runInterruptible } from '../simulator/sandbox/time-limit.ts';
 import type { Interrupts } from './terminal.ts';
 

@@ -7,7 +7,7 @@
 import { type Command, Option } from 'commander';
 import { optionFlag } from '../report/command.ts';
 import { InputError } from '../scenario/errors.ts';
-import { duration, type QuantityKind, readQuantity } from '../scenario/values/units.ts';
+import { duration, type QuantityKind, readQuantity } from '../values/units.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -8,17 +8,11 @@ import { InputError } from '../api/inputs.ts';
 import type { Failure } from '../failures/failure.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
+import { FileError } from '../files/file-error.ts';
+import { markOutputPath } from '../files/output-marker.ts';
+import { readText } from '../files/read.ts';
+import { appendText, createFolder, removeIfPossible, requireWritableFolder, writeAtomically } from '../files/write.ts';
 import { pathInFolder } from '../report/index.ts';
-import { FileError } from '../scenario/files/file-error.ts';
-import { markOutputPath } from '../scenario/files/output-marker.ts';
-import { readText } from '../scenario/files/read.ts';
-import {
-  appendText,
-  createFolder,
-  removeIfPossible,
-  requireWritableFolder,
-  writeAtomically,
-} from '../scenario/files/write.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { fileProblem, usageError } from './errors.ts';
 

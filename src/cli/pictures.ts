@@ -3,6 +3,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
+import { requireWritable, writeAtomically } from '../files/write.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
 import { perfettoChunks, shivizChunks } from '../report/pictures/exports.ts';
 import type { Overview } from '../report/pictures/overview.ts';
 import { type PicturedRun, pageOf } from '../report/pictures/page.ts';
@@ -10,8 +12,6 @@ import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts'
 import { svgOf } from '../report/pictures/svg.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
-import { requireWritable, writeAtomically } from '../scenario/files/write.ts';
-import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
 import type { Terminal } from './terminal.ts';

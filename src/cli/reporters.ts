@@ -5,6 +5,7 @@
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { replayOptionsOf } from '../failures/replay.ts';
+import { appendText } from '../files/write.ts';
 import {
   annotations,
   commandLine,
@@ -20,7 +21,6 @@ import {
   resultTable,
   runLine,
 } from '../report/index.ts';
-import { appendText } from '../scenario/files/write.ts';
 import { formatError } from '../scenario/index.ts';
 import { isMissed } from '../search/mutation-check.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';

@@ -2,9 +2,9 @@
 
 import type { Regression } from '../failures/file.ts';
 import { parseSyncPoint, syncPointsOf } from '../failures/sync-points.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
-import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { ExplorePlan } from '../search/explore.ts';
 import type { PlannedRun } from '../search/results.ts';
 import { describeSeed } from '../simulator/random/index.ts';

@@ -1,11 +1,11 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
 import chalk from 'chalk';
-import { Deadline } from '../failures/deadline.ts';
+import { Deadline } from '../harness/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
 import { ExitCode } from './exit-codes.ts';
 
-export { toolVersion, version } from '../scenario/loader/version.ts';
+export { toolVersion, version } from '../installation/version.ts';
 
 /** The output of a command. */
 export interface Terminal {

@@ -3,7 +3,7 @@
  * such changes. Only failures of programs name the folder of their scenario.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { scenariosIn } from '../scenario/loader/scenarios-in.ts';
+import { scenariosIn } from '../harness/scenarios-in.ts';
 import { seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure } from './failure.ts';
 

@@ -5,6 +5,7 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
+import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import {
   brokenRuleOf,
   endsAtRealLimit,
@@ -15,7 +16,6 @@ import {
   runWithDetails,
   signatureOf,
 } from '../run/index.ts';
-import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../scenario/loader/prepare.ts';
 import { type Checkpoints, type DivergenceWindow, findDivergence, type Simulator } from '../simulator/index.ts';
 import { hashText, type Schedule, scheduleOfSeed } from '../simulator/random/index.ts';
 

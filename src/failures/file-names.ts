@@ -1,7 +1,7 @@
 /** Chooses the name of a failure file, so that it overwrites no other failure and makes no second copy of its own. */
 import { join } from 'node:path';
-import { FileError } from '../scenario/files/file-error.ts';
-import { readText } from '../scenario/files/read.ts';
+import { FileError } from '../files/file-error.ts';
+import { readText } from '../files/read.ts';
 import { asFound, type Failure } from './failure.ts';
 import { isFailureText, readFailure } from './file.ts';
 

@@ -4,19 +4,19 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
-import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
-import { errorAt, InputError } from '../scenario/errors.ts';
-import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
 import {
   type ChosenProtocol,
   chooseProtocol,
   isProtocolFile,
   type PreparedScenario,
   prepare,
-} from '../scenario/loader/prepare.ts';
-import { refusalOfProtocol } from '../scenario/loader/trust.ts';
-import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
+} from '../harness/prepare.ts';
+import { refusalOfProtocol } from '../harness/trust.ts';
+import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
 import { decisionSchema, faultIdSchema } from './decision-schema.ts';
 import { type Failure, failureFormat } from './failure.ts';
 

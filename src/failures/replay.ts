@@ -3,8 +3,7 @@
  * differ, the recorded checkpoints show where.
  */
 
-import { causesIn, TraceRecorder, timelineOf } from '../report/timeline/causes.ts';
-import { stepOf } from '../run/event-list.ts';
+import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../harness/prepare.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
   joinTracers,
@@ -15,10 +14,11 @@ import {
   type TimelineStep,
   withEachKindFirst,
 } from '../run/index.ts';
-import { describeUnmet, unmetByOneRun } from '../run/verdict.ts';
-import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../scenario/loader/prepare.ts';
+import { stepOf } from '../run/trace/event-list.ts';
+import { describeUnmet, unmetByOneRun } from '../run/verdict/verdict.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf, seedOf } from '../simulator/random/index.ts';
+import { causesIn, TraceRecorder, timelineOf } from '../timeline/causes.ts';
 import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
   compressCheckpoints,

@@ -1,6 +1,7 @@
 /** Shrinks a failure and saves its improvements on the way, so that an interrupt may end the work at any moment. */
-import type { PreparedScenario } from '../scenario/loader/prepare.ts';
-import { type Deadline, nowMs } from './deadline.ts';
+
+import { type Deadline, nowMs } from '../harness/deadline.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
 import type { ExplainedFailure, Failure } from './failure.ts';
 import { type ShrinkProgress, shrinkAndExplain } from './shrink/index.ts';
 import type { TrialLimits } from './shrink/trials.ts';

@@ -4,8 +4,8 @@
  * writing them and acknowledging them.
  */
 
+import { type PreparedScenario, prepareWith, runOptionsOf } from '../harness/prepare.ts';
 import { execute } from '../run/execution.ts';
-import { type PreparedScenario, prepareWith, runOptionsOf } from '../scenario/loader/prepare.ts';
 import { isCompletedSync } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 

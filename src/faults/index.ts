@@ -1,6 +1,60 @@
-/** Injects the faults of a scenario. Each of its rules starts faults at given times, or after an event of the run. */
-export { catalogue, classOfFault, faultCounterNames, randomFaultRates, usageOf } from './catalogue.ts';
-export { EventNames, needsEvents } from './events.ts';
-export type { SimulatorControl } from './kinds/control.ts';
-export { longestFaultUs } from './kinds/index.ts';
-export { type InjectedFault, Nemesis, ruleIdsOf, ScheduledFaults } from './nemesis.ts';
+/** Every fault that a rule under `faults:` can inject, and the schema and types that follow from the records. */
+import type { z } from 'zod';
+import { mapping, verbSchema } from '../values/fields.ts';
+import { cutSchema, targetSchema } from '../values/targets.ts';
+import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../values/timing.ts';
+import type { FaultKind, PlannedNode } from './define.ts';
+import { clientFaults } from './kinds/client.ts';
+import { clockFaults } from './kinds/clock.ts';
+import { diskFaults } from './kinds/disk.ts';
+import { linkFaults } from './kinds/link.ts';
+import { nodeFaults } from './kinds/node.ts';
+import { programFaults } from './kinds/program.ts';
+import { slowdownFaults } from './kinds/slowdown.ts';
+
+export { type FaultClass, faultClasses } from './define.ts';
+
+const records = [
+  ...nodeFaults,
+  ...programFaults,
+  ...clientFaults,
+  ...slowdownFaults,
+  ...clockFaults,
+  ...linkFaults,
+  ...diskFaults,
+];
+
+/** A verb, its `target` or `cut`, and the values of its keys. */
+export type FaultAction = Parameters<(typeof records)[number]['inject']>[0];
+
+/** One entry of `faults:`. */
+export type FaultRule = FaultAction & {
+  readonly timing: Timing;
+  /** Minimum number of these faults; below it the run is vacuous. */
+  readonly atLeast: AtLeast | undefined;
+};
+
+export const faultKinds: readonly FaultKind<FaultAction>[] = records;
+
+export function kindOf({ verb }: FaultAction): FaultKind<FaultAction> {
+  return faultKinds.find((kind) => kind.verb === verb)!;
+}
+
+export function longestFaultUs(action: FaultAction, nodes: readonly PlannedNode[]): number {
+  return kindOf(action).longestUs?.(action, nodes) ?? ('for' in action ? action.for.max : 0);
+}
+
+function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAction>): z.ZodType<FaultRule> {
+  const subject =
+    takes === 'cut' ? cutSchema.describe(`${summary} ${cutSchema.description}`) : targetSchema.describe(summary);
+  const ownKeys = mapping(keys).keyof().options;
+  return mapping({ ...timingKeys, [verb]: subject, ...keys }).transform((parsed, context) => {
+    const input = parsed as TimingInput & Readonly<Record<string, unknown>>;
+    const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));
+    const timing = timingOf(input, context);
+    return { timing, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
+  });
+}
+
+/** One entry of `faults:`. */
+export const faultSchema = verbSchema('a fault', new Map(faultKinds.map((kind) => [kind.verb, ruleSchema(kind)])));

@@ -1,8 +1,8 @@
 /** The result of `tutti check` as text. */
 
-import type { CheckResult, HistoryViolation } from '../checker/logs/check.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
+import type { CheckResult, HistoryViolation } from '../logs/check.ts';
 import { countsLines, findingHeadline, guaranteesText } from './finding.ts';
 import { type Colors, columnWidths, formatRow, pluralize } from './format.ts';
 import { section } from './sections.ts';

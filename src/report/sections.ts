@@ -1,7 +1,7 @@
 /** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
 
+import { getOrCreate } from '../base/maps.ts';
 import { isAtomicBroadcast } from '../contract/index.ts';
-import { getOrCreate } from '../contract/maps.ts';
 import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';

@@ -4,7 +4,6 @@
  */
 
 import type { Checker, HistoryEvent } from '../checker/index.ts';
-import { EventNames, Nemesis, needsEvents, ScheduledFaults } from '../faults/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import {
@@ -17,18 +16,20 @@ import {
   type Tracer,
 } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
-import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './checker.ts';
-import { diskOf, networkOf } from './config.ts';
-import { checkDiskReaders } from './disk-readers.ts';
-import type { FinalReadPlan } from './final-read.ts';
-import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
-import { recordPersistence } from './persistence.ts';
-import { planRun, type RunPlan } from './plan.ts';
-import { Requests } from './requests.ts';
+import { Nemesis, ScheduledFaults } from './nemesis/nemesis.ts';
+import { EventNames, needsEvents } from './nemesis/triggers.ts';
+import { RunPhases } from './phases.ts';
+import type { FinalReadPlan } from './recovery/final-read.ts';
+import { recordPersistence } from './recovery/persistence.ts';
 import type { Stuck } from './result.ts';
-import { RunPhases } from './run-phases.ts';
-import { ReconnectTimes, Statistics } from './statistics.ts';
-import { printableOutput } from './stuck.ts';
+import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './setup/create-checker.ts';
+import { checkDiskReaders } from './setup/disk-readers.ts';
+import { callUserCodeOrThrow, SetupError, UserCodeError } from './setup/layout.ts';
+import { planRun, type RunPlan } from './setup/run-setup.ts';
+import { diskOf, networkOf } from './setup/simulator-config.ts';
+import { ReconnectTimes, Statistics } from './verdict/statistics.ts';
+import { printableOutput } from './verdict/stuck.ts';
+import { Requests } from './workload/requests.ts';
 
 /** How far a run has come. */
 export interface Progress {

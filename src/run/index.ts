@@ -1,19 +1,7 @@
 /** Runs a scenario to its verdict, and evaluates batches of runs. */
 
-export { topologyOf } from './config.ts';
-export { describeAtNode, describeEvent, type NameOf } from './describe.ts';
-export {
-  type Batch,
-  type BatchDimension,
-  evaluateBatch,
-  isFailure,
-  violatedPropertiesOf,
-} from './evaluate-expectations.ts';
 export { type Execution, joinTracers, type Progress, type RunOptions } from './execution.ts';
-export { buildNodeLayout, ScheduleError, SetupError } from './layout.ts';
 export { materializeExecution } from './materialize.ts';
-export { knownNamesOf, nodeNamesOf } from './names.ts';
-export { protocolSystem } from './protocol-system.ts';
 export {
   type Bounds,
   brokenRuleOf,
@@ -34,3 +22,15 @@ export {
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';
+export { knownNamesOf, nodeNamesOf } from './setup/known-names.ts';
+export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
+export { protocolSystem } from './setup/protocol-system.ts';
+export { topologyOf } from './setup/simulator-config.ts';
+export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts';
+export {
+  type Batch,
+  type BatchDimension,
+  evaluateBatch,
+  isFailure,
+  violatedPropertiesOf,
+} from './verdict/batch.ts';

@@ -4,12 +4,12 @@ import { nameOfReceiver } from '../contract/guarantees.ts';
 import { clientNumber, formatDuration, type Scenario } from '../scenario/index.ts';
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
-import { boundsOf } from './bounds.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
-import { SetupError } from './layout.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
+import { SetupError } from './setup/layout.ts';
 import { notesOnUnusedSettings } from './unused-notes.ts';
-import { decideVerdict, unmetExpectations } from './verdict.ts';
+import { boundsOf } from './verdict/bounds.ts';
+import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
 
 /**
  * Executes one run, from scenario and schedule to its verdict. Synchronous, and a pure function of code, scenario and

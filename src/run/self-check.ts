@@ -3,13 +3,14 @@
  * the protocol's module in each simulated process, and must have the same digest. If not, bisection finds the first
  * event that differs. A run that exceeds a limit of real time or memory is not checked, because its end varies.
  */
+
+import { getOrCreate } from '../base/maps.ts';
 import type { Violation } from '../contract/index.ts';
-import { getOrCreate } from '../contract/maps.ts';
 import { formatDuration } from '../scenario/index.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
-import { describeEvent } from './describe.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
 import type { RunResult } from './result.ts';
+import { describeEvent } from './trace/describe.ts';
 
 export interface SelfCheck {
   readonly seed: string;

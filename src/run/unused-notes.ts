@@ -3,7 +3,7 @@ import type { Role } from '../contract/index.ts';
 import { storesMessages } from '../contract/values.ts';
 import { perLinkKeys, type RolePair, rolePairs, type Scenario, triggerEventsOf } from '../scenario/index.ts';
 import type { SimNodeSpec, SystemUnderTest } from '../simulator/index.ts';
-import { observationsOf } from './checker.ts';
+import { observationsOf } from './setup/create-checker.ts';
 
 /** By node id. Empty if the protocol's code failed before it had created its nodes. */
 type Nodes = readonly ({ readonly spec: Pick<SimNodeSpec, 'role'> } | undefined)[];

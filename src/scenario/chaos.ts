@@ -1,7 +1,7 @@
 /** The `chaos:` section: the classes of faults from which each seed may pick at random. */
 import type { z } from 'zod';
-import { type FaultClass, faultClasses } from '../faults/kinds/index.ts';
-import { keyword, list, oneOf } from './values/fields.ts';
+import { type FaultClass, faultClasses } from '../faults/index.ts';
+import { keyword, list, oneOf } from '../values/fields.ts';
 
 type Chaos = 'everything' | readonly FaultClass[];
 

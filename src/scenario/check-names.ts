@@ -4,13 +4,13 @@
  * ignored and reported.
  */
 import { commandName, findingKinds, type Protocol } from '../contract/index.ts';
+import { joinShortened } from '../values/fields.ts';
+import { clientPattern } from '../values/targets.ts';
+import { didYouMean } from '../values/wording.ts';
 import { errorAt, maxErrors, type ScenarioError } from './errors.ts';
 import { triggerEventsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { Expectation, FaultRule, PlannedOperation } from './types.ts';
-import { joinShortened } from './values/fields.ts';
-import { clientPattern } from './values/targets.ts';
-import { didYouMean } from './values/wording.ts';
 
 /** Command-line options that change how a file is parsed. */
 export interface ParseOptions {

@@ -1,12 +1,13 @@
 /** Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target is no program. */
+
+import { joinShortened } from '../values/fields.ts';
+import { didYouMean, nearest } from '../values/wording.ts';
 import type { UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { wordOf } from './programs.ts';
 import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { ProgramPlan, Scenario, Target } from './types.ts';
-import { joinShortened } from './values/fields.ts';
-import { didYouMean, nearest } from './values/wording.ts';
 
 /** A scenario has either programs or a protocol. `keys` are those that a scenario may have. */
 export function checkProgramsOrProtocol(source: SourceDocument, keys: readonly string[]): readonly ScenarioError[] {

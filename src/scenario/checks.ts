@@ -1,5 +1,9 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
-import { kindOf } from '../faults/kinds/index.ts';
+import { kindOf } from '../faults/index.ts';
+import { joinShortened } from '../values/fields.ts';
+import { targetKeywords, targetRemedy } from '../values/targets.ts';
+import { formatDuration } from '../values/units.ts';
+import { didYouMean, nearest } from '../values/wording.ts';
 import { clientNumber, unknownClient } from './clients.ts';
 import { nodeGroupKeywords, regionRemedy } from './environment.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -8,10 +12,6 @@ import { targetsOf } from './rule-targets.ts';
 import type { Path, SourceDocument } from './source.ts';
 import type { StatedTopology } from './topology.ts';
 import type { FaultRule, NetworkPlan, PlannedOperation, ProgramPlan, Scenario, Target } from './types.ts';
-import { joinShortened } from './values/fields.ts';
-import { targetKeywords, targetRemedy } from './values/targets.ts';
-import { formatDuration } from './values/units.ts';
-import { didYouMean, nearest } from './values/wording.ts';
 import type { StatedWorkload } from './workload.ts';
 
 /** The valid sections. Invalid entries of lists are undefined. */

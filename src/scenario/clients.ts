@@ -2,9 +2,9 @@
  * The names and numbers of clients. A scenario file names them. Rooms and the workload number them from 1, so that
  * 100,000 clients need no names.
  */
-import { joinShortened, scalar } from './values/fields.ts';
-import { clientPattern } from './values/targets.ts';
-import { didYouMean, quoteValue } from './values/wording.ts';
+import { joinShortened, scalar } from '../values/fields.ts';
+import { clientPattern } from '../values/targets.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
 
 /** The programs of a scenario; undefined for a protocol. */
 type Programs = readonly { readonly role: string; readonly nodes: readonly string[] }[] | undefined;

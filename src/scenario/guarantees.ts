@@ -1,6 +1,6 @@
 /** The `guarantees:` section: the claims of the system. The default is atomic broadcast. */
 import { completeGuarantees, findContradiction, guaranteeValues } from '../contract/index.ts';
-import { addIssue, flag, keyword, mapping } from './values/fields.ts';
+import { addIssue, flag, keyword, mapping } from '../values/fields.ts';
 
 export const guaranteesSchema = mapping({
   delivery: keyword(guaranteeValues.delivery)

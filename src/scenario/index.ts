@@ -1,6 +1,8 @@
 /** Reads and checks scenario files. */
 
-export { faultClasses } from '../faults/kinds/index.ts';
+export { faultClasses } from '../faults/index.ts';
+export { formatDuration, formatFraction } from '../values/units.ts';
+export { nearest } from '../values/wording.ts';
 export { allowedClasses } from './chaos.ts';
 export type { KnownNames, ParseOptions, ProtocolNames } from './check-names.ts';
 export { clientName, clientNumber } from './clients.ts';
@@ -10,5 +12,3 @@ export { type InvalidScenario, type ParsedScenario, parseScenario } from './pars
 export { targetsOf, triggerEventsOf } from './rule-targets.ts';
 export { describeKeys, type KeyDescription, scenarioKeys, scenarioSchema, seedError } from './schema.ts';
 export type * from './types.ts';
-export { formatDuration, formatFraction } from './values/units.ts';
-export { nearest } from './values/wording.ts';

@@ -1,10 +1,10 @@
 /** `--set network.loss=5%`: changes values of the document before it is checked, so that the same rules apply. */
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml';
+import { type JsonSchema, jsonSchemaOf, sortedKeys } from '../values/fields.ts';
+import { nearest, quoteValue } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { fileSchema } from './schema.ts';
 import { type Path, readSource, SourceDocument } from './source.ts';
-import { type JsonSchema, jsonSchemaOf, sortedKeys } from './values/fields.ts';
-import { nearest, quoteValue } from './values/wording.ts';
 
 /**
  * Applies `PATH=VALUE` settings in order: keys with dots between, lists by index from 0

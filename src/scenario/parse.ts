@@ -1,7 +1,7 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
 import { isScalar } from 'yaml';
 import type { z } from 'zod';
-import { faultSchema } from '../faults/kinds/index.ts';
+import { faultSchema } from '../faults/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
 import { checkSections } from './checks.ts';

@@ -3,12 +3,7 @@
 import { isMap } from 'yaml';
 import type { z } from 'zod';
 import type { CommandSpec } from '../contract/index.ts';
-import type { FaultRule } from '../faults/kinds/index.ts';
-import { command, commandNamePattern, mainCommand } from './command.ts';
-import type { NetworkPlan } from './environment.ts';
-import { dependencies, readyCheck } from './readiness.ts';
-import { mapTargets } from './rule-targets.ts';
-import { type SourceDocument, setDefault } from './source.ts';
+import type { FaultRule } from '../faults/index.ts';
 import {
   addIssue,
   count,
@@ -24,10 +19,15 @@ import {
   sortedKeys,
   text,
   textMatching,
-} from './values/fields.ts';
-import type { Target } from './values/targets.ts';
-import { duration } from './values/units.ts';
-import { quoteValue } from './values/wording.ts';
+} from '../values/fields.ts';
+import type { Target } from '../values/targets.ts';
+import { duration } from '../values/units.ts';
+import { quoteValue } from '../values/wording.ts';
+import { command, commandNamePattern, mainCommand } from './command.ts';
+import type { NetworkPlan } from './environment.ts';
+import { dependencies, readyCheck } from './readiness.ts';
+import { mapTargets } from './rule-targets.ts';
+import { type SourceDocument, setDefault } from './source.ts';
 
 /** Reports show this in place of a protocol's name. */
 export const programsProtocol = 'programs';

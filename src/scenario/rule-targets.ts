@@ -2,9 +2,9 @@
  * The targets and events of a fault rule: the nodes that it hits, the sides of its cut, and the events that it waits
  * for. Each has its path in the entry, for errors.
  */
-import type { FaultRule } from '../faults/kinds/index.ts';
+import type { FaultRule } from '../faults/index.ts';
+import type { CutShape, EventPattern, Target } from '../values/targets.ts';
 import type { Path } from './source.ts';
-import type { CutShape, EventPattern, Target } from './values/targets.ts';
 
 type Replace<Value> = (value: Value, at: Path) => Value;
 

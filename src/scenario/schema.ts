@@ -2,13 +2,7 @@
 
 import type { z } from 'zod';
 import type { Deadlines } from '../contract/index.ts';
-import { faultClasses, faultSchema } from '../faults/kinds/index.ts';
-import { chaosSchema } from './chaos.ts';
-import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
-import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
-import { guaranteesSchema } from './guarantees.ts';
-import { programDefaults, programsSchema } from './programs.ts';
-import { topologySchema } from './topology.ts';
+import { faultClasses, faultSchema } from '../faults/index.ts';
 import {
   count,
   definitions,
@@ -24,9 +18,15 @@ import {
   scalar,
   text,
   textMatching,
-} from './values/fields.ts';
-import { duration } from './values/units.ts';
-import { quoteValue } from './values/wording.ts';
+} from '../values/fields.ts';
+import { duration } from '../values/units.ts';
+import { quoteValue } from '../values/wording.ts';
+import { chaosSchema } from './chaos.ts';
+import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
+import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
+import { guaranteesSchema } from './guarantees.ts';
+import { programDefaults, programsSchema } from './programs.ts';
+import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
 
 /** A seed fits on one line of a report and of a shell. */

@@ -21,7 +21,7 @@ import {
   type YAMLParseError,
   type YAMLWarning,
 } from 'yaml';
-import { getOrCreate } from '../contract/maps.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { errorAt, type ScenarioError, type SourceLocation } from './errors.ts';
 
 /** From the root: keys of mappings, indices of lists. */

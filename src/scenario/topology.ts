@@ -1,8 +1,6 @@
 /** The `topology:` section: numbers of nodes, rooms and their initial members. */
 import { z } from 'zod';
 import type { RoomSpec } from '../contract/index.ts';
-import { clientNumber, clientSchema, unknownClient } from './clients.ts';
-import type { ProgramPlan } from './programs.ts';
 import {
   addIssue,
   count,
@@ -14,8 +12,10 @@ import {
   scalar,
   sortedKeys,
   textMatching,
-} from './values/fields.ts';
-import { quoteValue } from './values/wording.ts';
+} from '../values/fields.ts';
+import { quoteValue } from '../values/wording.ts';
+import { clientNumber, clientSchema, unknownClient } from './clients.ts';
+import type { ProgramPlan } from './programs.ts';
 
 const maxClients = 1_000_000;
 const maxRooms = 10_000;

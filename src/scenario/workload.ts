@@ -1,11 +1,6 @@
 /** `workload:`, the generated operations, and `operations:`, the scripted ones. */
 import { isMap, isSeq } from 'yaml';
 import type { z } from 'zod';
-import { clientNumber, clientSchema } from './clients.ts';
-import { commandNamePattern } from './command.ts';
-import { nodesOfProgram, type ProgramPlan } from './programs.ts';
-import { type SourceDocument, setDefault } from './source.ts';
-import { anyRoomName } from './topology.ts';
 import {
   addIssue,
   count,
@@ -22,10 +17,15 @@ import {
   textMatching,
   type VerbSchemas,
   verbSchema,
-} from './values/fields.ts';
-import { nodeName } from './values/targets.ts';
-import { duration, fraction, size } from './values/units.ts';
-import { quoteValue } from './values/wording.ts';
+} from '../values/fields.ts';
+import { nodeName } from '../values/targets.ts';
+import { duration, fraction, size } from '../values/units.ts';
+import { quoteValue } from '../values/wording.ts';
+import { clientNumber, clientSchema } from './clients.ts';
+import { commandNamePattern } from './command.ts';
+import { nodesOfProgram, type ProgramPlan } from './programs.ts';
+import { type SourceDocument, setDefault } from './source.ts';
+import { anyRoomName } from './topology.ts';
 
 /** A list names clients, or programs of clients. */
 type Senders = 'even' | 'skewed' | readonly string[];

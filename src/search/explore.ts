@@ -7,10 +7,10 @@
  * their failures do not depend on the number of workers.
  */
 
-import { type Deadline, nowMs } from '../failures/deadline.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
-import { fingerprintOf } from '../scenario/loader/fingerprint.ts';
-import { toolVersion } from '../scenario/loader/version.ts';
+import { type Deadline, nowMs } from '../harness/deadline.ts';
+import { fingerprintOf } from '../harness/fingerprint.ts';
+import { toolVersion } from '../installation/version.ts';
 import {
   type ExploredScenario,
   evaluateMutationCheck,

@@ -3,12 +3,12 @@
  * known to fail. If the checker does not catch this deliberate bug, it would miss others too.
  */
 import { readFileSync } from 'node:fs';
+import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
+import { shippedScenarios } from '../installation/shipped-scenarios.ts';
 import { type RunResult, violatedPropertiesOf } from '../run/index.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
-import type { PreparedScenario, ScenarioInput } from '../scenario/loader/prepare.ts';
-import { shippedScenarios } from '../scenario/loader/shipped-scenarios.ts';
-import { didYouMean } from '../scenario/values/wording.ts';
+import { didYouMean } from '../values/wording.ts';
 import type { MutationCheck } from './results.ts';
 
 export interface ExploredScenario {

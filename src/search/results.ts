@@ -1,13 +1,13 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
+import { classesForSeeds } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
 import type { RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
 import type { Expectation, FaultClass, ScenarioError } from '../scenario/index.ts';
-import type { PreparedScenario } from '../scenario/loader/prepare.ts';
 import type { RunCost } from '../simulator/index.ts';
-import { classesForSeeds } from './chaos/index.ts';
 
 /** A scenario or a regression that is explored. */
 export interface TestCase {

@@ -4,7 +4,7 @@
  * speed.
  */
 
-import type { Deadline } from '../failures/deadline.ts';
+import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
 import { groupKeyOf, savedFailures, shownFailures, unexpectedResults } from './failure-groups.ts';

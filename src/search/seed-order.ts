@@ -4,9 +4,9 @@
  * failure so far. The table of results has a row for each class, for `no faults` and for `mixed`.
  */
 
+import { classesOfSeed, seedsPerRound, singleClassSeeds } from '../chaos/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import { classesOfSeed, seedsPerRound, singleClassSeeds } from './chaos/index.ts';
 import { isInShard, type Shard, type TestCase } from './results.ts';
 import { failedRuns, isEligibleSeed, rowOf, rowOfClasses } from './survival.ts';
 

@@ -1,6 +1,6 @@
 /** Shrinks the failures that an exploration has shown, on its workers. */
 
-import type { Deadline } from '../failures/deadline.ts';
+import type { Deadline } from '../harness/deadline.ts';
 import type { RecordedFailure } from './results.ts';
 import { onEachWorker, type SeedLoop } from './seed-loop.ts';
 import type { Pool } from './workers/pool.ts';

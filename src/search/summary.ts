@@ -3,7 +3,7 @@
  * were reached, and the survival tables.
  */
 
-import { getOrCreate } from '../contract/maps.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { type Batch, evaluateBatch, type FailureReport } from '../run/index.ts';
 import { groupOf, shownFailures, unexpectedResults } from './failure-groups.ts';

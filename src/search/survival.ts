@@ -3,11 +3,11 @@
  * column for each kind of finding, and the settings under which these runs pass. A vacuous run counts in no row.
  */
 
+import { allowedClassesOfSeed, classesOfSeed } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
-import { classOfFault } from '../faults/index.ts';
 import { isFailed, type RunResult, withEachKindFirst } from '../run/index.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
 import type { FaultClass } from '../scenario/index.ts';
-import { allowedClassesOfSeed, classesOfSeed } from './chaos/index.ts';
 import type { Cell, TestCase } from './results.ts';
 
 type TableTestCase = Pick<TestCase, 'faultClasses' | 'hasPrograms'>;

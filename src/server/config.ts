@@ -10,24 +10,14 @@ import {
   type NodeSpec,
   type Protocol,
 } from '../contract/index.ts';
+import { readText } from '../files/read.ts';
 import { errorAt, InputError, sortErrors } from '../scenario/errors.ts';
-import { readText } from '../scenario/files/read.ts';
 import { describeIssues } from '../scenario/schema-errors.ts';
 import { type Path, readSource, SourceDocument, toPlainData } from '../scenario/source.ts';
 import { roomName } from '../scenario/topology.ts';
-import {
-  count,
-  joinShortened,
-  list,
-  mapOf,
-  mapping,
-  quantity,
-  scalar,
-  text,
-  textMatching,
-} from '../scenario/values/fields.ts';
-import { size } from '../scenario/values/units.ts';
-import { didYouMean, quoteValue } from '../scenario/values/wording.ts';
+import { count, joinShortened, list, mapOf, mapping, quantity, scalar, text, textMatching } from '../values/fields.ts';
+import { size } from '../values/units.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
 import { type ClusterTopology, topologyOf } from './client/login.ts';
 
 export interface Address {

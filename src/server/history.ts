@@ -6,7 +6,7 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { digest } from '../contract/bytes/index.ts';
 import type { Message, Observer, RoomId } from '../contract/index.ts';
-import { withFileErrors } from '../scenario/files/file-error.ts';
+import { withFileErrors } from '../files/file-error.ts';
 import { privateFileMode } from './disk.ts';
 
 export class HistoryFile {

@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
+import { type PreparedScenario, prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { Accounts } from '../../src/programs/accounts.ts';
 import { packageFilesOf } from '../../src/programs/linux/files/debian-packages.ts';
 import { systemLayer } from '../../src/programs/linux/files/system-layer.ts';
@@ -15,7 +16,6 @@ import { locate } from '../../src/programs/project.ts';
 import { run } from '../../src/run/index.ts';
 import { InputError } from '../../src/scenario/errors.ts';
 import type { ProgramPlan } from '../../src/scenario/index.ts';
-import { type PreparedScenario, prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { folderOf, isInstalled, servers } from '../linux/servers/catalogue.ts';
 import { measureGuests } from './guest-usage.ts';

@@ -7,8 +7,8 @@
  */
 import { parseArgs } from 'node:util';
 import { prepareScenario } from '../../src/api/inputs.ts';
+import { type PreparedScenario, runOptionsOf } from '../../src/harness/prepare.ts';
 import { runWithDetails, signatureOf } from '../../src/run/index.ts';
-import { type PreparedScenario, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { setV8Flags } from '../../src/search/workers/engine-options.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { mutants } from '../support/mutants.ts';

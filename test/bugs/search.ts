@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { executePrepared } from '../../src/scenario/loader/prepare.ts';
+import { executePrepared } from '../../src/harness/prepare.ts';
 import { testCaseOf, unsharded } from '../../src/search/results.ts';
 import { runsToLearnFrom, SeedOrder } from '../../src/search/seed-order.ts';
 import { rowOf } from '../../src/search/survival.ts';

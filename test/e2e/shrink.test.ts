@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { replay } from '../../src/api/index.ts';
 import type { Protocol } from '../../src/contract/index.ts';
-import { Deadline } from '../../src/failures/deadline.ts';
 import { asFound, type Failure, failureOfSeed } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
-import { type PreparedScenario, prepare, prepareWith } from '../../src/scenario/loader/prepare.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
+import { type PreparedScenario, prepare, prepareWith } from '../../src/harness/prepare.ts';
 import { relay } from '../fixtures/protocols/relay.ts';
 import { ackBeforeSync, failing, forgets, powerLoss, preparedOf, resends } from '../support/failures.ts';
 import { expectMinimal } from '../support/minimality.ts';

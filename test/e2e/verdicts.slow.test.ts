@@ -1,8 +1,8 @@
 /** Inputs on which a verdict or a count was once wrong. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
-import { checkHistory } from '../../src/checker/logs/check.ts';
-import { Recording } from '../../src/checker/logs/recording.ts';
+import { checkHistory } from '../../src/logs/check.ts';
+import { Recording } from '../../src/logs/recording.ts';
 import { runText } from '../../src/report/index.ts';
 import { lateCrash, oneSender, outcomeOf, runChat } from '../support/fixture-chat.ts';
 import { checkLogs } from '../support/history-shorthand.ts';

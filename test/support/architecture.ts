@@ -6,6 +6,7 @@
  */
 import { posix } from 'node:path';
 import { type Expression, type Program, parseSync, Visitor } from 'oxc-parser';
+import { getOrCreate } from '../../src/base/maps.ts';
 
 /** `path` from the root of the checkout, with slashes: `src/simulator/simulator.ts`. */
 export interface SourceFile {
@@ -31,53 +32,38 @@ export interface Exemption {
 /** Longer functions do not fit on a screen. */
 const maxFunctionLines = 80;
 
-const beforeRun = ['contract', 'protocols', 'simulator', 'scenario/values', 'scenario', 'faults', 'checker'];
-const beforeSearch = [...beforeRun, 'run', 'scenario/files', 'scenario/loader', 'failures'];
+/** Each top-level folder of `src` with the folders that it imports, from the bottom layer up. */
+export type Layers = ReadonlyMap<string, readonly string[]>;
 
-/**
- * Folder → the folders that it may import, besides itself. `types of X`: with `import type` only. A subfolder with a row
- * of its own is not part of its parent.
- */
-const folders: ReadonlyMap<string, readonly string[]> = new Map([
-  ['contract', []],
-  ['protocols', ['contract']],
-  ['simulator', ['contract']],
-  ['scenario/values', ['contract']],
-  ['faults/kinds', ['contract', 'simulator', 'scenario/values']],
-  ['scenario', ['contract', 'scenario/values', 'faults/kinds']],
-  ['scenario/files', []],
-  ['faults', ['contract', 'simulator', 'scenario/values', 'scenario', 'faults/kinds']],
-  ['checker', ['contract']],
-  ['checker/logs', ['contract', 'checker', 'scenario', 'scenario/values']],
-  ['programs', ['contract', 'simulator', 'scenario', 'scenario/files/output-names.ts', 'api/user.ts']],
-  ['run', beforeRun],
-  [
-    'report/timeline',
-    [...beforeRun, 'run', 'programs/routine-output.ts', 'programs/machine/network/traffic/describe-bytes.ts'],
-  ],
-  ['search/chaos', [...beforeRun, 'run']],
-  ['scenario/loader', [...beforeRun, 'run', 'search/chaos', 'scenario/files', 'programs', 'report/timeline']],
-  ['failures', [...beforeSearch, 'search/chaos', 'report/timeline']],
-  ['search', [...beforeSearch, 'search/chaos', 'programs']],
-  ['api', [...beforeSearch, 'search', 'report']],
-  [
-    'report',
-    [
-      'contract',
-      'types of run',
-      'types of failures',
-      'types of search',
-      'types of checker/logs',
-      'faults/catalogue.ts',
-    ],
-  ],
-  [
-    'report/pictures',
-    ['contract', 'simulator', 'run', 'report', 'report/timeline', 'types of failures', 'types of search'],
-  ],
-  ['server', ['contract', 'protocols', 'scenario', 'scenario/values', 'scenario/files']],
-  ['cli', [...beforeSearch, 'checker/logs', 'search', 'api', 'report', 'report/pictures', 'server']],
-]);
+/** Reads the table of folders in the text of `src/README.md`. */
+export function layersIn(readme: string): Layers {
+  const section = readme.split(/^## /m).find((text) => text.startsWith('Folders\n')) ?? '';
+  const rows = section.matchAll(/^\| `(\w+)` \|.*\|(.*)\|$/gm);
+  return new Map(Array.from(rows, ([, folder = '', imports = '']) => [folder, imports.match(/\w+/g) ?? []]));
+}
+
+/** The entries of the table that do not point to a lower layer. Without any, no two folders reach each other. */
+export function upwardImports(layers: Layers): string[] {
+  const folders = [...layers.keys()];
+  return [...layers].flatMap(([folder, imports], height) => {
+    const lower = folders.slice(0, height);
+    return imports.filter((name) => !lower.includes(name)).map((name) => `${folder} imports ${name}`);
+  });
+}
+
+/** The other folders that each folder really imports, types included. */
+export function importsByFolder(files: readonly SourceFile[]): Map<string, Set<string>> {
+  const imports = new Map<string, Set<string>>();
+  for (const { path, text } of files) {
+    const place = posix.relative('src', path);
+    const imported = getOrCreate(imports, folderOf(place), () => new Set<string>());
+    for (const { name } of importsOf(parseSync(path, text).program)) {
+      if (name?.startsWith('.')) imported.add(folderOf(posix.join(posix.dirname(place), name)));
+    }
+    imported.delete(folderOf(place));
+  }
+  return imports;
+}
 
 /** Package → where it may be imported: folders, or single files. */
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
@@ -87,12 +73,12 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
     'zod',
     [
       'scenario',
-      'scenario/values',
-      'scenario/loader',
-      'faults/kinds',
+      'values',
+      'harness',
+      'faults',
       'programs/linux/user-device.ts',
       'programs/images/formats.ts',
-      'checker/logs',
+      'logs',
       'failures',
       'search',
       'report',
@@ -101,7 +87,7 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ],
   ['ws', ['server']],
   ['prom-client', ['server/monitor.ts']],
-  ['jiti', ['scenario/loader']],
+  ['jiti', ['harness']],
   ['@swc', ['programs']],
   ['iced-x86', ['programs']],
   ['get-tsconfig', ['programs']],
@@ -114,8 +100,9 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
     'node:',
     [
       'programs',
-      'scenario/files',
-      'scenario/loader',
+      'files',
+      'installation',
+      'harness',
       'failures',
       'search',
       'api',
@@ -135,7 +122,18 @@ const packages: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Folders in which a second scheduler, a clock or an order of keys would make a run depend on more than its seed. */
-const pureFolders = new Set([...beforeRun, 'faults/kinds', 'run', 'report/timeline']);
+const pureFolders = new Set([
+  'base',
+  'contract',
+  'protocols',
+  'simulator',
+  'values',
+  'faults',
+  'scenario',
+  'checker',
+  'run',
+  'timeline',
+]);
 
 const bannedGlobals = new Set([
   'Promise',
@@ -186,9 +184,10 @@ export const topLevel: readonly string[] = [
 /** Every breach in these files, but for the exempted; and the exemptions that exempt nothing. */
 export function inspect(
   files: readonly SourceFile[],
+  layers: Layers,
   exemptions: readonly Exemption[] = [],
 ): { readonly breaches: readonly Breach[]; readonly idle: readonly Exemption[] } {
-  const found = files.flatMap(inspectFile);
+  const found = files.flatMap((file) => inspectFile(file, layers));
   const covers = (exemption: Exemption, breach: Breach) =>
     exemption.path === breach.path && exemption.what === (breach.rule === 'length' ? breach.rule : breach.what);
   return {
@@ -200,7 +199,7 @@ export function inspect(
 /** Italics mark a definition, and the glossary has the definitions. */
 const italics = /[\s(]\*[A-Za-z][A-Za-z' -]*(?<! )\*(?!\w)/;
 
-function inspectFile({ path, text }: SourceFile): Breach[] {
+function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   const breaches: Breach[] = [];
   const report = (rule: string, at: number, what: string) => {
     breaches.push({ path, line: text.slice(0, at).split('\n').length, rule, what });
@@ -216,8 +215,8 @@ function inspectFile({ path, text }: SourceFile): Breach[] {
   }
   const place = posix.relative('src', path);
   const folder = folderOf(place);
-  if (!folders.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
-  checkImports(program, place, report);
+  if (!layers.has(folder)) report('imports', 0, `"${folder}" is no folder of the table`);
+  checkImports(program, place, layers, report);
   checkFunctions(program, text, report);
   checkSpreads(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
@@ -244,48 +243,44 @@ function checkSpreads(program: Program, report: Report): void {
   }).visit(program);
 }
 
-function checkImports(program: Program, place: string, report: Report): void {
-  const check = (source: Expression | { value: string; start: number }, typesOnly: boolean) => {
-    if (!('value' in source) || typeof source.value !== 'string') {
-      if (!place.startsWith('search/')) report('imports', source.start, 'import of a computed name');
-      return;
-    }
-    const target = source.value;
-    if (!target.startsWith('.')) {
-      if (!mayUsePackage(place, target)) report('packages', source.start, `imports ${target}`);
-      return;
-    }
-    const file = posix.join(posix.dirname(place), target);
-    if (!mayImport(place, file, typesOnly)) report('imports', source.start, `imports ${file}`);
+/** `name` is undefined if the program computes it. */
+interface Import {
+  readonly name: string | undefined;
+  readonly start: number;
+}
+
+function importsOf(program: Program): Import[] {
+  const imports: Import[] = [];
+  const add = ({ source }: { source: Expression | null }) => {
+    if (source === null) return;
+    const name = 'value' in source && typeof source.value === 'string' ? source.value : undefined;
+    imports.push({ name, start: source.start });
   };
   new Visitor({
-    ImportDeclaration(node) {
-      const typesOnly =
-        node.importKind === 'type' ||
-        (node.specifiers.length > 0 &&
-          node.specifiers.every((one) => one.type === 'ImportSpecifier' && one.importKind === 'type'));
-      check(node.source, typesOnly);
-    },
-    ExportNamedDeclaration(node) {
-      const typesOnly =
-        node.exportKind === 'type' ||
-        (node.specifiers.length > 0 && node.specifiers.every((one) => one.exportKind === 'type'));
-      if (node.source !== null) check(node.source, typesOnly);
-    },
-    ExportAllDeclaration(node) {
-      check(node.source, node.exportKind === 'type');
-    },
-    ImportExpression(node) {
-      check(node.source, false);
-    },
-    TSImportType(node) {
-      check(node.source, true);
-    },
+    ImportDeclaration: add,
+    ExportNamedDeclaration: add,
+    ExportAllDeclaration: add,
+    ImportExpression: add,
+    TSImportType: add,
   }).visit(program);
+  return imports;
+}
+
+function checkImports(program: Program, place: string, layers: Layers, report: Report): void {
+  for (const { name, start } of importsOf(program)) {
+    if (name === undefined) {
+      report('imports', start, 'import of a computed name');
+    } else if (name.startsWith('.')) {
+      const file = posix.join(posix.dirname(place), name);
+      if (!mayImport(place, file, layers)) report('imports', start, `imports ${file}`);
+    } else if (!mayUsePackage(place, name)) {
+      report('packages', start, `imports ${name}`);
+    }
+  }
 }
 
 /** Whether the file `place` may import the file `target`, both from `src`. */
-function mayImport(place: string, target: string, typesOnly: boolean): boolean {
+function mayImport(place: string, target: string, layers: Layers): boolean {
   // A machine serves every kind of guest.
   if (place.startsWith('programs/machine/') && /^programs\/(?!machine\/)[^/]+\//.test(target)) return false;
   // No protocol imports another.
@@ -294,14 +289,11 @@ function mayImport(place: string, target: string, typesOnly: boolean): boolean {
     return protocolOf(place) === protocolOf(target);
   const folder = folderOf(target);
   if (folder === folderOf(place)) return true;
-  const allowed = folders.get(folderOf(place)) ?? [];
-  return allowed.includes(folder) || allowed.includes(target) || (typesOnly && allowed.includes(`types of ${folder}`));
+  return layers.get(folderOf(place))?.includes(folder) ?? false;
 }
 
-/** The row of the table that a file belongs to. */
 function folderOf(place: string): string {
-  const [top = '', second = ''] = place.split('/');
-  return folders.has(`${top}/${second}`) ? `${top}/${second}` : top;
+  return place.replace(/\/.*/, '');
 }
 
 function mayUsePackage(place: string, name: string): boolean {

@@ -1,5 +1,5 @@
 /** Explorations for tests: in this thread and with few seeds. */
-import { Deadline } from '../../src/failures/deadline.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
 import { defaultOptions, type ExplorationOptions, type ExplorePlan, explore } from '../../src/search/explore.ts';
 import type { ExplorationResults } from '../../src/search/results.ts';
 import { type PrepareOptions, prepareText } from './failures.ts';

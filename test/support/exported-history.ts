@@ -1,10 +1,10 @@
 /** Compares the findings of a run with those of its exported history. */
 import { expect } from 'vitest';
-import { checkHistory } from '../../src/checker/logs/check.ts';
-import { Recording } from '../../src/checker/logs/recording.ts';
 import { messageChecks } from '../../src/checker/messages/checks.ts';
 import { historyLines } from '../../src/cli/history.ts';
 import type { Finding, Violation } from '../../src/contract/index.ts';
+import { checkHistory } from '../../src/logs/check.ts';
+import { Recording } from '../../src/logs/recording.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
 
 const essence = ({ kind, messageId, affectedMessageIds }: Omit<Finding, 'nodes'>) => ({

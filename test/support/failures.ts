@@ -2,13 +2,8 @@
 import { readFileSync } from 'node:fs';
 import type { Protocol } from '../../src/contract/index.ts';
 import { type Failure, failureOfSeed } from '../../src/failures/failure.ts';
-import {
-  type ChosenProtocol,
-  type PreparedScenario,
-  prepare,
-  type ScenarioInput,
-} from '../../src/scenario/loader/prepare.ts';
-import { registry } from '../../src/scenario/loader/registry.ts';
+import { registry } from '../../src/harness/built-in-protocols.ts';
+import { type ChosenProtocol, type PreparedScenario, prepare, type ScenarioInput } from '../../src/harness/prepare.ts';
 import { shippedFile } from './shipped.ts';
 
 export interface PrepareOptions {

@@ -3,8 +3,8 @@ import type { Schedule } from '../../src/api/index.ts';
 import type { Failure } from '../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../src/failures/file.ts';
 import { shrink } from '../../src/failures/shrink/index.ts';
+import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { run } from '../../src/run/index.ts';
-import { runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import { faultName, isOfFault } from '../../src/simulator/random/index.ts';
 import { failing, prepareText } from './failures.ts';
 

@@ -1,8 +1,8 @@
 /** All mutants, each with a scenario that is aimed at its bug, and the search for a seed that catches it there. */
 import type { Protocol } from '../../src/contract/index.ts';
+import { registry } from '../../src/harness/built-in-protocols.ts';
 import { protocolSystem, type RunOptions, run, violatedPropertiesOf } from '../../src/run/index.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
-import { registry } from '../../src/scenario/loader/registry.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { shipped } from './shipped.ts';
 

@@ -1,6 +1,6 @@
 /** Generates the manual's reference from the help of each command, the scenario schema and the fault catalogue. */
 import { runCommandLine } from '../../src/cli/commands.ts';
-import { catalogue, usageOf } from '../../src/faults/index.ts';
+import { catalogue, usageOf } from '../../src/scenario/fault-catalogue.ts';
 import { scenarioKeys } from '../../src/scenario/index.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 

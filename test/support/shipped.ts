@@ -1,8 +1,8 @@
 import { relative, resolve } from 'node:path';
 import { prepareScenario } from '../../src/api/inputs.ts';
+import { scenarioForSchedule } from '../../src/harness/prepare.ts';
+import { linuxExamplesFolder, shippedScenarios } from '../../src/installation/shipped-scenarios.ts';
 import type { Scenario } from '../../src/scenario/index.ts';
-import { scenarioForSchedule } from '../../src/scenario/loader/prepare.ts';
-import { linuxExamplesFolder, shippedScenarios } from '../../src/scenario/loader/shipped-scenarios.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 
 /** The shipped scenario files, from the top folder of the project, by name. */

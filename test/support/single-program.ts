@@ -1,7 +1,7 @@
 /** Runs one program alone in the simulator, and collects its output. */
 import { join } from 'node:path';
+import { prepare, runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, type RunResult, run } from '../../src/run/index.ts';
-import { prepare, runOptionsOf } from '../../src/scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { outputOf } from './trace.ts';

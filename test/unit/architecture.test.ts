@@ -1,6 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type Exemption, inspect, type SourceFile, topLevel } from '../support/architecture.ts';
+import {
+  type Exemption,
+  importsByFolder,
+  inspect,
+  layersIn,
+  type SourceFile,
+  topLevel,
+  upwardImports,
+} from '../support/architecture.ts';
 
 /** Each a decision; an exemption that exempts nothing fails the test. */
 const exemptions: readonly Exemption[] = [
@@ -37,15 +45,15 @@ const exemptions: readonly Exemption[] = [
   exempt('src/simulator/digest/seal.ts', 'Object.keys', 'sums over the properties of a packet, as above'),
   exempt('src/simulator/network/transport.ts', 'for…in', 'sums the sizes of properties, as above'),
   exempt('src/programs/node/thread/process.ts', 'prints or exits: process.exitCode', 'is the process of a program'),
-  exempt('src/api/user.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
+  exempt('src/user/index.ts', 'prints or exits: console.log', 'runs in a client program, whose output reports quote'),
   exempt('src/api/vitest.ts', 'prints or exits: console.log', 'a matcher has no other way to report a pass'),
   exempt('src/contract/bytes/format.ts', 'Object.entries', 'writes fields in the order of their table'),
   exempt('src/contract/bytes/format.ts', 'Object.keys', 'numbers kinds in the order of their table'),
   exempt('src/contract/observer.ts', 'Object.keys', 'lists the rows of a table in their order'),
-  exempt('src/run/describe.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
-  exempt('src/run/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
-  exempt('src/run/config.ts', 'Object.entries', 'completes settings by name'),
-  exempt('src/run/verdict.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
+  exempt('src/run/trace/describe.ts', 'Object.entries', 'prints a packet in the order in which its author wrote it'),
+  exempt('src/run/trace/mentions.ts', 'Object.values', 'asks whether a packet mentions an id anywhere'),
+  exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
+  exempt('src/run/verdict/verdict.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),
@@ -64,9 +72,11 @@ function sources(folder: string): SourceFile[] {
     .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
 }
 
+const layers = layersIn(readFileSync('src/README.md', 'utf8'));
+
 describe('the architecture', () => {
   const files = sources('src');
-  const { breaches, idle } = inspect(files, exemptions);
+  const { breaches, idle } = inspect(files, layers, exemptions);
   for (const { path, text } of files) {
     const lines = text.split('\n').length - 1;
     if (lines > 500) console.warn(`${path} has ${lines} lines: is it still about one subject?`);
@@ -74,6 +84,16 @@ describe('the architecture', () => {
 
   it('keeps its rules', () => {
     expect(breaches.map(({ path, line, what }) => `${path}:${line} ${what}`)).toEqual([]);
+  });
+
+  it('has exactly the folders and imports of the table in src/README.md', () => {
+    const documented = new Map([...layers].map(([folder, imports]) => [folder, new Set(imports)]));
+    expect(importsByFolder(files)).toEqual(documented);
+  });
+
+  it('imports only lower layers', () => {
+    expect(upwardImports(layers)).toEqual([]);
+    expect(upwardImports(new Map(layers).set('scenario', ['run']))).toEqual(['scenario imports run']);
   });
 
   it('exempts nothing that needs no exemption', () => {
@@ -98,7 +118,7 @@ describe('the architecture', () => {
 
 /** What the checker says of one planted file. */
 function said(path: string, text: string): string[] {
-  return inspect([{ path, text }]).breaches.map(({ rule, line, what }) => `${line} ${rule}: ${what}`);
+  return inspect([{ path, text }], layers).breaches.map(({ rule, line, what }) => `${line} ${rule}: ${what}`);
 }
 
 describe('the checker sees', () => {
@@ -118,11 +138,8 @@ describe('the checker sees', () => {
     ['src/simulator/nodes/node.ts', `export * from '../../run/x.ts';`, '1 imports: imports run/x.ts'],
     ['src/checker/x.ts', `export { type Y } from '../simulator/x.ts';`, '1 imports: imports simulator/x.ts'],
     ['src/faults/kinds/x.ts', `import type { Y } from '../../scenario/y.ts';`, '1 imports: imports scenario/y.ts'],
-    ['src/report/x.ts', `import { y } from '../run/y.ts';`, '1 imports: imports run/y.ts'],
-    ['src/report/x.ts', `import { type Y, z } from '../run/y.ts';`, '1 imports: imports run/y.ts'],
     ['src/run/x.ts', `type X = import('../search/y.ts').Y;`, '1 imports: imports search/y.ts'],
     ['src/run/x.ts', `import '../index.ts';`, '1 imports: imports index.ts'],
-    ['src/report/x.ts', `import { run } from '../run/run.ts';`, '1 imports: imports run/run.ts'],
     ['src/search/x.ts', `const y = import('../cli/y.ts');`, '1 imports: imports cli/y.ts'],
     ['src/simulator/x.ts', 'const y = (name: string) => import(name);', '1 imports: import of a computed name'],
     ['src/index.ts', 'export {};', '1 imports: "index.ts" is no folder of the table'],
@@ -179,8 +196,6 @@ describe('the checker lets pass', () => {
       'src/protocols/rooms/a.ts',
       `import { x } from './log/b.ts'; import { makeMessage } from '../../contract/index.ts';`,
     ],
-    ['src/report/x.ts', `import type { Y } from '../run/y.ts'; import { type Z } from '../run/y.ts';`],
-    ['src/report/x.ts', `import type { RunResult } from '../run/result.ts'; import '../faults/catalogue.ts';`],
     ['src/simulator/random/hash.ts', `import seedrandom from 'seedrandom';`],
     ['src/search/x.ts', `import { Worker } from 'node:worker_threads'; const f = async () => Date.now();`],
     ['src/simulator/x.ts', '// a Promise of Math.random()\nconst s = `await Date`; const r = /for (x in Intl)/;'],
@@ -198,7 +213,7 @@ describe('the checker lets pass', () => {
     const planted = { path: 'src/simulator/seal.ts', text: 'Object.keys({}); Math.random();' };
     const exemption = { path: planted.path, what: 'Object.keys', because: 'it seals' };
     const elsewhere = { ...exemption, path: 'src/simulator/nodes/node.ts' };
-    const { breaches, idle } = inspect([planted], [exemption, elsewhere]);
+    const { breaches, idle } = inspect([planted], layers, [exemption, elsewhere]);
     expect(breaches.map(({ what }) => what)).toEqual(['Math.random']);
     expect(idle).toEqual([elsewhere]);
   });

@@ -2,9 +2,10 @@
  * Everything that is known about a protocol's replicas: their logs, disks, voters and health. Nothing is checked here.
  * The invariants get each event first, so they see the state before it.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { History, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { RunFacts } from '../run-facts.ts';
 import { Quorums } from './connectivity.ts';
 import { QuorumDurability, Voters } from './durability.ts';

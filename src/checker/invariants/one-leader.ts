@@ -1,6 +1,7 @@
 /** In each shard, at most one node leads in an epoch, even across restarts (Raft, figure 3: Election Safety). */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { Invariant } from './invariant.ts';
 
 export const oneLeader: Invariant<'two-leaders'> = {

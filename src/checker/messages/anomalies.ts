@@ -1,7 +1,8 @@
 /** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import { messageChecks } from './checks.ts';
 import type { ExcusedCount, MessageFinding } from './events.ts';
 import type { MessageRecord } from './records.ts';

@@ -2,8 +2,9 @@
  * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
  * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { FaultScope, Moment } from './events.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 

@@ -2,9 +2,10 @@
  * Decides which missing messages violate the guarantees, and names each: `lost` if nothing shows that it still exists,
  * else `not-delivered`. Every other missing message is counted, with the reason that excuses it.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { ExcuseReason } from '../../contract/guarantees.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import { GapFinder } from './gaps.ts';

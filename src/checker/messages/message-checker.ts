@@ -4,8 +4,9 @@
  * event. A missing message is reported only in the verdict, when it can no longer arrive, with the time of the delivery
  * that skipped it.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type {

@@ -3,8 +3,9 @@
  * misses nothing, B directly follows A in the room's total order. Such pairs chain into segments, which no other
  * message may interrupt, and the history is correct exactly if the segments can be sorted.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { Anomaly } from './anomalies.ts';
 import {
   type MessageCheckerOptions,

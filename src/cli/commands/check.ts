@@ -1,9 +1,9 @@
 import { InputError } from '../../api/inputs.ts';
-import { type CheckOptions, type CheckResult, checkHistory } from '../../checker/logs/check.ts';
-import { Recording } from '../../checker/logs/recording.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
+import { readLines } from '../../files/read.ts';
+import { type CheckOptions, type CheckResult, checkHistory } from '../../logs/check.ts';
+import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
-import { readLines } from '../../scenario/files/read.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';

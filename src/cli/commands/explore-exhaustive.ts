@@ -6,6 +6,7 @@ import { failureFileName } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { replay } from '../../failures/replay.ts';
+import { asScenarioError, type PreparedScenario } from '../../harness/prepare.ts';
 import {
   type CommandCall,
   type ExhaustiveReport,
@@ -15,7 +16,6 @@ import {
 } from '../../report/index.ts';
 import { brokenRuleOf, SetupError } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { asScenarioError, type PreparedScenario } from '../../scenario/loader/prepare.ts';
 import { ignoredSections } from '../../search/exhaustive/deviations.ts';
 import { type SearchProgress, type SearchResult, searchExhaustively } from '../../search/exhaustive/index.ts';
 import { defaultOptions } from '../../search/explore.ts';

@@ -6,11 +6,11 @@
 import { availableParallelism } from 'node:os';
 import { ExplorationProgress, runLine } from '../../report/index.ts';
 import { formatError } from '../../scenario/index.ts';
-import { fraction } from '../../scenario/values/units.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { type TestCase, unsharded } from '../../search/results.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
+import { fraction } from '../../values/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';

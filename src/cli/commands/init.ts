@@ -1,8 +1,8 @@
 import { dirname, join, relative } from 'node:path';
+import { exists } from '../../files/read.ts';
+import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
 import { shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { exists } from '../../scenario/files/read.ts';
-import { createFolder, removeIfPossible, writeAtomically } from '../../scenario/files/write.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { skeletons } from '../init/clients.ts';
@@ -115,7 +115,7 @@ function programStart(folder: string): Start {
   const path = join(folder, 'tutti.yaml');
   const copy = (name: string, source: string, about: string) => ({
     path: join(folder, name),
-    text: shippedText(source),
+    text: shippedText(`scenarios/${source}`),
     about,
   });
   return {

@@ -1,6 +1,6 @@
 /** `tutti merge`: combines the blobs of an exploration that several machines ran, each with one shard of the seeds. */
 import { InputError } from '../../api/inputs.ts';
-import { readLines } from '../../scenario/files/read.ts';
+import { readLines } from '../../files/read.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
 import { errorJson, fileProblem, usageError } from '../errors.ts';

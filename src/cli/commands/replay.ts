@@ -1,12 +1,12 @@
 import { InputError } from '../../api/inputs.ts';
 import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
+import { markOutputFile } from '../../files/output-marker.ts';
 import { commandLine, replayText } from '../../report/index.ts';
-import { type EventFilter, type EventList, eventListOf } from '../../run/event-list.ts';
 import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
-import { markOutputFile } from '../../scenario/files/output-marker.ts';
+import { type EventFilter, type EventList, eventListOf } from '../../run/trace/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
-import { duration, readQuantity } from '../../scenario/values/units.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
+import { duration, readQuantity } from '../../values/units.ts';
 import { ExitCode } from '../exit-codes.ts';
 import {
   NoFailureError,

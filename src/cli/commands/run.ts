@@ -5,6 +5,8 @@
 
 import { InputError } from '../../api/inputs.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
+import { markOutputFile } from '../../files/output-marker.ts';
+import { runOptionsOf } from '../../harness/prepare.ts';
 import {
   batchesSummary,
   batchText,
@@ -19,9 +21,7 @@ import {
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachKindFirst } from '../../run/index.ts';
-import { markOutputFile } from '../../scenario/files/output-marker.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import { runOptionsOf } from '../../scenario/loader/prepare.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
 import { type FoundFailure, summarize } from '../../search/summary.ts';

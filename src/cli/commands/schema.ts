@@ -1,5 +1,5 @@
-import { historyJsonSchema } from '../../checker/logs/line.ts';
 import { failureJsonSchema } from '../../failures/file.ts';
+import { historyJsonSchema } from '../../logs/line.ts';
 import { reportJsonSchema } from '../../report/index.ts';
 import { scenarioSchema } from '../../scenario/index.ts';
 import { pickOne } from '../errors.ts';

@@ -1,11 +1,11 @@
 /** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Run, simulate } from '../../api/simulate.ts';
+import { createFolder, writeAtomically } from '../../files/write.ts';
+import { runOptionsOf } from '../../harness/prepare.ts';
 import { formatCount, pluralize, shortDuration, violationLines } from '../../report/index.ts';
 import { signatureOf } from '../../run/index.ts';
-import { createFolder, writeAtomically } from '../../scenario/files/write.ts';
 import { formatError } from '../../scenario/index.ts';
-import { runOptionsOf } from '../../scenario/loader/prepare.ts';
 import { fileProblem } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defaultFolder, defineCommand } from '../options.ts';

@@ -11,7 +11,7 @@ export interface Endpoint {
 }
 
 export interface Client {
-  /** The name in the project, and the path in `scenarios/libraries`, of each file. The first is the client itself. */
+  /** The name in the project, and the path in the package, of each file. The first is the client itself. */
   readonly files: Readonly<Record<string, string>>;
   readonly start: { readonly run: string } | { readonly exec: string };
   readonly packages: Readonly<Record<string, string>>;
@@ -129,7 +129,11 @@ export const servers: Readonly<Record<string, Server>> = {
 };
 
 export function nodeClient(name: string, packages: Client['packages']): Client {
-  return { files: { 'client.mjs': `clients/${name}.mjs` }, start: { run: './client.mjs' }, packages };
+  return {
+    files: { 'client.mjs': `scenarios/libraries/clients/${name}.mjs` },
+    start: { run: './client.mjs' },
+    packages,
+  };
 }
 
 /** The user adapts these to an application. The first is the default. */
@@ -137,9 +141,17 @@ export const skeletons: Readonly<Record<string, Client>> = {
   sse: nodeClient('sse', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
-  python: { files: { 'client.py': 'skeletons/client.py' }, start: { exec: 'python3 client.py' }, packages: {} },
+  python: {
+    files: { 'client.py': 'scenarios/libraries/skeletons/client.py' },
+    start: { exec: 'python3 client.py' },
+    packages: {},
+  },
   go: {
-    files: { 'client.go': 'skeletons/client.go', 'tutti/tutti.go': 'tutti.go', 'go.mod': 'skeletons/go.mod' },
+    files: {
+      'client.go': 'scenarios/libraries/skeletons/client.go',
+      'tutti/tutti.go': 'src/user/tutti.go',
+      'go.mod': 'scenarios/libraries/skeletons/go.mod',
+    },
     start: { exec: './client' },
     packages: {},
     build: 'go build',

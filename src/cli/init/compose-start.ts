@@ -3,13 +3,13 @@
  * project's `package.json` would become part of the project's images.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { exists, kindOf, readText } from '../../files/read.ts';
+import { readCompose } from '../../harness/compose.ts';
+import { shippedFolder } from '../../installation/shipped-scenarios.ts';
 import { shellQuoted } from '../../report/command.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { exists, kindOf, readText } from '../../scenario/files/read.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { readCompose } from '../../scenario/loader/compose.ts';
-import { shippedFolder } from '../../scenario/loader/shipped-scenarios.ts';
 import { pickOne } from '../errors.ts';
 import { type Client, nodeClient, type Server, servers, skeletons } from './clients.ts';
 import { applicationOf, endpointOf, portOf, serverOf } from './services.ts';
@@ -48,7 +48,7 @@ export function composeStart(compose: string, folder: string, wanted: string | u
       'a scenario: your services, and what goes wrong',
     ),
     ...Object.entries(files).map(([name, path], nth) =>
-      own(name, shippedText(`libraries/${path}`), nth === 0 ? plan.about : 'for the client'),
+      own(name, shippedText(path), nth === 0 ? plan.about : 'for the client'),
     ),
     own('package.json', manifestOf(folder, packages), 'the packages to install'),
     own(

@@ -1,8 +1,8 @@
 /** Finds the known servers and the application among the services of a compose file. */
 import { resolve } from 'node:path';
+import { kindOf, readText } from '../../files/read.ts';
 import type { Service } from '../../scenario/compose/project.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
-import { kindOf, readText } from '../../scenario/files/read.ts';
 import { type Endpoint, servers } from './clients.ts';
 
 /** The key in `servers`. The image decides, then the base of a build, and for an image of another name the service. */

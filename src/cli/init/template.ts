@@ -1,6 +1,5 @@
-import { join } from 'node:path';
-import { readText } from '../../scenario/files/read.ts';
-import { shippedFolder } from '../../scenario/loader/shipped-scenarios.ts';
+import { readText } from '../../files/read.ts';
+import { shippedPath } from '../../installation/shipped-files.ts';
 
 /** A file that `init` writes. */
 export interface Template {
@@ -16,7 +15,7 @@ export interface Start {
   readonly next: string;
 }
 
-/** `path` starts in the folder `scenarios`. */
+/** `path` starts at the root of the package. */
 export function shippedText(path: string): string {
-  return readText(join(shippedFolder, path));
+  return readText(shippedPath(path));
 }

@@ -1,6 +1,6 @@
 /** The workflow for GitHub Actions. */
 import { dirname, join, relative, resolve } from 'node:path';
-import { exists } from '../../scenario/files/read.ts';
+import { exists } from '../../files/read.ts';
 import type { Template } from './template.ts';
 
 /** `folder` has the scenario. `build` is the command that builds its client. */

@@ -4,7 +4,7 @@
  * other latencies, and a race disappears. An aligned run matches ids by series and virtual time instead. DEMi also
  * replays by similarity (Scott et al., "Minimizing faulty executions of distributed systems", NSDI 2016).
  */
-import { getOrCreate } from '../../contract/maps.ts';
+import { getOrCreate } from '../../base/maps.ts';
 
 interface Occurrence {
   readonly id: string;

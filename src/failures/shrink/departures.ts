@@ -3,9 +3,10 @@
  * to. If shrinking removes the messages ahead of it, the message leaves earlier and misses its race with another message
  * or a fault.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
-import { isSegment, mentions, messageFinder } from '../../run/mentions.ts';
+import { isSegment, mentions, messageFinder } from '../../run/trace/mentions.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import type { FaultTime, Schedule, ScheduledOperation } from '../../simulator/random/index.ts';
 

@@ -1,6 +1,6 @@
 /** Puts the elements of a run into words. */
 import { describeEvent, type NameOf } from '../../run/index.ts';
-import { isTcpPacket } from '../../run/mentions.ts';
+import { isTcpPacket } from '../../run/trace/mentions.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import {

@@ -1,8 +1,8 @@
 /** The one representation of all that shrinking tries. Any edits of a run can be combined into one candidate. */
 import type { RoomSpec } from '../../contract/index.ts';
-import { ruleIdsOf } from '../../faults/index.ts';
+import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { clientName } from '../../scenario/index.ts';
-import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
 import { type FaultId, faultName, isOfFault, ruleName, type Schedule } from '../../simulator/random/index.ts';
 import { afterDeparture, withSameDepartures } from './departures.ts';
 import { withoutElements } from './elements.ts';

@@ -2,15 +2,16 @@
  * Shrinks a failure to the few elements that it needs, deterministically and in a bounded number of runs. It can be
  * stopped at any time: each smaller run is a complete failure, and shrinking that failure continues the work.
  */
-import { causesIn } from '../../report/timeline/causes.ts';
-import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
+
 import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
   withPreferredViolationKind,
   withShortTimeLimit,
-} from '../../scenario/loader/prepare.ts';
+} from '../../harness/prepare.ts';
+import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
+import { causesIn } from '../../timeline/causes.ts';
 import {
   type CounterexampleElement,
   type ExplainedFailure,

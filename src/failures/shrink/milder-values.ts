@@ -1,7 +1,7 @@
 /** Edits that lower extreme values, so that a shrunk failure has a week of absence or a megabyte only if it needs it. */
 import { makeMessage } from '../../contract/index.ts';
-import { ruleIdsOf } from '../../faults/index.ts';
-import { lengthOfFault } from '../../run/bounds.ts';
+import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
+import { lengthOfFault } from '../../run/verdict/bounds.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { faultName, ruleName } from '../../simulator/random/index.ts';
 import { type Change, hasTrigger, type ScenarioData } from './edit.ts';

@@ -2,7 +2,7 @@
  * The passes that remove elements. A finding names one or two messages. The nearer in time an element is to those or
  * to the finding, the more likely it is needed. A bad prior costs runs, but never gives a wrong result.
  */
-import { getOrCreate } from '../../contract/maps.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
 import { type Edit, hasTrigger, type Pass } from './edit.ts';

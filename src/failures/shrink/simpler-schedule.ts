@@ -1,7 +1,9 @@
 /** The pass that makes the remaining elements simpler: default values, empty messages, round times, an early heal. */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { makeMessage } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
-import { EventNames, type InjectedFault } from '../../faults/index.ts';
+import type { InjectedFault } from '../../run/nemesis/nemesis.ts';
+import { EventNames } from '../../run/nemesis/triggers.ts';
 import {
   faultName,
   idOf,

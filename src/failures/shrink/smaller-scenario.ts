@@ -3,8 +3,8 @@
  * servers, no unused fault rules, and default settings.
  */
 import type { RoomSpec } from '../../contract/index.ts';
-import { ruleIdsOf } from '../../faults/index.ts';
-import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
+import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { type FaultId, ruleName, scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type Draft, type Edit, type Pass, type ScenarioData, sectionOf, withKeys, withRooms } from './edit.ts';
 import type { Candidate, FailingRun } from './trials.ts';

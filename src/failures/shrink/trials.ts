@@ -4,7 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { MessageId } from '../../contract/index.ts';
-import { type Trace, TraceRecorder } from '../../report/timeline/causes.ts';
+import { type Deadline, unlessAborted } from '../../harness/deadline.ts';
+import { type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import {
   type Execution,
   materializeExecution,
@@ -14,10 +15,9 @@ import {
   SetupError,
   signatureOf,
 } from '../../run/index.ts';
-import { type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { faultName, idOf, type Schedule } from '../../simulator/random/index.ts';
-import { type Deadline, unlessAborted } from '../deadline.ts';
+import { type Trace, TraceRecorder } from '../../timeline/causes.ts';
 import { type Failure, type FailureViolation, lastEventOf, violationOf } from '../failure.ts';
 import { Alignment, type Occurrences } from './alignment.ts';
 import { type Departures, DepartureWatch, departuresOf } from './departures.ts';

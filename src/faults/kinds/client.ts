@@ -1,11 +1,12 @@
 /** Faults of clients. A client that restarts while it is disconnected reconnects by itself, and is left alone. */
-import { flag, quantity } from '../../scenario/values/fields.ts';
-import { fraction } from '../../scenario/values/units.ts';
+
 import { bernoulli } from '../../simulator/random/index.ts';
-import type { FaultContext } from './context.ts';
-import type { FaultTarget } from './control.ts';
-import { perNode } from './decisions.ts';
-import { defineFault, durationKey } from './define.ts';
+import { flag, quantity } from '../../values/fields.ts';
+import { fraction } from '../../values/units.ts';
+import type { FaultContext } from '../context.ts';
+import type { FaultTarget } from '../control.ts';
+import { perNode } from '../decisions.ts';
+import { defineFault, durationKey } from '../define.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;

@@ -1,10 +1,10 @@
 /** Faults of clocks. A clock belongs to the machine, so the node's process need not run. */
-import { keyword, quantityRange } from '../../scenario/values/fields.ts';
-import type { Target } from '../../scenario/values/targets.ts';
-import { fraction, maxDriftPpm, type Range } from '../../scenario/values/units.ts';
-import type { FaultTarget } from './control.ts';
-import { type FaultDecisions, perNode } from './decisions.ts';
-import { defineFault, durationKey } from './define.ts';
+import { keyword, quantityRange } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
+import { fraction, maxDriftPpm, type Range } from '../../values/units.ts';
+import type { FaultTarget } from '../control.ts';
+import { type FaultDecisions, perNode } from '../decisions.ts';
+import { defineFault, durationKey } from '../define.ts';
 
 export const clockFaults = [
   defineFault({

@@ -1,13 +1,13 @@
 /** Faults of disks: stalls, full disks, bit rot, and rolled-back files. */
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
-import { keyword } from '../../scenario/values/fields.ts';
-import type { Target } from '../../scenario/values/targets.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
-import type { FaultContext } from './context.ts';
-import type { FaultTarget } from './control.ts';
-import type { FaultDecisions } from './decisions.ts';
-import { defineFault, durationKey, type Injection } from './define.ts';
+import { keyword } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
+import type { FaultContext } from '../context.ts';
+import type { FaultTarget } from '../control.ts';
+import type { FaultDecisions } from '../decisions.ts';
+import { defineFault, durationKey, type Injection } from '../define.ts';
 import { restartAfter } from './node.ts';
 
 export const diskFaults = [

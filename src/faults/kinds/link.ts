@@ -1,12 +1,13 @@
 /** Faults of links between nodes. They may overlap, and each ends on its own. */
-import { quantity, quantityRange } from '../../scenario/values/fields.ts';
-import { eventSchema } from '../../scenario/values/targets.ts';
-import { duration, formatDuration, fraction, type Range } from '../../scenario/values/units.ts';
+
 import type { LinkFault } from '../../simulator/index.ts';
-import type { FaultContext } from './context.ts';
-import { idsOf } from './control.ts';
-import { canBeCutOff, cutDecisions, drawOtherSide, drawSide, linksOf, type OneWayLinks } from './cuts.ts';
-import { defineFault, durationKey, type Injection } from './define.ts';
+import { quantity, quantityRange } from '../../values/fields.ts';
+import { eventSchema } from '../../values/targets.ts';
+import { duration, formatDuration, fraction, type Range } from '../../values/units.ts';
+import type { FaultContext } from '../context.ts';
+import { idsOf } from '../control.ts';
+import { canBeCutOff, cutDecisions, drawOtherSide, drawSide, linksOf, type OneWayLinks } from '../cuts.ts';
+import { defineFault, durationKey, type Injection } from '../define.ts';
 
 /** Shorter outages would end before any process notices them. */
 const minLinkStateUs = 1_000;

@@ -1,11 +1,11 @@
 /** Faults of nodes. When a fault ends, a node that has restarted in the meantime is left alone. */
-import { keyword, oneOf, quantityRange } from '../../scenario/values/fields.ts';
-import type { Target } from '../../scenario/values/targets.ts';
-import { duration, type Range } from '../../scenario/values/units.ts';
-import type { FaultContext } from './context.ts';
-import { type FaultTarget, isRunning } from './control.ts';
-import { perNode } from './decisions.ts';
-import { defineFault, durationKey, type Injection } from './define.ts';
+import { keyword, oneOf, quantityRange } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
+import { duration, type Range } from '../../values/units.ts';
+import type { FaultContext } from '../context.ts';
+import { type FaultTarget, isRunning } from '../control.ts';
+import { perNode } from '../decisions.ts';
+import { defineFault, durationKey, type Injection } from '../define.ts';
 
 export const nodeFaults = [
   defineFault({

@@ -1,11 +1,11 @@
 /** Faults that apply only to programs: signals, and rolling deploys. */
-import { keyword, quantityRange } from '../../scenario/values/fields.ts';
-import type { Target } from '../../scenario/values/targets.ts';
-import { duration } from '../../scenario/values/units.ts';
-import type { FaultContext } from './context.ts';
-import { type FaultTarget, isRunning } from './control.ts';
-import { perNode } from './decisions.ts';
-import { defineFault, durationKey, type PlannedNode } from './define.ts';
+import { keyword, quantityRange } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
+import { duration } from '../../values/units.ts';
+import type { FaultContext } from '../context.ts';
+import { type FaultTarget, isRunning } from '../control.ts';
+import { perNode } from '../decisions.ts';
+import { defineFault, durationKey, type PlannedNode } from '../define.ts';
 
 const readinessPollUs = 10_000;
 

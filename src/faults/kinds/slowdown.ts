@@ -1,11 +1,11 @@
 /** Faults that slow down running processes. A restart ends each of them. */
-import { quantityRange } from '../../scenario/values/fields.ts';
-import type { Target } from '../../scenario/values/targets.ts';
-import { duration, type Range } from '../../scenario/values/units.ts';
-import { type FaultTarget, isRunning } from './control.ts';
-import { perNode } from './decisions.ts';
-import { defineFault, durationKey, type Injection } from './define.ts';
-import type { IsEligible } from './target-resolver.ts';
+import { quantityRange } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
+import { duration, type Range } from '../../values/units.ts';
+import { type FaultTarget, isRunning } from '../control.ts';
+import { perNode } from '../decisions.ts';
+import { defineFault, durationKey, type Injection } from '../define.ts';
+import type { IsEligible } from '../target-resolver.ts';
 
 export const slowdownFaults = [
   defineFault({

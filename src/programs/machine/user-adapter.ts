@@ -3,9 +3,10 @@
  * reports become observations for the checker. The adapter outlives processes, because a client with a durable outbox
  * reports outcomes after a restart.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import type { UserReport, UserRequest } from './user-messages.ts';
 

@@ -7,6 +7,8 @@
  * supersedes the earlier commands to the same process, and all commands whose effect was seen before it was given. The
  * final state must match a command that is not superseded.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import type {
   Finding,
   LogSlot,
@@ -18,7 +20,6 @@ import type {
   PropertyFactory,
   RoomId,
 } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import { replicasNumbered } from './state/configuration.ts';
 import { shardOf } from './state/settings.ts';
 

@@ -2,9 +2,10 @@
  * Tells the checker which messages a replica has durably: its synced bytes, read as recovery would read them. Appends
  * are read incrementally; any other change makes it read the log again.
  */
+
+import { getOrCreate } from '../../base/maps.ts';
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import { ConfigurationHistory, type VoterSets } from './state/configuration.ts';
 import { configurationOf, type Entry, messageOfEntry } from './state/entry.ts';
 import { segmentNumber, snapshotIndex } from './storage/files.ts';

@@ -1,5 +1,5 @@
 /** Exports the rows of a diagram in the formats of other tools. Both functions yield the chunks of a file. */
-import { getOrCreate } from '../../contract/maps.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { formatTime } from './diagram.ts';
 import type { DiagramData, Row } from './diagram-data.ts';
 

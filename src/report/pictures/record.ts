@@ -19,8 +19,8 @@ import {
   type TraceEntry,
   type Tracer,
 } from '../../simulator/index.ts';
+import { causesIn, TraceRecorder } from '../../timeline/causes.ts';
 import { failureTitle, formatCount, pluralize } from '../index.ts';
-import { causesIn, TraceRecorder } from '../timeline/causes.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
 import { rowsOf } from './rows.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import { describeAtNode, describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
-import { idFinder } from '../../run/mentions.ts';
+import { idFinder } from '../../run/trace/mentions.ts';
 import {
   diskArgumentsOf,
   eventKinds,

@@ -3,8 +3,8 @@
  * example, is drawn without regard to the room, and membership is checked later.
  */
 
+import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, Operation, RoomId, RoomSpec } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import type { Range, WorkloadPlan } from '../../scenario/types.ts';
 import { type Decision, type Decisions, uniformBelow } from '../../simulator/random/index.ts';
 

@@ -1,2 +1,2 @@
 /** The workload: the operations that simulated users perform. */
-export { planWorkload } from './plan.ts';
+export { planWorkload } from './operations.ts';

@@ -1,7 +1,7 @@
 /** The program of one service while its keys are translated, and how a table of rules is applied to keys. */
 
-import { sortedKeys } from '../values/fields.ts';
-import type { Issue } from '../values/units.ts';
+import { sortedKeys } from '../../values/fields.ts';
+import type { Issue } from '../../values/units.ts';
 import type { Project, Service } from './project.ts';
 
 /** A real path, as the translation needs to know it. */

@@ -1,6 +1,6 @@
 /** The output of `docker compose config --format json`. Compose has validated it, and made its paths absolute. */
 
-import { sortedKeys } from '../values/fields.ts';
+import { sortedKeys } from '../../values/fields.ts';
 
 type ByName<Value> = Readonly<Record<string, Value>>;
 

@@ -1,6 +1,6 @@
 /** The rule of each key of a service: it is translated, ignored, or an error. */
 
-import { formatDuration } from '../values/units.ts';
+import { formatDuration } from '../../values/units.ts';
 import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
 import { type Attachment, type Build, type Deploy, entriesOf, type Service } from './project.ts';
 import { addFile, addMount } from './storage.ts';

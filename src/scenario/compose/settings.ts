@@ -3,9 +3,9 @@
  * a client logs in without a secret in the scenario, and so without one in failure files.
  */
 import { isScalar } from 'yaml';
+import { sortedKeys } from '../../values/fields.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import type { SourceDocument } from '../source.ts';
-import { sortedKeys } from '../values/fields.ts';
 import type { Draft } from './draft.ts';
 import { entriesOf } from './project.ts';
 

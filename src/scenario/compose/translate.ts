@@ -1,7 +1,7 @@
 /** Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through its context. */
 
+import { sortedKeys } from '../../values/fields.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
-import { sortedKeys } from '../values/fields.ts';
 import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
 import { entriesOf, type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';

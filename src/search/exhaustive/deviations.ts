@@ -5,9 +5,9 @@
  * other.
  */
 
+import { getOrCreate } from '../../base/maps.ts';
 import type { AnyPacket, NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
-import { type PreparedScenario, prepareWith } from '../../scenario/loader/prepare.ts';
+import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import type { EntryOf, PowerLossDecisions, Simulator, TraceEntry } from '../../simulator/index.ts';
 import {
   diskDecision,

@@ -9,15 +9,15 @@
  * is not part of the state.
  */
 
-import type { Deadline } from '../../failures/deadline.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
 import { describeElements } from '../../failures/shrink/describe-elements.ts';
 import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
 import { recordRun } from '../../failures/shrink/trials.ts';
+import type { Deadline } from '../../harness/deadline.ts';
+import { executePrepared, type PreparedScenario, runOptionsOf } from '../../harness/prepare.ts';
 import { execute } from '../../run/execution.ts';
 import { signatureOf } from '../../run/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
-import { executePrepared, type PreparedScenario, runOptionsOf } from '../../scenario/loader/prepare.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import { openPool, type Pool, type PoolOptions } from '../workers/pool.ts';
 import {

@@ -5,7 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { Deadline } from '../../failures/deadline.ts';
+import type { Deadline } from '../../harness/deadline.ts';
 import { availableHeapMb } from './memory.ts';
 import type { TaskWrapper } from './seed-tasks.ts';
 import { openTaskRunner, type Task, type TaskResult, type TaskStatus, type TestCaseSource } from './tasks.ts';

@@ -3,10 +3,17 @@
  * so they can cross threads.
  */
 
-import { type Deadline, nowMs, unlessAborted } from '../../failures/deadline.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import { asRegressionResult, type Regression } from '../../failures/file.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
+import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
+import {
+  type ExtraRunOptions,
+  executePrepared,
+  type PreparedScenario,
+  runOptionsOf,
+  scenarioForSchedule,
+} from '../../harness/prepare.ts';
 import {
   checkDeterminism,
   failureReportOf,
@@ -17,13 +24,6 @@ import {
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
-import {
-  type ExtraRunOptions,
-  executePrepared,
-  type PreparedScenario,
-  runOptionsOf,
-  scenarioForSchedule,
-} from '../../scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type FailureGroup, groupKeyOf, groupOf, unexpectedResults } from '../failure-groups.ts';
 import { type PlannedRun, testCaseOf } from '../results.ts';

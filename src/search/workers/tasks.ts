@@ -3,22 +3,22 @@
  * themselves, so only text and results pass between threads. Errors are results too.
  */
 
-import { getOrCreate } from '../../contract/maps.ts';
-import type { Deadline } from '../../failures/deadline.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { isInAtSyncRule } from '../../failures/sync-points.ts';
-import { SetupError } from '../../run/index.ts';
-import { errorAt } from '../../scenario/errors.ts';
-import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
+import type { Deadline } from '../../harness/deadline.ts';
 import {
   asScenarioError,
   type ChosenProtocol,
   chooseProtocol,
   prepare,
   type ScenarioInput,
-} from '../../scenario/loader/prepare.ts';
+} from '../../harness/prepare.ts';
+import { SetupError } from '../../run/index.ts';
+import { errorAt } from '../../scenario/errors.ts';
+import type { InvalidScenario, ScenarioError } from '../../scenario/index.ts';
 import { type Branch, type BranchOptions, type Expansion, expandBranch } from '../exhaustive/branch.ts';
 import { type LoadedTestCase, runSeedTask, type SeedReply, type SeedTask, type TaskWrapper } from './seed-tasks.ts';
 

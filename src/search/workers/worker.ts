@@ -4,8 +4,8 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { Deadline } from '../../failures/deadline.ts';
-import { ignoreSandboxRejections } from '../../scenario/loader/rejections.ts';
+import { Deadline } from '../../harness/deadline.ts';
+import { ignoreSandboxRejections } from '../../harness/rejections.ts';
 import { openTaskRunner, type Task, type TestCaseSource } from './tasks.ts';
 
 const port = parentPort;

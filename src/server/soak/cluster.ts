@@ -5,9 +5,9 @@
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
+import { readText } from '../../files/read.ts';
+import { writeAtomically } from '../../files/write.ts';
 import { InputError } from '../../scenario/errors.ts';
-import { readText } from '../../scenario/files/read.ts';
-import { writeAtomically } from '../../scenario/files/write.ts';
 import type { Config } from '../config.ts';
 import { privateFileMode } from '../disk.ts';
 import { localPortCount, type ServerProcess, spawnServer } from '../local.ts';

@@ -4,8 +4,8 @@
  * device.
  */
 
+import { getOrCreate } from '../../base/maps.ts';
 import type { DiskCallback, DiskError, NodeId } from '../../contract/index.ts';
-import { getOrCreate } from '../../contract/maps.ts';
 import { hashAppend, hashDiskValue, hashString } from '../digest/value-hash.ts';
 import type { LatencyDistribution } from '../engine/latency.ts';
 import type { DiskArgument, OperationKind } from '../engine/trace.ts';

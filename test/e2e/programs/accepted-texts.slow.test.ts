@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../src/api/index.ts';
 import { prepareScenario } from '../../../src/api/inputs.ts';
-import { withAcceptedTexts } from '../../../src/search/chaos/programs/accepted-texts.ts';
-import { measurePrograms } from '../../../src/search/chaos/programs/profile.ts';
+import { withAcceptedTexts } from '../../../src/chaos/programs/accepted-texts.ts';
+import { measurePrograms } from '../../../src/chaos/programs/profile.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const sseClient = join(import.meta.dirname, '../../../scenarios/libraries/clients/sse.mjs');

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { failureOfSeed } from '../../../src/failures/failure.ts';
 import { failureText } from '../../../src/failures/file.ts';
-import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
+import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import { fakeTerminal } from '../../support/fake-terminal.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 

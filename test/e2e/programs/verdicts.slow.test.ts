@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { evaluateBatch } from '../../../src/run/evaluate-expectations.ts';
 import { signatureOf } from '../../../src/run/result.ts';
+import { evaluateBatch } from '../../../src/run/verdict/batch.ts';
 import { chatProgram, lateCrash, offline, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
 
 describe('reports of clients', () => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type Node, type Program, parseSync, Visitor } from 'oxc-parser';
 import { expect, it } from 'vitest';
-import { getOrCreate } from '../../../src/contract/maps.ts';
+import { getOrCreate } from '../../../src/base/maps.ts';
 
 interface Declaration {
   readonly path: string;

@@ -8,7 +8,7 @@ import {
   firstDifference,
 } from '../../../src/failures/failure.ts';
 import { failureText, readFailure } from '../../../src/failures/file.ts';
-import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
+import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { failing, forgets, preparedOf, twoPeople } from '../../support/failures.ts';
 import { materialize } from '../../support/schedules.ts';

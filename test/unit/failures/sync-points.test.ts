@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatSyncPoint, parseSyncPoint, syncPointsOf, withPowerLossAt } from '../../../src/failures/sync-points.ts';
+import { runOptionsOf } from '../../../src/harness/prepare.ts';
 import { run } from '../../../src/run/index.ts';
-import { runOptionsOf } from '../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { preparedOf, twoPeople } from '../../support/failures.ts';
 

@@ -1,5 +1,5 @@
 import type { LinkOutage, NodeId, Operation, Role } from '../../../src/contract/index.ts';
-import type { SimulatorControl } from '../../../src/faults/index.ts';
+import type { SimulatorControl } from '../../../src/faults/control.ts';
 import { Counters } from '../../../src/simulator/index.ts';
 import { Decisions, type Override, type Schedule } from '../../../src/simulator/random/index.ts';
 import { overrideOf } from '../../support/decisions.ts';

@@ -1,8 +1,8 @@
 import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
+import { missingPartOf } from '../../../src/harness/program-files.ts';
 import { locate } from '../../../src/programs/project.ts';
-import { missingPartOf } from '../../../src/scenario/loader/program-files.ts';
 import { programsSchema } from '../../../src/scenario/programs.ts';
 import { describeLinux } from '../../linux/compare.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';

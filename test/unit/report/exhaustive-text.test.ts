@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Deadline } from '../../../src/failures/deadline.ts';
 import { replay } from '../../../src/failures/replay.ts';
+import { Deadline } from '../../../src/harness/deadline.ts';
+import { prepare } from '../../../src/harness/prepare.ts';
 import { exhaustiveText } from '../../../src/report/exhaustive-text.ts';
 import { colorsAt } from '../../../src/report/format.ts';
-import { prepare } from '../../../src/scenario/loader/prepare.ts';
 import { searchExhaustively } from '../../../src/search/exhaustive/index.ts';
 
 it('does not say that everything holds with fewer deviations if a worker died', async () => {

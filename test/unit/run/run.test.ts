@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { causesIn, TraceRecorder } from '../../../src/report/timeline/causes.ts';
 import { runWithDetails } from '../../../src/run/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { causesIn, TraceRecorder } from '../../../src/timeline/causes.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 

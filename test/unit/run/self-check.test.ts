@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AnyPacket, NodeSpec, Protocol } from '../../../src/contract/index.ts';
+import { loadProtocol } from '../../../src/harness/load-protocol.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
 import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
-import { loadProtocol } from '../../../src/scenario/loader/load.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runText, simulate } from '../../../src/api/index.ts';
-import { topologyOf } from '../../../src/run/config.ts';
-import { buildNodeLayout } from '../../../src/run/layout.ts';
+import { buildNodeLayout } from '../../../src/run/setup/layout.ts';
+import { topologyOf } from '../../../src/run/setup/simulator-config.ts';
 import { notesOnUnusedSettings } from '../../../src/run/unused-notes.ts';
 import { prepareText } from '../../support/failures.ts';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { knownNamesOf } from '../../../src/run/index.ts';
 import { formatError, parseScenario } from '../../../src/scenario/index.ts';
-import { registry } from '../../../src/scenario/loader/registry.ts';
 import { shippedFiles } from '../../support/shipped.ts';
 
 const names = knownNamesOf(registry.values());

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Deadline } from '../../../src/failures/deadline.ts';
 import { replay } from '../../../src/failures/replay.ts';
-import { type PreparedScenario, prepare } from '../../../src/scenario/loader/prepare.ts';
+import { Deadline } from '../../../src/harness/deadline.ts';
+import { type PreparedScenario, prepare } from '../../../src/harness/prepare.ts';
 import {
   executeDeviations,
   expandBranch,

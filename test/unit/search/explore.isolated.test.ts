@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Deadline } from '../../../src/failures/deadline.ts';
+import { Deadline } from '../../../src/harness/deadline.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
 import { protocolSystem } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { registry } from '../../../src/scenario/loader/registry.ts';
+import { registry } from '../../../src/harness/built-in-protocols.ts';
 import { evaluateMutationCheck, isMissed, planMutationChecks } from '../../../src/search/mutation-check.ts';
 import { planOf } from '../../support/exploration.ts';
 import { resultWith, violationOf } from '../../support/results.ts';

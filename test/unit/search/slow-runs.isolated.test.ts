@@ -2,7 +2,7 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
-import { classesOfSeed } from '../../../src/search/chaos/index.ts';
+import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { Pool, PoolOptions } from '../../../src/search/workers/pool.ts';
 import { runExploration } from '../../support/exploration.ts';
 import { prepareText } from '../../support/failures.ts';

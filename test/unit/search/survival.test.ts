@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../../src/api/index.ts';
+import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { FindingKind } from '../../../src/contract/index.ts';
 import { colorsAt } from '../../../src/report/index.ts';
 import { resultTable, tableText } from '../../../src/report/table.ts';
 import { type FaultClass, faultClasses } from '../../../src/scenario/index.ts';
-import { classesOfSeed } from '../../../src/search/chaos/index.ts';
 import { type Shard, unsharded } from '../../../src/search/results.ts';
 import { SeedOrder } from '../../../src/search/seed-order.ts';
 import { survivalOf } from '../../../src/search/survival.ts';

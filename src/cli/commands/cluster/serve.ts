@@ -1,10 +1,9 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Protocol } from '../../../contract/index.ts';
+import { registry } from '../../../harness/built-in-protocols.ts';
 import { shellQuoted } from '../../../report/command.ts';
 import { InputError } from '../../../scenario/errors.ts';
-import { registry } from '../../../scenario/loader/registry.ts';
-import { didYouMean } from '../../../scenario/values/wording.ts';
 import { type Config, clusterOf, readConfig, urlOf } from '../../../server/config.ts';
 import { initFolder } from '../../../server/data-folder.ts';
 import { HistoryFile } from '../../../server/history.ts';
@@ -16,6 +15,7 @@ import {
   spawnServer,
 } from '../../../server/local.ts';
 import { serve } from '../../../server/server.ts';
+import { didYouMean } from '../../../values/wording.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { defineCommand, type OptionValues, parseCount } from '../../options.ts';
@@ -115,7 +115,7 @@ async function serveNode(
 async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: string | undefined): Promise<Protocol> {
   // Imported only when needed, because the loader of protocol files imports the whole simulator.
   const protocol = /[./\\]/.test(name)
-    ? (await import('../../../scenario/loader/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
+    ? (await import('../../../harness/prepare.ts')).chooseProtocol(resolve(pathOf(name))).protocol
     : registry.get(name);
   if (protocol === undefined)
     throw errorAt(

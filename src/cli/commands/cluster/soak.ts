@@ -5,15 +5,15 @@
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckResult } from '../../../checker/logs/check.ts';
+import { withFileErrors } from '../../../files/file-error.ts';
+import { createFolder } from '../../../files/write.ts';
+import type { CheckResult } from '../../../logs/check.ts';
 import { rooms } from '../../../protocols/rooms/index.ts';
 import { shellQuoted } from '../../../report/command.ts';
 import { type Colors, formatCount, pluralize } from '../../../report/format.ts';
 import { checkText } from '../../../report/index.ts';
 import { section } from '../../../report/sections.ts';
 import { InputError } from '../../../scenario/errors.ts';
-import { withFileErrors } from '../../../scenario/files/file-error.ts';
-import { createFolder } from '../../../scenario/files/write.ts';
 import { maxSoakMinutes, minFaults, type SoakResult, type SoakStats, soak } from '../../../server/soak/soak.ts';
 import { pickOne } from '../../errors.ts';
 import { ExitCode } from '../../exit-codes.ts';

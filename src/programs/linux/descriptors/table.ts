@@ -1,5 +1,5 @@
 /** The file descriptors of a process. They exist only in the simulator: the real process has none of them. */
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process } from '../kernel/kernel.ts';
 import { O_CLOEXEC, type OpenDescription } from './description.ts';

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Owner } from '../../machine/files/calls.ts';
 import { orUndefined } from '../../machine/files/source-tree.ts';
 

@@ -1,6 +1,6 @@
 /** Named pipes, as in fifo(7). Each open gets its own open file description, with one end of a pipe, or both. */
 
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY, OpenDescription, POLLHUP } from '../descriptors/description.ts';
 import { Pipe, type PipeEnd } from '../descriptors/pipe.ts';

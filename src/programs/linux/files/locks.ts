@@ -1,5 +1,5 @@
 /** Advisory locks: the record locks of fcntl(2), and flock(2). As on Linux, the two kinds are independent. */
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_WRONLY } from '../descriptors/description.ts';
 import type { Call, Result } from '../kernel/call.ts';

@@ -5,7 +5,7 @@
  * MongoDB's statistics of locks.
  */
 import { createHash } from 'node:crypto';
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { u64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import type { Effects } from '../processor/processor.ts';

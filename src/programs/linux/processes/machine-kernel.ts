@@ -1,6 +1,6 @@
 /** The emulated kernel of one program: creates each subsystem on first use, and supplies seeded random bytes. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
 import { type ExitStatus, initPid, type Kernel, Process } from '../kernel/kernel.ts';

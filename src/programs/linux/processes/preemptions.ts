@@ -6,7 +6,7 @@
  * Steps are slow and do not get far. So the tracer also sets hardware breakpoints on the atomic instructions that
  * earlier steps have passed (DataCollider, Erickson et al., OSDI 2010).
  */
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';

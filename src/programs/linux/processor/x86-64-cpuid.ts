@@ -3,7 +3,7 @@
  * of each process, when a binary is mapped. This misses generated code, and functions without an unwind table.
  */
 import { closeSync, fstatSync, openSync, readlinkSync, readSync, writeSync } from 'node:fs';
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { memoryMap } from '../system/memory-map.ts';
 import { functionsOf, type ReadFile } from '../tracer/elf.ts';
 import { libc } from '../tracer/libc.ts';

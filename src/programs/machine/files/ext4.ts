@@ -3,7 +3,7 @@
  * these rules narrow down what a power loss may do with the rest. README.md has the rules and their sources.
  */
 
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import type { FileContent, Snapshot } from '../../../simulator/disk/file-content.ts';
 import { keptPrefix } from '../../../simulator/disk/journal.ts';

@@ -2,7 +2,7 @@
  * The files that a program's `setup` command (such as `initdb`) changes before the run, as plain data. A restored file
  * belongs to the lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { FileKind, Owner } from './calls.ts';
 import { applyEdit, type Inode } from './inode.ts';
 

@@ -6,7 +6,7 @@
  * Linux program also gets a `SystemLayer`, whose files keep their mtime. An image takes the place of the project.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
-import { markerName, tempName, wholeFolder } from '../../../scenario/files/output-names.ts';
+import { markerName, tempName, wholeFolder } from '../../../files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus, Owner } from './calls.ts';
 import { locate } from './resolve-path.ts';

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { createRequire, type SourceMap } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
-import { getOrCreate } from '../../../contract/maps.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { saveBundleCode } from '../threads.ts';

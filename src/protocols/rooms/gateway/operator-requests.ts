@@ -4,8 +4,9 @@
  * `epoch`), and is valid for that count only. So a late packet cannot move the room again. If several gateways move a
  * room at once, the first move in the shard's Raft log wins.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, RoomId } from '../../../contract/index.ts';
-import { getOrCreate } from '../../../contract/maps.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Packet, PacketOf } from '../wire/packets.ts';
 import type { RoutingTable } from './shard.ts';

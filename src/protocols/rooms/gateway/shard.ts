@@ -4,8 +4,9 @@
  * it is a member of, and from then on follows the effects. Lookup and effects both carry a log index, so a client that
  * has left never sees later messages.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
-import { getOrCreate } from '../../../contract/maps.ts';
 import type { Effect } from '../state/entry.ts';
 import { RecentEffects } from '../state/recent-effects.ts';
 import { type Settings, shardOf } from '../state/settings.ts';

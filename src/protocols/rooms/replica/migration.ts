@@ -3,8 +3,9 @@
  * much of the room has arrived, and sends the next part. When the room is complete there, the source removes it. Both
  * sides decide from their logs alone, so new leaders continue the move.
  */
+
+import { getOrCreate } from '../../../base/maps.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
-import { getOrCreate } from '../../../contract/maps.ts';
 import { type EntryBody, messageOfEntry } from '../state/entry.ts';
 import { writeMigratingRoom } from '../state/state.ts';
 import type { PacketOf } from '../wire/packets.ts';

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { failureOf } from '../../../../src/failures/failure.ts';
 import { shrink } from '../../../../src/failures/shrink/index.ts';
-import { loadProtocol } from '../../../../src/scenario/loader/load.ts';
-import { prepare } from '../../../../src/scenario/loader/prepare.ts';
+import { loadProtocol } from '../../../../src/harness/load-protocol.ts';
+import { prepare } from '../../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 
 /** Time limits that ended a handler, in milliseconds. The test waits for a tenth of each. */

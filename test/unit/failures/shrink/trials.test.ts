@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Deadline } from '../../../../src/failures/deadline.ts';
 import { failureOf } from '../../../../src/failures/failure.ts';
 import { Trials } from '../../../../src/failures/shrink/trials.ts';
-import { prepare } from '../../../../src/scenario/loader/prepare.ts';
+import { Deadline } from '../../../../src/harness/deadline.ts';
+import { prepare } from '../../../../src/harness/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { relay } from '../../../fixtures/protocols/relay.ts';
 import { overrideOf } from '../../../support/decisions.ts';

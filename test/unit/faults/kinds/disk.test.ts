@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../../src/contract/index.ts';
-import { Nemesis } from '../../../../src/faults/index.ts';
 import type { RotExemption } from '../../../../src/faults/kinds/disk.ts';
+import { Nemesis } from '../../../../src/run/nemesis/nemesis.ts';
 import type { FaultAction, Target } from '../../../../src/scenario/types.ts';
 import { byHand, FakeSimulator } from '../fake-simulator.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Nemesis } from '../../../../src/faults/index.ts';
+import { Nemesis } from '../../../../src/run/nemesis/nemesis.ts';
 import type { CutShape, FaultAction, Target } from '../../../../src/scenario/types.ts';
 import type { Schedule } from '../../../../src/simulator/random/index.ts';
 import { overrideOf } from '../../../support/decisions.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
+import { runOptionsOf } from '../../../../src/harness/prepare.ts';
 import { perfettoChunks, shivizChunks } from '../../../../src/report/pictures/exports.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
 import { mainRows } from '../../../../src/report/pictures/svg.ts';
-import { runOptionsOf } from '../../../../src/scenario/loader/prepare.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
 import { forgetfulServer, inlineScenario } from '../../../support/inline-scenario.ts';
 

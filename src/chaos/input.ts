@@ -1,0 +1,32 @@
+/** The scenario that a user has written, and how generated values are merged into it. */
+import type { RunOptions } from '../run/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { ScenarioFragment } from './random-stream.ts';
+
+export interface ChaosInput extends Pick<RunOptions, 'scenario' | 'system' | 'onProgress'> {
+  /** The scenario file as data. */
+  readonly data: ScenarioFragment;
+  /** Undefined if the data is no valid scenario. */
+  parse(data: ScenarioFragment): Scenario | undefined;
+}
+
+export function isStated(data: ScenarioFragment, section: string, key: string): boolean {
+  return key in ((data[section] ?? {}) as ScenarioFragment);
+}
+
+/**
+ * Merges generated values (`drawn`) into those that the user wrote (`stated`). Stated keys win. Drawn entries are
+ * appended to a stated list, unless that list is empty.
+ */
+export function withDrawn(stated: ScenarioFragment, drawn: ScenarioFragment): ScenarioFragment {
+  const merged = { ...stated };
+  for (const key of Object.keys(drawn).sort()) {
+    const [own, value] = [stated[key], drawn[key]];
+    if (typeof value !== 'object' || value === null) merged[key] = own ?? value;
+    else if (Object.keys(value).length === 0) continue;
+    else if (!Array.isArray(value)) merged[key] = { ...value, ...(own as ScenarioFragment) };
+    else if (!Array.isArray(own)) merged[key] = value;
+    else if (own.length > 0) merged[key] = [...own, ...value];
+  }
+  return merged;
+}

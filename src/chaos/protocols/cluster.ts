@@ -1,0 +1,70 @@
+/**
+ * Draws the size of a cluster and the settings of its protocol, as sections of a scenario file. Clusters are small:
+ * many small runs find more than a few large ones.
+ */
+import type { CommandArgument, Setting } from '../../contract/index.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
+import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
+import type { Feature, SwarmConfig } from './swarm.ts';
+
+/** These features need elections, or a second copy of the data. */
+const replicatedFeatures: readonly Feature[] = ['failovers', 'short-terms', 'rot', 'lost-nodes'];
+
+/** A cluster that exercises the seed's swarm configuration. The cluster has only the parts that the protocol uses. */
+export function drawTopology(
+  random: RandomStream,
+  { topologyOptions, observes = [] }: SystemUnderTest,
+  swarm: SwarmConfig,
+): ScenarioFragment {
+  const { role, features, commands } = swarm;
+  const uses = (part: NonNullable<typeof topologyOptions>[number]) => topologyOptions?.includes(part) ?? true;
+  const isArgument = (kind: CommandArgument) =>
+    commands.some((spec) => Object.values(spec.arguments ?? {}).includes(kind));
+  const needsReplicas = isArgument('replicas') || replicatedFeatures.some((feature) => features.has(feature));
+  // A single replica makes runs cheap, and no other copy hides an error of its disk.
+  const singlePercent = features.has('disk-errors') ? 60 : needsReplicas ? 0 : role === 'replica' ? 10 : 70;
+  const canTruncate = uses('retention') && observes.includes('truncated');
+  return {
+    ...(uses('shards') && { shards: isArgument('shard') || random.chance(5) ? 2 : 1 }),
+    ...(uses('replicas') && {
+      replicas: random.chance(singlePercent) ? 1 : random.chance(isArgument('replicas') ? 60 : 90) ? 3 : 5,
+    }),
+    ...(uses('gateways') && { gateways: random.oneOf(role === 'replica' ? [1, 1, 1, 2] : [1, 1, 2, 2, 3]) }),
+    clients: random.logUniform(2, role === 'replica' ? 4 : 6),
+    rooms: random.oneOf([1, 1, 1, 1, 2, 3]),
+    ...(canTruncate &&
+      random.chance(features.has('small-limits') ? 50 : 15) && { retention: random.logUniform(1, 30) }),
+  };
+}
+
+/** Some seeds change few settings. Seeds with the feature `small-limits` change most, usually to small values. */
+export function drawSettings(
+  random: RandomStream,
+  { settings = {} }: SystemUnderTest,
+  { features }: SwarmConfig,
+): ScenarioFragment {
+  const changedPercent = random.oneOf(features.has('small-limits') ? [70, 95] : [20, 40, 60]);
+  const entries = Object.keys(settings)
+    .sort()
+    .flatMap((name) => {
+      const setting = settings[name] as Setting;
+      const own = random.fork(name);
+      const value = own.chance(changedPercent) ? drawValue(own, setting) : setting.default;
+      return value === setting.default ? [] : [[name, value]];
+    });
+  return Object.fromEntries(entries);
+}
+
+/** Mostly below the default, because a short run fills only small windows, caches and files. */
+function drawValue(random: RandomStream, setting: Setting): number {
+  // A setting may state a narrower range for generated scenarios (`chaos`).
+  const { min, max } = setting.chaos ?? setting;
+  const offset = Math.min(0, min - 1);
+  const upTo = (top: number) => Math.max(min, Math.min(max, offset + random.logUniform(min - offset, top - offset)));
+  if (setting.default <= min) return upTo(max);
+  return random.weighted([
+    [3, min],
+    [5, upTo(setting.default)],
+    [1, upTo(max)],
+  ]);
+}

@@ -1,0 +1,300 @@
+/**
+ * Draws single rules of a fault plan, mostly aimed at one role of nodes (`swarm.role`). Most times are multiples of the
+ * profile's `failoverUs` or `broadcastUs`.
+ */
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import { faultClasses } from '../../scenario/index.ts';
+import { type OutageKind, outageKinds } from '../outages.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import type { Phase, Profile } from './profile.ts';
+import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
+import type { FrequentCommand } from './workload.ts';
+
+/** The shortest time that a link keeps its state, with room for rounding. */
+const minLinkUs = 1_100;
+
+/** By role, the observations of a recovery. */
+const recoveryObservations = {
+  replica: ['becameLeader', 'restored'],
+  gateway: ['connected'],
+  client: ['connected', 'resumed'],
+} as const;
+
+/** A range from half to one and a half times the duration. */
+function around(us: number): string {
+  return `${duration(us / 2)}..${duration((3 * us) / 2)}`;
+}
+
+/** Undefined if the rule has no fault. */
+export function verbOf(rule: ScenarioFragment): string | undefined {
+  return Object.keys(rule).sort().find(classOfFault);
+}
+
+type WeightedFault = readonly [weight: number, fault: ScenarioFragment];
+
+export interface RuleContext {
+  readonly profile: Profile;
+  readonly swarm: SwarmConfig;
+  /** The duration of the workload. */
+  readonly durationUs: number;
+}
+
+export class RuleGenerator {
+  readonly #random: RandomStream;
+  readonly #profile: Profile;
+  readonly #role: TargetRole;
+  readonly #durationUs: number;
+  readonly #powerLossPercent: number;
+  /** Whether `leader` and `minority` mean anything. */
+  readonly #isReplicated: boolean;
+  readonly #allows: SwarmConfig['allows'];
+
+  constructor(random: RandomStream, { profile, swarm: { role, features, allows }, durationUs }: RuleContext) {
+    this.#random = random;
+    this.#profile = profile;
+    this.#role = profile.nodes.some((node) => node.role === role) ? role : 'replica';
+    this.#durationUs = durationUs;
+    this.#allows = allows;
+    // With disk errors, prefer crashes: they keep the page cache, which may still show data that a failed sync lost.
+    this.#powerLossPercent = features.has('disk-errors') ? 35 : 65;
+    this.#isReplicated = profile.nodes.filter((node) => node.role === 'replica').length > 1;
+  }
+
+  /** Any fault, on any node. */
+  any(): ScenarioFragment {
+    if (this.#random.chance(45)) return this.afterEvent(this.#random.oneOf(['recovery', 'traffic']));
+    const gapUs = this.#gapUs(0.25, 4);
+    return { every: around(gapUs), ...this.#anyFault(false, gapUs / 3) };
+  }
+
+  /** Mostly quick restarts, so that the new process meets the packets and the peers of the old one. */
+  restarts(): readonly ScenarioFragment[] {
+    const gapUs = this.#gapUs(this.#role === 'replica' ? 0.5 : 0.2, 2.5);
+    const restart = this.#random.durations(gapUs / 300, gapUs / 6);
+    return [{ every: around(gapUs), [this.#crashVerb()]: this.#target(), restart }];
+  }
+
+  /** One of the feature's faults, again and again. It lasts up to `maxGaps` times the gap between two of them. */
+  outages(feature: Feature, maxGaps: number): readonly ScenarioFragment[] {
+    const gapUs = this.#gapUs(0.4, 3);
+    const length = around(Math.max(2 * minLinkUs, this.#random.logUniform((maxGaps * gapUs) / 4, maxGaps * gapUs)));
+    const spared = this.#role === 'replica' ? 'client' : 'disk';
+    const faults = this.#faultsOnTarget(this.#target(), ({ hits }) => hits !== spared && length);
+    const own = faults.filter(([, fault]) => featureSpecs[feature].faults?.some((verb) => verb in fault));
+    return [{ every: around(gapUs), ...this.#oneFault(own) }];
+  }
+
+  /**
+   * Round trips take nearly as long as the timeouts. The fault ends before the liveness checks, so their time limits
+   * need not allow for it.
+   */
+  slowLinks(): readonly ScenarioFragment[] {
+    const { failoverUs, scenario } = this.#profile;
+    const delay = `0s..${duration(this.#random.logUniform(failoverUs / 10, failoverUs / 2))}`;
+    const length = duration(Math.max(1, Math.min(this.#durationUs, scenario.limits.virtualUs / 4)));
+    return [{ at: '0s', grey: this.#allOfRole(), loss: '0%', delay, for: length }];
+  }
+
+  /** Hits a node at a step of ordinary traffic, or of the recovery from another fault, such as an election. */
+  afterEvent(phase: Phase): ScenarioFragment {
+    const random = this.#random;
+    const { protocol, nodes, events, usesDisks, failoverUs, broadcastUs } = this.#profile;
+    const own = events.filter((event) => event.role === this.#role && event.phase === phase);
+    const amongPeers = own.filter(({ peer }) => peer === this.#role);
+    const isRecovery = phase === 'recovery';
+    const observed = isRecovery
+      ? recoveryObservations[this.#role].filter((name) => protocol.observes?.includes(name))
+      : [];
+    const sometimes = (isRecovery && protocol.sometimes) || [];
+    const after = random.weighted<ScenarioFragment | undefined>([
+      [Math.min(1, own.length) * 3, random.oneOf(own)?.event],
+      [Math.min(1, amongPeers.length) * 6, random.oneOf(amongPeers)?.event],
+      [Math.min(1, observed.length) * 4, { observed: random.oneOf(observed) }],
+      [Math.min(1, sometimes.length) * 3, { sometimes: random.oneOf(sometimes) }],
+      [usesDisks ? 2 : 0, { synced: this.#allOfRole() }],
+      [1, { observed: random.oneOf(['broadcast', 'outcome', 'delivered']) }],
+    ]);
+    // Other nodes must often survive the same step, or the recovery never gets further.
+    const onlyNode = random.chance(60)
+      ? random.oneOf(nodes.filter(({ role }) => role === this.#role))?.name
+      : undefined;
+    const nodeKey = after && ('sent' in after ? 'from' : 'received' in after && 'to');
+    const restart = random.durations(failoverUs / 1_000, failoverUs / 30);
+    const canRestart = this.#allows('crash') || this.#allows('power-loss');
+    const fault =
+      random.chance(50) && canRestart
+        ? { [this.#crashVerb()]: 'it', restart }
+        : this.#anyFault(random.chance(70), failoverUs);
+    const wait = random.chance(40) && { wait: `0s..${duration(random.logUniform(broadcastUs / 10, failoverUs / 2))}` };
+    const event = { ...after, ...(onlyNode && nodeKey && { [nodeKey]: onlyNode }) };
+    const nth = random.logUniform(1, isRecovery ? 6 : 100);
+    return { after: event, nth, times: random.logUniform(isRecovery ? 8 : 1, isRecovery ? 80 : 20), ...wait, ...fault };
+  }
+
+  /**
+   * Injects a fault soon after commands, and leaves time to recover between faults. Replicas that a command
+   * names are mostly cut off from the others, if they are a `minority` of their shard.
+   */
+  duringCommands(commands: readonly FrequentCommand[]): readonly ScenarioFragment[] {
+    const random = this.#random;
+    const { failoverUs, broadcastUs } = this.#profile;
+    const cutUs = random.logUniform(failoverUs, 2 * failoverUs);
+    const replicated = this.#isReplicated ? 1 : 0;
+    const fault = this.#oneFault([
+      [4 * replicated, { partition: { between: ['leader', 'replicas'] }, for: around(cutUs) }],
+      [2 * replicated, { partition: { split: 'replicas' }, for: around(cutUs) }],
+      [2, { [this.#crashVerb()]: this.#target(), restart: random.durations(failoverUs / 100, failoverUs / 2) }],
+      [1, this.#anyFault(false, failoverUs)],
+    ]);
+    const longestWaitUs = random.logUniform(4 * broadcastUs, Math.max(8 * broadcastUs, failoverUs / 3));
+    const cutsMinority =
+      random.chance(75) && this.#allows('partition') && commands.some(({ minority }) => minority !== undefined);
+    const rules: ScenarioFragment[] = [];
+    let recoveredUs = 0;
+    for (const { atUs: commandUs, minority } of commands) {
+      if (commandUs < recoveredUs || (cutsMinority && minority === undefined)) continue;
+      const cut = { partition: { between: [minority, 'replicas'] }, for: around(cutUs) };
+      const atUs = commandUs + random.integer(0, longestWaitUs);
+      rules.push({ at: `${Math.ceil(atUs / 1_000)}ms`, ...(cutsMinority ? cut : fault) });
+      recoveredUs = atUs + 1.2 * cutUs;
+    }
+    return rules;
+  }
+
+  /** Damage shows only when a file is read again, so rot comes with restarts. */
+  rot(): readonly ScenarioFragment[] {
+    const gapUs = this.#gapUs(0.5, 3);
+    const crash = this.#allows('crash') && { crash: this.#random.oneOf(['replica', 'majority', 'replicas']) };
+    return [
+      { every: around(gapUs / 3), rot: 'replica' },
+      { every: around(1.5 * gapUs), ...crash, restart: around(this.#profile.failoverUs / 30) },
+    ];
+  }
+
+  /** Forces one failover after another, with just enough time between them for some messages. */
+  failovers(): readonly ScenarioFragment[] {
+    const random = this.#random;
+    const { failoverUs, usesDisks } = this.#profile;
+    const gapUs = random.logUniform(0.7 * failoverUs, 2.5 * failoverUs);
+    const length = around(random.logUniform(0.7 * failoverUs, gapUs));
+    const replicated = this.#isReplicated ? 1 : 0;
+    const stop = {
+      [usesDisks && this.#allows('power-loss') ? 'power-loss' : 'crash']: this.#isReplicated ? 'leader' : 'server',
+    };
+    const fault = this.#oneFault([
+      [2, { ...stop, restart: random.durations(failoverUs / 100, gapUs / 3) }],
+      [3 * replicated, { partition: { between: ['leader', 'replicas'] }, for: length }],
+      [replicated, { partition: { from: 'leader', to: 'replicas' }, for: length }],
+      [3 * replicated, { partition: { split: random.oneOf(['replicas', 'replicas', 'nodes']) }, for: length }],
+    ]);
+    if (!usesDisks || !this.#allows('disk-stall') || random.chance(50)) return [{ every: around(gapUs), ...fault }];
+    // The old leader still has a write in progress when it learns of its successor.
+    const stall = { 'disk-stall': 'leader', for: around(2 * gapUs) };
+    return [stall, fault].map((each) => ({ every: duration(3 * gapUs), ...each }));
+  }
+
+  /**
+   * Each new leader is cut off soon, and leaves unfinished work: entries that only a minority has, and syncs in
+   * progress.
+   */
+  shortTerms(): readonly ScenarioFragment[] {
+    if (!this.#isReplicated) return this.failovers();
+    const random = this.#random;
+    const { failoverUs, usesDisks } = this.#profile;
+    const wait = `0s..${duration(random.logUniform(failoverUs / 12, failoverUs / 2))}`;
+    const cutUs = random.logUniform(0.8 * failoverUs, 1.4 * failoverUs);
+    const partition = random.weighted<ScenarioFragment>([
+      [3, { from: 'leader', to: 'replicas' }],
+      [1, { between: ['leader', 'replicas'] }],
+      [1, { split: 'replicas' }],
+    ]);
+    const others = random.weighted<ScenarioFragment[]>([
+      [1, []],
+      [1, [this.#anyFault(false, failoverUs)]],
+      [usesDisks && this.#allows('disk-stall') ? 3 : 0, [{ 'disk-stall': 'leader', for: around(2 * cutUs) }]],
+    ]);
+    const faults = [{ partition, for: around(cutUs) }, ...others];
+    return faults.map((fault) => ({ after: { observed: 'becameLeader' }, times: 60, wait, ...fault }));
+  }
+
+  permanentLoss(): readonly ScenarioFragment[] {
+    const { protocol, nodes, scenario } = this.#profile;
+    const canLoseReplica =
+      (protocol.faultBudget?.lostNodes ?? 0) !== 0 &&
+      scenario.topology.replicas >= 3 &&
+      this.#isReplicated &&
+      !nodes.some(({ isFixedLeader }) => isFixedLeader);
+    const wipe = canLoseReplica && this.#role === 'replica' ? this.#random.oneOf(['leader', 'replica']) : 'client';
+    const at = duration(this.#random.integer(0, Math.min(this.#durationUs, scenario.limits.virtualUs / 2)));
+    return wipe === 'client' && scenario.topology.clients < 2 ? [] : [{ at, wipe }];
+  }
+
+  /** The time between two faults of a rule. `min` and `max` are in failover times. */
+  #gapUs(min: number, max: number): number {
+    const { failoverUs } = this.#profile;
+    return Math.max(this.#random.logUniform(min * failoverUs, max * failoverUs), this.#durationUs / 1_000);
+  }
+
+  #crashVerb(): string {
+    const losesPower = this.#profile.usesDisks && this.#random.chance(this.#powerLossPercent);
+    return (losesPower && this.#allows('power-loss')) || !this.#allows('crash') ? 'power-loss' : 'crash';
+  }
+
+  /** One of the faults whose class the scenario allows. Empty if there is none. */
+  #oneFault(faults: readonly WeightedFault[]): ScenarioFragment {
+    return this.#random.weighted(faults.filter(([, fault]) => this.#allows(verbOf(fault) ?? ''))) ?? {};
+  }
+
+  /** Selects one or more nodes of the role. */
+  #target(role = this.#role): string {
+    if (role !== 'replica') return this.#random.chance(70) ? role : this.#allOfRole(role);
+    if (!this.#isReplicated) return this.#random.oneOf(['server', this.#allOfRole(role)]);
+    return this.#random.oneOf(['leader', 'leader', 'leader', 'replica', 'replica', 'minority', 'majority', 'replicas']);
+  }
+
+  #allOfRole(role = this.#role): string {
+    return this.#profile.nodes.some((node) => node.role === role) ? `${role}s` : 'servers';
+  }
+
+  /** `isAimed`: the fault hits the node of the event. Its duration is up to four times `scaleUs`. */
+  #anyFault(isAimed: boolean, scaleUs: number): ScenarioFragment {
+    const short = this.#random.durations(scaleUs / 300, scaleUs);
+    const long = this.#random.durations(Math.max(minLinkUs, scaleUs / 4), scaleUs);
+    const target = isAimed ? 'it' : this.#target(this.#random.oneOf([this.#role, 'replica']));
+    return this.#oneFault(this.#faultsOnTarget(target, ({ restarts }) => (restarts ? short : long)));
+  }
+
+  /** One fault of each kind that has a length. The faults of clients hit any client instead of the target. */
+  #faultsOnTarget(server: string, lengthOf: (kind: OutageKind) => string | false): readonly WeightedFault[] {
+    const random = this.#random;
+    const { usesDisks, failoverUs, scenario } = this.#profile;
+    const timerUs = random.logUniform(failoverUs / 10, failoverUs);
+    const outage = { random, clients: 'clients', timerUs, maxStepUs: scenario.limits.clockStepUs, hasOwnGrace: false };
+    return faultClasses
+      .flatMap((name) => outageKinds[name])
+      .flatMap((kind) => {
+        const length = lengthOf(kind);
+        if (!length || (!usesDisks && (kind.hits === 'disk' || kind.losesUnsyncedData))) return [];
+        const target = kind.hits === 'client' ? 'client' : server;
+        return [[kind.weights[1], kind.rule({ ...outage, target, cut: this.#cut(target), length })] as const];
+      });
+  }
+
+  #cut(target: string): ScenarioFragment {
+    const replicated = this.#isReplicated ? 1 : 0;
+    // These partitions keep a replica connected to its clients.
+    const replica = ['it', 'replica', 'minority'].includes(target) ? target : 'leader';
+    return this.#random.weighted<ScenarioFragment>([
+      [4, { split: 'nodes' }],
+      [3, { isolate: target }],
+      [1, { from: target, to: 'nodes' }],
+      [1, { bridge: 'server' }],
+      [1, { between: ['client', 'servers'] }],
+      [4 * replicated, { split: 'replicas' }],
+      [4 * replicated, { between: [replica, 'replicas'] }],
+      [3 * replicated, { from: replica, to: this.#random.oneOf(['replicas', 'replica']) }],
+      [replicated, { ring: 'replicas' }],
+      [this.#profile.scenario.network.regions.length > 0 ? 4 : 0, { zone: 'any' }],
+    ]);
+  }
+}

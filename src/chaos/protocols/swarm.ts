@@ -1,0 +1,138 @@
+/** The features of runs of protocols, and their sets. Each seed aims its features at one role of nodes. */
+import { type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
+import { classOfFault } from '../../scenario/fault-catalogue.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
+import type { SeedClasses } from '../classes.ts';
+import type { RandomStream } from '../random-stream.ts';
+import { drawFeatures } from '../swarm.ts';
+
+export type TargetRole = (typeof roles)[number];
+
+interface FeatureSpec {
+  /** The percentage of seeds that get the feature in addition to their set. */
+  readonly extraPercent: number;
+  /** The seed must have the class of one of these faults. */
+  readonly faults?: readonly string[];
+  /** The protocol must report this observation. */
+  readonly observes?: ObservationName;
+}
+
+/** The first five are rare extras, because two of them seldom leave a cluster the time to accept a message. */
+const specs = {
+  restarts: { extraPercent: 5, faults: ['crash', 'power-loss'] },
+  cuts: { extraPercent: 6, faults: ['partition', 'clog', 'disconnect', 'half-open'] },
+  stalls: { extraPercent: 6, faults: ['pause', 'disk-stall', 'stop-reading'] },
+  failovers: { extraPercent: 3, faults: ['crash', 'power-loss', 'partition'] },
+  /** Each new leader is cut off soon after its election. */
+  'short-terms': { extraPercent: 0, faults: ['partition'], observes: 'becameLeader' },
+  clocks: { extraPercent: 4, faults: ['clock-step', 'clock-freeze', 'clock-rate'] },
+  /** A fault hits the recovery from another one. */
+  'second-fault': { extraPercent: 15 },
+  'slow-links': { extraPercent: 8, faults: ['grey'] },
+  /** Packets are duplicated, reordered, or repeated much later. */
+  'late-packets': { extraPercent: 10, faults: ['straggler'] },
+  loss: { extraPercent: 8, faults: ['drop'] },
+  'disk-errors': { extraPercent: 0, faults: ['failed-sync'] },
+  rot: { extraPercent: 8, faults: ['rot'] },
+  'lost-nodes': { extraPercent: 4, faults: ['wipe'] },
+  /** Commands of operators, with faults that interrupt them. */
+  commands: { extraPercent: 15 },
+  reads: { extraPercent: 12, observes: 'readReturned' },
+  membership: { extraPercent: 12, observes: 'memberJoined' },
+  /** Small values for the protocol's settings, and rooms that keep only their last few messages. */
+  'small-limits': { extraPercent: 20 },
+} as const satisfies Record<string, FeatureSpec>;
+
+export type Feature = keyof typeof specs;
+
+export const featureSpecs: Readonly<Record<Feature, FeatureSpec>> = specs;
+
+const extraPercent = Object.fromEntries(
+  Object.entries(specs).map(([name, spec]) => [name, spec.extraPercent]),
+) as Record<Feature, number>;
+
+/** A set is skipped if its first feature is impossible. */
+const sets: Readonly<Record<TargetRole, readonly (readonly [Feature, ...Feature[]])[]>> = {
+  replica: [
+    ['short-terms'],
+    ['disk-errors', 'restarts'],
+    ['commands'],
+    ['failovers', 'late-packets'],
+    ['rot', 'commands'],
+    ['short-terms', 'slow-links'],
+    ['restarts', 'second-fault', 'slow-links'],
+    ['cuts', 'small-limits'],
+    ['short-terms', 'late-packets'],
+    ['disk-errors', 'restarts', 'small-limits'],
+    ['commands'],
+    ['clocks', 'restarts'],
+    ['rot', 'failovers'],
+    ['short-terms', 'small-limits'],
+    ['failovers', 'second-fault', 'slow-links'],
+    ['lost-nodes', 'stalls'],
+  ],
+  gateway: [
+    ['restarts', 'late-packets'],
+    ['commands', 'restarts'],
+    ['cuts', 'membership', 'small-limits'],
+    ['restarts', 'late-packets', 'membership'],
+  ],
+  client: [
+    ['restarts', 'late-packets'],
+    ['clocks', 'restarts'],
+    ['stalls', 'small-limits'],
+    ['cuts', 'membership', 'late-packets'],
+    ['restarts', 'late-packets', 'small-limits'],
+  ],
+};
+
+export interface SwarmConfig {
+  readonly role: TargetRole;
+  readonly features: ReadonlySet<Feature>;
+  /** The commands that are given often. */
+  readonly commands: readonly CommandSpec[];
+  /** Whether the seed has the class of this fault, which has its name from the catalogue. */
+  allows(fault: string): boolean;
+}
+
+export function drawSwarmConfig(
+  random: RandomStream,
+  protocol: SystemUnderTest,
+  { classes, seedsBefore }: SeedClasses,
+): SwarmConfig {
+  const allows = (fault: string) => classes.some((name) => name === classOfFault(fault));
+  const role = random.weighted<TargetRole>([
+    [13, 'replica'],
+    [protocol.topologyOptions?.includes('gateways') === false ? 0 : 3, 'gateway'],
+    [4, 'client'],
+  ]);
+  const isPossible = (feature: Feature) => {
+    const { faults, observes } = featureSpecs[feature];
+    // The protocol must claim to survive a damaged disk.
+    if (feature === 'rot' && !protocol.faultBudget?.badCopies) return false;
+    if (feature === 'commands') return roles.some((owner) => commandsOf(protocol, owner).length > 0);
+    return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
+  };
+  const possibleSets = sets[role].filter(([first]) => isPossible(first));
+  const drawn = drawFeatures(random, possibleSets, seedsBefore, extraPercent);
+  const features = new Set([...drawn].filter(isPossible));
+  const commands = features.has('commands') ? drawCommands(random.fork('frequent commands'), protocol, role) : [];
+  return { role, features, commands, allows };
+}
+
+/** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */
+function drawCommands(random: RandomStream, protocol: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
+  const weighted = roles.flatMap((owner) =>
+    commandsOf(protocol, owner).map((spec) => {
+      const mayConflict = spec.arguments !== undefined && spec.followedBy === undefined;
+      return [(owner === role ? 4 : 1) * (mayConflict ? 5 : 1), spec] as const;
+    }),
+  );
+  return Array.from({ length: random.integer(1, 2) }, () => random.weighted(weighted));
+}
+
+/** The commands that may be given at any time, without those that only follow another command. */
+export function commandsOf({ commands }: SystemUnderTest, role: TargetRole): readonly CommandSpec[] {
+  const specs = (commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
+  return specs.filter(({ name }) => specs.every(({ followedBy }) => followedBy !== name));
+}

@@ -1,0 +1,174 @@
+/**
+ * Draws the requests of clients, and the commands of operators, as parts of a scenario file. Each seed makes a few
+ * kinds of them frequent (swarm testing).
+ */
+import { type CommandArgument, type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
+import { isStated } from '../input.ts';
+import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import type { Profile } from './profile.ts';
+import { commandsOf, type SwarmConfig } from './swarm.ts';
+
+/** Limits the workload to about this many simulator events, so a protocol with many heartbeats gets a shorter run. */
+const maxProfiledEvents = 4_000;
+
+/**
+ * The workload takes 6 to 30 times `failoverUs`, unless the scenario states its rate. Limits on events and virtual time
+ * may shorten it. `data` is the scenario file that the user wrote.
+ */
+export function drawWorkload(
+  random: RandomStream,
+  { protocol, scenario, failoverUs, eventGapUs }: Profile,
+  { features }: SwarmConfig,
+  data: ScenarioFragment,
+): { readonly workload: ScenarioFragment; readonly durationUs: number } {
+  const reports = (name: ObservationName) => protocol.observes?.includes(name) === true;
+  const wantedUs = Math.min(
+    random.logUniform(6, 30) * failoverUs,
+    Math.max(3 * failoverUs, maxProfiledEvents * eventGapUs),
+    scenario.limits.virtualUs / 4,
+  );
+  const drawnBroadcasts = random.logUniform(30, 150);
+  const broadcasts = isStated(data, 'workload', 'broadcasts') ? scenario.workload.broadcasts : drawnBroadcasts;
+  const { min, max } = scenario.workload.everyUs;
+  const gapUs = isStated(data, 'workload', 'every') ? (min + max) / 2 : wantedUs / Math.max(1, broadcasts);
+  const hasNoMembers = scenario.topology.rooms.every(({ members }) => members.length === 0);
+  const canRead = reports('readReturned');
+  const countOf = (feature: 'reads' | 'membership') =>
+    features.has(feature) ? random.logUniform(30, 100) : random.chance(20) ? random.logUniform(2, 30) : 0;
+  const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), hasNoMembers ? 10 : 0)];
+  const others = {
+    ...(reads > 0 && canRead && { reads }),
+    ...(membership > 0 && reports('memberJoined') && { membership }),
+  };
+  const workload = {
+    broadcasts,
+    every: `0s..${duration(2 * gapUs)}`,
+    size: `16B..${random.logUniform(20, 500)}B`,
+    // The fraction of messages that the protocol may refuse. It may do so under any overload.
+    refused: '100%',
+    ...(scenario.topology.clients > 0 && others),
+  };
+  return { workload, durationUs: Math.floor(broadcasts * gapUs) };
+}
+
+type TimedOperation = readonly [atUs: number, operation: ScenarioFragment];
+
+/** One of the commands that the seed gives often. */
+export interface FrequentCommand {
+  readonly atUs: number;
+  /** The replicas that it names, if they are at most half of their shard. */
+  readonly minority: readonly string[] | undefined;
+}
+
+/**
+ * Draws operator commands: many of those in the swarm configuration, and rarely others. Each gets a random time and a
+ * random node that supports it. `commandsOf` leaves out those that only follow another command.
+ */
+export function drawOperations(
+  random: RandomStream,
+  profile: Profile,
+  swarm: SwarmConfig,
+  durationUs: number,
+): { readonly operations: readonly ScenarioFragment[]; readonly commands: readonly FrequentCommand[] } {
+  const { protocol, failoverUs } = profile;
+  const timed: TimedOperation[] = [];
+  const commands: FrequentCommand[] = [];
+  for (const role of roles) {
+    const nodes = profile.nodes.filter((node) => node.role === role);
+    const specs = (protocol.commands?.[role] ?? []).filter((spec) => typeof spec !== 'string');
+    for (const spec of nodes.length === 0 ? [] : commandsOf(protocol, role)) {
+      const next = specs.find(({ name }) => name === spec.followedBy);
+      for (let left = drawCount(random.fork(`${role} ${spec.name}`), spec, swarm); left > 0; left--) {
+        const own = random.fork(`${role} ${spec.name} ${left}`);
+        const context = { random: own, node: own.oneOf(nodes), profile, swarm };
+        const atUs = own.integer(0, durationUs);
+        // Leaves time before the limit for the command's follow-up operations.
+        if (atUs + 5 * failoverUs > profile.scenario.limits.virtualUs) continue;
+        timed.push(...commandAt(atUs, spec, context));
+        if (swarm.commands.includes(spec)) commands.push({ atUs, minority: minorityNamedBy(spec, context) });
+        if (next === undefined) continue;
+        timed.push(...commandAt(atUs + 1_000 + own.logUniform(failoverUs / 30, 2 * failoverUs), next, context));
+      }
+    }
+  }
+  const operations = timed
+    .sort(([oneUs], [otherUs]) => oneUs - otherUs)
+    .map(([atUs, operation]) => ({ at: `${Math.floor(atUs / 1_000)}ms`, ...operation }));
+  return { operations, commands: commands.sort((one, other) => one.atUs - other.atUs) };
+}
+
+/** A command with `followedBy` takes something out of service until the next command, so it is rare. */
+function drawCount(random: RandomStream, spec: CommandSpec, { commands }: SwarmConfig): number {
+  const isFrequent = commands.includes(spec);
+  if (!isFrequent && !random.chance(spec.followedBy === undefined ? 8 : 3)) return 0;
+  if (spec.followedBy !== undefined) return random.integer(1, 2);
+  return isFrequent ? random.logUniform(8, 60) : random.logUniform(1, 20);
+}
+
+interface CommandContext {
+  readonly swarm: SwarmConfig;
+  readonly random: RandomStream;
+  readonly node: Profile['nodes'][number];
+  readonly profile: Profile;
+}
+
+/** The command, and a client that uses the room if the command creates one. */
+function commandAt(atUs: number, spec: CommandSpec, context: CommandContext): TimedOperation[] {
+  const { random, node, profile } = context;
+  const values: Record<string, unknown> = {};
+  const uses: TimedOperation[] = [];
+  for (const name of Object.keys(spec.arguments ?? {}).sort()) {
+    const kind = spec.arguments?.[name] as CommandArgument;
+    // By name, so that the following command gets the same value.
+    values[name] = drawArgument(kind, { ...context, random: random.fork(name) });
+    if (typeof kind !== 'function' || profile.scenario.topology.clients === 0) continue;
+    uses.push([atUs + profile.failoverUs, { client: 'c1', join: values[name] }]);
+    uses.push([atUs + 2 * profile.failoverUs, { client: 'c1', broadcast: values[name] }]);
+  }
+  return [[atUs, { node: node.name, command: spec.name, ...(spec.arguments && { arguments: values }) }], ...uses];
+}
+
+function drawArgument(kind: CommandArgument, context: CommandContext): unknown {
+  const { random, profile } = context;
+  const { rooms, shards } = profile.scenario.topology;
+  if (typeof kind === 'function') return kind(random.oneOf(rooms).name);
+  switch (kind) {
+    case 'room':
+      return random.oneOf(rooms).name;
+    case 'shard':
+      return random.integer(1, shards);
+    case 'replicas':
+      return drawReplicas(context)
+        .flatMap((isNamed, nth) => (isNamed ? nth + 1 : []))
+        .join(' ');
+    default:
+      return random.oneOf(kind);
+  }
+}
+
+/**
+ * For each replica of the node's shard, whether the command's argument names it, for example as a new voter. Mostly one
+ * replica or all, because a reconfiguration between very different sets is the hard case.
+ */
+function drawReplicas(context: CommandContext): readonly boolean[] {
+  const { random } = context;
+  const replicas = replicasOf(context);
+  const chosen = random.oneOf(replicas);
+  // With bit rot, all replicas but one are named. Of an odd number, that leaves an even number of voters: half of them
+  // are no quorum, and a damaged copy matters most.
+  if (context.swarm.features.has('rot') && replicas.length > 1) return replicas.map((replica) => replica !== chosen);
+  const percent = random.oneOf([0, 0, 40, 100, 100]);
+  return replicas.map((replica) => random.chance(percent) || replica === chosen);
+}
+
+function replicasOf({ node, profile }: CommandContext): Profile['nodes'] {
+  return profile.nodes.filter(({ role, shard = 1 }) => role === 'replica' && shard === (node.shard ?? 1));
+}
+
+function minorityNamedBy(spec: CommandSpec, context: CommandContext): readonly string[] | undefined {
+  const [name] = Object.entries(spec.arguments ?? {}).find(([, kind]) => kind === 'replicas') ?? [];
+  if (name === undefined) return undefined;
+  const isNamed = drawReplicas({ ...context, random: context.random.fork(name) });
+  const named = replicasOf(context).filter((_, nth) => isNamed[nth]);
+  return 2 * named.length <= isNamed.length ? named.map((replica) => replica.name) : undefined;
+}

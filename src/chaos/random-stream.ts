@@ -1,0 +1,87 @@
+/**
+ * Random values for one part of a scenario. Each part has its own key, so a change in one part leaves the others as
+ * they are. The code avoids `Math.log`, because JavaScript engines differ in the last digit of its result.
+ */
+
+import { formatDuration, formatFraction } from '../scenario/index.ts';
+import { deriveKey, hashText, mix32, uniformBelow } from '../simulator/random/hash.ts';
+
+/** A part of a scenario file, as data. */
+export type ScenarioFragment = Readonly<Record<string, unknown>>;
+
+export class RandomStream {
+  readonly #key: number;
+  #count = 0;
+
+  private constructor(key: number) {
+    this.#key = key;
+  }
+
+  static ofSeed(seed: string): RandomStream {
+    const { a: firstWord } = deriveKey(seed, 'chaos');
+    return new RandomStream(firstWord);
+  }
+
+  /** An independent stream. It depends on the name, and not on the values drawn so far. */
+  fork(name: string): RandomStream {
+    return new RandomStream(mix32(this.#key ^ hashText(name)));
+  }
+
+  /** Both bounds are inclusive. */
+  integer(min: number, max: number): number {
+    return min + uniformBelow(mix32(mix32(++this.#count) ^ this.#key), max - min + 1);
+  }
+
+  chance(percent: number): boolean {
+    return this.integer(0, 99) < percent;
+  }
+
+  oneOf<Item>(items: readonly Item[]): Item {
+    return items[this.integer(0, items.length - 1)] as Item;
+  }
+
+  /** Weights are integers, and at least one is above 0. */
+  weighted<Item>(items: readonly (readonly [weight: number, item: Item])[]): Item {
+    return this.oneOf(items.flatMap(([weight, item]) => Array<Item>(weight).fill(item)));
+  }
+
+  /** A positive integer with two significant digits, as likely between 1 and 10 as between 10 and 100. */
+  logUniform(min: number, max: number): number {
+    const step = this.integer(stepOf(min), stepOf(Math.max(min, max)));
+    return roundToTwoDigits(
+      2 ** Math.floor(step / stepsPerDoubling) * (1 + (step % stepsPerDoubling) / stepsPerDoubling),
+    );
+  }
+
+  /** Such as `2.5%`. */
+  percentFromPpm(minPpm: number, maxPpm: number): string {
+    return formatFraction(this.logUniform(minPpm, maxPpm));
+  }
+
+  /** Such as `20ms..60ms`. The range begins between the bounds. */
+  durations(minUs: number, maxUs: number): string {
+    const fromUs = this.logUniform(minUs, maxUs);
+    return `${duration(fromUs)}..${duration(fromUs * this.integer(2, 4))}`;
+  }
+}
+
+const stepsPerDoubling = 64;
+
+/** The binary logarithm in steps, linear between powers of two. */
+function stepOf(value: number): number {
+  const whole = Math.max(1, Math.floor(value));
+  const exponent = whole.toString(2).length - 1;
+  return Math.floor((exponent + whole / 2 ** exponent - 1) * stepsPerDoubling);
+}
+
+function roundToTwoDigits(value: number): number {
+  return Number(Math.round(value).toPrecision(2));
+}
+
+/** The longest duration that a scenario may have. */
+const maxDurationUs = 100 * 86_400_000_000;
+
+/** A round duration, as scenario files write it. */
+export function duration(us: number): string {
+  return formatDuration(Math.min(roundToTwoDigits(us), maxDurationUs));
+}

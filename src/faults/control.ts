@@ -1,0 +1,45 @@
+/** The view that faults have of the simulator. Tests replace it. */
+import type { NodeId, Operation } from '../contract/index.ts';
+import type { ClockControl, Counters, DiskControl, LinkControl, NodeControl, SimNodeSpec } from '../simulator/index.ts';
+import type { Decisions } from '../simulator/random/index.ts';
+
+/** A node, as far as faults need to know it. */
+export interface FaultTarget {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly spec: Pick<SimNodeSpec, 'role' | 'shard' | 'program' | 'stop'>;
+  readonly state: 'up' | 'paused' | 'down';
+  readonly incarnation: number;
+  readonly retired: boolean;
+}
+
+/** The parts of the simulator that faults may use. */
+export interface SimulatorControl {
+  readonly nowUs: number;
+  /** The number of events so far. */
+  readonly events: number;
+  readonly decisions: Decisions;
+  readonly runningHost: unknown;
+  readonly counters: Counters;
+  /** By id. */
+  readonly nodes: readonly (FaultTarget | undefined)[];
+  /** The nodes that faults may hit. */
+  readonly participants: readonly FaultTarget[];
+  schedule(timeUs: number, callback: () => void): void;
+  /** Whether more events are due in this microsecond. */
+  readonly hasMoreEventsNow: boolean;
+  readonly nodeControl: Omit<NodeControl, 'heal' | 'unmetDependenciesOf'>;
+  readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
+  readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
+  readonly disks: Omit<DiskControl, 'heal'>;
+  /** Asks a node to do something, such as disconnect; false if it is down or paused. */
+  perform(node: NodeId, operation: Operation): boolean;
+}
+
+export function isRunning({ state }: FaultTarget): boolean {
+  return state !== 'down';
+}
+
+export function idsOf(nodes: readonly FaultTarget[]): readonly NodeId[] {
+  return nodes.map(({ id }) => id);
+}

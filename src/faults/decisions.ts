@@ -1,0 +1,55 @@
+/** The decisions of one fault, each by its name, such as `lasts`. */
+
+import { type FaultDecision, type FaultId, uniformBelow } from '../simulator/random/index.ts';
+import { isSingleNode, type Target } from '../values/targets.ts';
+import type { Range } from '../values/units.ts';
+import type { FaultContext } from './context.ts';
+import type { FaultTarget } from './control.ts';
+import type { IsEligible } from './target-resolver.ts';
+
+export class FaultDecisions {
+  readonly #context: FaultContext;
+  readonly #fault: FaultId;
+  readonly #node: string | undefined;
+
+  /** With a `node`, each name begins with it. */
+  constructor(context: FaultContext, fault: FaultId, node?: string) {
+    this.#context = context;
+    this.#fault = fault;
+    this.#node = node;
+  }
+
+  #decisionOf(name: string): FaultDecision {
+    return { about: 'fault', fault: this.#fault, what: this.#node === undefined ? name : `${this.#node} ${name}` };
+  }
+
+  /** The eligible nodes that the target means now. */
+  nodes(target: Target, isEligible: IsEligible = () => true, name = 'target'): readonly FaultTarget[] {
+    return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
+  }
+
+  /** `draw` turns a random 32-bit word into the value. */
+  value(name: string, defaultValue: number, draw: (word: number) => number): number {
+    return this.#context.simulator.decisions.decide(this.#decisionOf(name), defaultValue, draw);
+  }
+
+  /** Default: 0. */
+  below(name: string, bound: number): number {
+    return this.value(name, 0, (word) => uniformBelow(word, bound));
+  }
+
+  /** Default: the middle of the range. */
+  inRange(name: string, { min, max }: Range): number {
+    return this.value(name, Math.floor((min + max) / 2), (word) => min + uniformBelow(word, max - min + 1));
+  }
+
+  /** Separate decisions for each node of a group: `… s1 lasts`. */
+  ofNode(target: Target, { name }: FaultTarget): FaultDecisions {
+    return isSingleNode(target) ? this : new FaultDecisions(this.#context, this.#fault, name);
+  }
+}
+
+/** The name of a decision that each node of a group makes separately: `lasts`, or `lasts s1`. */
+export function perNode(name: string, target: Target, node: FaultTarget): string {
+  return isSingleNode(target) ? name : `${name} ${node.name}`;
+}

@@ -1,0 +1,33 @@
+/** Whether an entry of the trace is the event that a fault waits for. */
+import type { NodeId } from '../contract/index.ts';
+import { isCompletedSync, packetOf, type TraceEntry } from '../simulator/index.ts';
+import type { EventPattern, Target } from '../values/targets.ts';
+
+/** Whether a target includes a node right now. */
+export type MatchesTarget = (target: Target, node: NodeId) => boolean;
+
+export function matchesEvent(pattern: EventPattern, entry: TraceEntry, matchesTarget: MatchesTarget): boolean {
+  const { what, node, other, name, detail } = entry;
+  const isAt = (target: Target | undefined, id: NodeId) => target === undefined || matchesTarget(target, id);
+  switch (pattern.kind) {
+    case 'observed':
+      return what === 'observe' && name === pattern.name && isAt(pattern.of, node);
+    case 'sometimes': {
+      if (what !== 'observe' || name !== 'sometimes') return false;
+      return detail[0] === pattern.name && isAt(pattern.of, node);
+    }
+    // `detail` is the error of a failed operation.
+    case 'wrote':
+      return what === 'disk' && name === 'write' && detail === undefined && isAt(pattern.of, node);
+    case 'renamed':
+      return what === 'disk' && name === 'rename' && detail === undefined && isAt(pattern.of, node);
+    case 'synced':
+      return isCompletedSync(entry) && isAt(pattern.of, node);
+    default: {
+      if (what !== (pattern.kind === 'sent' ? 'send' : 'receive')) return false;
+      if (packetOf(entry)?.kind !== pattern.packet) return false;
+      const [from, to] = pattern.kind === 'sent' ? [node, other] : [other, node];
+      return isAt(pattern.from, from) && isAt(pattern.to, to);
+    }
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * Loads a user's protocol from a TypeScript or JavaScript module. `jiti` evaluates the module in the sandbox, so every
+ * version of Node behaves the same. Errors name the user's file and line. Nothing is cached between two evaluations,
+ * except CommonJS files and packages, which Node keeps.
+ */
+import { createRequire, SourceMap } from 'node:module';
+import { dirname, extname, relative, resolve } from 'node:path';
+import type { Jiti, TransformOptions, TransformResult } from 'jiti';
+import * as bytes from '../contract/bytes/index.ts';
+import type { ContractViolation, Protocol } from '../contract/index.ts';
+import * as contract from '../contract/index.ts';
+import { FileError } from '../files/file-error.ts';
+import { readText } from '../files/read.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import { runUnguarded } from '../simulator/sandbox/guard.ts';
+import { callLocation, describeThrown, displayPath, translatePositions } from '../simulator/sandbox/stack-trace.ts';
+import { runUserCode } from '../simulator/sandbox/user-code.ts';
+import { fingerprintOf } from './fingerprint.ts';
+import { validateProtocol } from './validate-protocol.ts';
+
+/** A protocol file after its module has run. */
+export interface EvaluatedProtocol {
+  /** Undefined if the module threw after a banned call. `contractViolations` then has at least one item. */
+  readonly protocol: Protocol | undefined;
+  /** Evaluates the modules again, which resets the state in their variables. */
+  readonly reloadProtocol: () => Protocol;
+  /** A hash of the module and its imports, without packages: 16 hex digits. */
+  readonly fingerprint: string;
+  /** Banned calls by module code, even if it caught the exception. */
+  readonly contractViolations: readonly ContractViolation[];
+}
+
+/** Processor time that module code may take. */
+const defaultTimeLimitMs = 10_000;
+
+/**
+ * Loads the protocol in a file. The path is relative to the current folder.
+ *
+ * @throws InputError if the file exports no valid protocol. If banned calls are the reason, they are
+ * returned instead.
+ */
+export function loadProtocol(file: string, timeLimitMs: number = defaultTimeLimitMs): EvaluatedProtocol {
+  const path = resolve(file);
+  const fileName = displayPath(path);
+  const source = readSource(path, fileName);
+  const { evaluate, sources } = createModuleEvaluator(path, source);
+
+  const reloadProtocol = () => validateProtocol(defaultExport(evaluate(), fileName), fileName);
+  const { ended, value, thrown, contractViolations } = runUserCode(reloadProtocol, timeLimitMs);
+  if (ended === 'timed-out') {
+    throw InputError.of(
+      fileName,
+      `loading this file takes longer than ${timeLimitMs} ms`,
+      'move long computations out of the module code, into handlers or timers',
+    );
+  }
+  if (ended === 'threw' && contractViolations.length === 0) throw loadError(thrown, path);
+  const fingerprint = fingerprintOf([...sources()].map(([file, text]) => [relative(dirname(path), file), text]));
+  return { protocol: value, reloadProtocol, fingerprint, contractViolations };
+}
+
+const requireModule = createRequire(import.meta.url);
+
+/** The modules of this package that protocol files may import, even if it is not installed beside them. */
+const tuttiModules = {
+  'tutti/contract': contract,
+  'tutti/bytes': bytes,
+  get tutti(): never {
+    throw new Error("a protocol imports 'tutti/contract' and 'tutti/bytes', not 'tutti'");
+  },
+};
+
+function readSource(path: string, displayPath: string): string {
+  if (!/^\.[cm]?[jt]s$/.test(extname(path))) {
+    throw InputError.of(displayPath, 'is not a TypeScript or JavaScript file', 'give a .ts, .mts, .js or .mjs file');
+  }
+  try {
+    return readText(path);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    throw InputError.of(displayPath, error.description, 'give the path of a file, relative to the current folder');
+  }
+}
+
+/** For CommonJS modules, the exports themselves. */
+function defaultExport(exports: ModuleExports, displayPath: string): unknown {
+  if ('default' in exports) return exports.default;
+  if (!Object.hasOwn(exports, '__esModule') && Object.keys(exports).length > 0) return exports;
+  throw InputError.of(displayPath, 'has no default export', 'write `export default protocol`');
+}
+
+function loadError(thrown: unknown, path: string): InputError {
+  if (thrown instanceof InputError) return thrown;
+  const description = describeThrown(thrown);
+  const location = callLocation(thrown) ?? { file: displayPath(path), line: 0, column: 0 };
+  if (isNotFound(thrown)) {
+    const message = description.replace(/^Error: C/, 'c');
+    return new InputError([errorAt(location, message, 'correct the import, or install the package')]);
+  }
+  return new InputError([errorAt(location, `throws while it is loaded: ${description}`, 'correct the module code')]);
+}
+
+function isNotFound(thrown: unknown): boolean {
+  return thrown instanceof Error && 'code' in thrown && /MODULE_NOT_FOUND|ERR_PACKAGE_PATH/.test(String(thrown.code));
+}
+
+/** By name, including `default`. */
+type ModuleExports = Readonly<Record<string, unknown>>;
+
+/** `jiti` puts this before a module's first line, which shifts the columns of that line. */
+const wrapper = '(function (exports, require, module, __filename, __dirname, jitiImport, jitiESMResolve) { ';
+const inlineMapMark = '\n//# sourceMappingURL=data:application/json;charset=utf-8;base64,';
+const syntaxErrorMark = 'exports.__JITI_ERROR__ = ';
+
+const jitiOptions = {
+  fsCache: false,
+  moduleCache: false,
+  tryNative: false,
+  interopDefault: true,
+  debug: false,
+};
+
+/** Loaded on demand, because it is large. */
+function loadCompiler(): typeof import('jiti') {
+  return requireModule('jiti');
+}
+
+let sharedCompiler: Jiti | undefined;
+
+interface ModuleEvaluator {
+  /** Runs the module and its imports. Exceptions of the user's code propagate. */
+  evaluate(): ModuleExports;
+  /** The sources compiled so far, by path. */
+  sources(): ReadonlyMap<string, string>;
+}
+
+/**
+ * A syntax error shows as an `InputError` when the module is evaluated. Unchanged sources are compiled once.
+ */
+function createModuleEvaluator(path: string, source: string): ModuleEvaluator {
+  const { createJiti } = loadCompiler();
+  sharedCompiler ??= createJiti(import.meta.url, jitiOptions);
+  const compiler = sharedCompiler;
+  const cache = new Map<string, { readonly source: string; readonly result: TransformResult }>();
+  const transform = (request: TransformOptions): TransformResult => {
+    const cached = cache.get(request.filename ?? '');
+    if (cached?.source === request.source) return cached.result;
+    const result = compile(request, compiler);
+    cache.set(request.filename ?? '', { source: request.source, result });
+    return result;
+  };
+  const jiti = createJiti(path, { ...jitiOptions, transform, virtualModules: tuttiModules });
+  // Loads the compiler now, so that this does not count towards the time limit of module code.
+  compiler.transform({ source: '', filename: path });
+  return {
+    evaluate: () => jiti.evalModule(source, { filename: path, async: false, forceTranspile: true }) as ModuleExports,
+    sources: () => new Map([...cache].map(([file, { source }]) => [file, source])),
+  };
+}
+
+/** Unguarded, because the compiler may make banned calls. */
+function compile(source: TransformOptions, compiler: Jiti): TransformResult {
+  return runUnguarded(() => {
+    const file = source.filename ?? '';
+    const babel = { sourceFileName: file, sourceMaps: 'inline', inputSourceMap: false };
+    const compiled = compiler.transform({ ...source, babel });
+    if (compiled.startsWith(syntaxErrorMark)) throw syntaxError(file, compiled.slice(syntaxErrorMark.length));
+    const end = compiled.lastIndexOf(inlineMapMark);
+    if (end < 0) return { code: compiled };
+    registerSourceMap(file, compiled.slice(end + inlineMapMark.length));
+    return { code: compiled.slice(0, end) };
+  });
+}
+
+/** Compiling keeps line numbers and changes columns; the source map restores them. */
+function registerSourceMap(file: string, encodedMap: string): void {
+  let map: SourceMap | undefined;
+  translatePositions(resolve(file), (line, column) => {
+    map ??= new SourceMap(JSON.parse(Buffer.from(encodedMap, 'base64').toString()));
+    const entry = map.findEntry(line - 1, column - 1 - (line === 1 ? wrapper.length : 0));
+    return 'originalLine' in entry ? { line: entry.originalLine + 1, column: entry.originalColumn + 1 } : undefined;
+  });
+}
+
+function syntaxError(file: string, details: string): InputError {
+  const { line, column, message } = JSON.parse(details) as { line: number; column: number; message: string };
+  const location = { file: displayPath(file), line, column: column + 1 };
+  return new InputError([errorAt(location, `syntax error: ${message.trim()}`, 'correct the syntax')]);
+}

@@ -1,0 +1,376 @@
+/** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname, resolve } from 'node:path';
+import { drawScenario } from '../chaos/index.ts';
+import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
+import { ProgramError, programSystem } from '../programs/index.ts';
+import {
+  type Execution,
+  joinTracers,
+  knownNamesOf,
+  protocolSystem,
+  type RunOptions,
+  type RunResult,
+  rejectMisuse,
+  runWithDetails,
+  type SetupError,
+  signatureOf,
+  type TimelineStep,
+} from '../run/index.ts';
+import type { ComposeReader } from '../scenario/compose/merge.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
+import {
+  type InvalidScenario,
+  type ParsedScenario,
+  type ProgramPlan,
+  parseScenario,
+  type ScenarioError,
+} from '../scenario/index.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
+import { type Schedule, seedOf } from '../simulator/random/index.ts';
+import { type Trace, TraceRecorder, timelineOf } from '../timeline/causes.ts';
+import { didYouMean } from '../values/wording.ts';
+import { registry } from './built-in-protocols.ts';
+import { readCompose } from './compose.ts';
+import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { loadProtocol } from './load-protocol.ts';
+import { missingPartOf } from './program-files.ts';
+import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
+
+/** A protocol that replaces the one that the scenario names. */
+export interface ChosenProtocol {
+  /** The name or path as the user wrote it. */
+  readonly protocolSpecifier: string;
+  readonly protocol: Protocol;
+  /** Evaluates its modules again, which resets their variables. */
+  readonly reloadProtocol?: () => Protocol;
+  /** Calls of banned APIs while its module was loaded. */
+  readonly contractViolations: readonly ContractViolation[];
+  /** A hash of its code. Undefined for a protocol that comes with tutti, empty if the code is unknown. */
+  readonly fingerprint?: string;
+}
+
+export interface ScenarioInput {
+  /** For error messages. */
+  readonly file: string;
+  readonly text: string;
+  /** Values of `--set`: `key=value`. */
+  readonly set?: readonly string[] | undefined;
+  readonly mutant?: string | undefined;
+  /** The base folder for paths of programs. Default: the folder of `file`. */
+  readonly folder?: string | undefined;
+  /** Whether the text may come from a failure file, which limits the access of its programs. */
+  readonly isUntrusted?: boolean | undefined;
+}
+
+/** A scenario with its protocol, ready to run. */
+export interface PreparedScenario extends ParsedScenario {
+  readonly file: string;
+  /** The base folder of the paths in the scenario. Undefined if it runs without files. */
+  readonly folder: string | undefined;
+  /** By name, the hash or version of each binary that it runs. Reads the files. */
+  binaries(): ReadonlyMap<string, string>;
+  readonly system: SystemUnderTest;
+  /** Undefined if the scenario names its protocol, or has programs. */
+  readonly chosen: ChosenProtocol | undefined;
+  readonly mutant: string | undefined;
+  /** The values of `--set`. `data` has them already. */
+  readonly sets: readonly string[];
+  /** The value of `--protocol`. */
+  readonly protocolSpecifier: string | undefined;
+  /** A hash of the protocol's code: 16 hex digits, or empty if the code is unknown. */
+  readonly fingerprint: string;
+  /** A shorter time limit for handlers than the scenario's. It speeds up shrinking when a handler never returns. */
+  readonly handlerMs?: number;
+  /** The kind of violation to report first, if a run has several. */
+  readonly leadingKind?: string | undefined;
+  /** Whether `chaos` generated this scenario from a seed. */
+  readonly isGenerated?: true;
+}
+
+/**
+ * Finds a protocol by name or loads it from a file. A word without dots and slashes is a name.
+ *
+ * @throws InputError if it does not exist or cannot be loaded.
+ */
+export function chooseProtocol(protocolSpecifier: string): ChosenProtocol {
+  const known = registry.get(protocolSpecifier);
+  if (known !== undefined) return { protocolSpecifier, protocol: known, contractViolations: [] };
+  if (!isProtocolFile(protocolSpecifier)) throw new InputError([unknownProtocolError(protocolSpecifier)]);
+  const { protocol, reloadProtocol, fingerprint, contractViolations } = loadProtocol(protocolSpecifier);
+  trustFile(protocolSpecifier);
+  return protocol === undefined
+    ? { protocolSpecifier, protocol: placeholderProtocol(protocolSpecifier), fingerprint, contractViolations }
+    : { protocolSpecifier, protocol, reloadProtocol, fingerprint, contractViolations };
+}
+
+/** Whether a protocol is given by its file, not by its name. */
+export function isProtocolFile(protocolSpecifier: string): boolean {
+  return /[./\\]/.test(protocolSpecifier);
+}
+
+/** Without `chosen`, the scenario names its protocol. */
+export function prepare(
+  input: ScenarioInput,
+  chosen?: ChosenProtocol,
+  reader = composeReaderOf(input),
+): PreparedScenario | InvalidScenario {
+  const { file, folder = dirname(file), isUntrusted } = input;
+  const protocols = new Map(registry);
+  if (chosen !== undefined) protocols.set(chosen.protocol.name, chosen.protocol);
+  const options = { protocol: chosen?.protocol.name, set: input.set, absolutePath: resolve(file), readCompose: reader };
+  const namesAllowedInScenario = knownNamesOf(protocols.values());
+  const parsed = parseScenario(input.text, file, namesAllowedInScenario, options);
+  if ('errors' in parsed) return parsed;
+  const { scenario } = parsed;
+  const loaded =
+    scenario.programs === undefined
+      ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
+      : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
+  if ('errors' in loaded) return loaded;
+  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
+  if (errors.length > 0) return { errors };
+  const mutant = input.mutant ?? scenario.mutant;
+  return {
+    ...parsed,
+    ...loaded,
+    file,
+    chosen,
+    mutant,
+    sets: input.set ?? [],
+    protocolSpecifier: chosen?.protocolSpecifier,
+  };
+}
+
+function composeReaderOf({ file, folder = dirname(file), isUntrusted }: ScenarioInput): ComposeReader {
+  return (request) => {
+    for (const path of [request.compose].flat()) {
+      if (!isUntrusted) trustFile(resolve(folder, path));
+      const refusal = refusalOfCompose(path, folder);
+      if (refusal) return { problem: refusal.message, remedy: refusal.remedy };
+    }
+    return readCompose(request, folder);
+  };
+}
+
+type LoadedSystem = Pick<PreparedScenario, 'system' | 'fingerprint' | 'folder' | 'binaries'>;
+type ScenarioFile = Pick<PreparedScenario, 'errorAt' | 'file' | 'scenario' | 'services'> &
+  Pick<ScenarioInput, 'isUntrusted'> & { readonly folder: string };
+
+function loadedProtocol(protocol: Protocol, chosen: ChosenProtocol | undefined): LoadedSystem {
+  return {
+    system: protocolSystem(protocol, chosen),
+    fingerprint: chosen?.fingerprint ?? builtInProtocolFingerprint(protocol.name),
+    folder: undefined,
+    binaries: () => new Map(),
+  };
+}
+
+function loadedPrograms(
+  programs: readonly ProgramPlan[],
+  source: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): LoadedSystem | InvalidScenario {
+  const errors = programErrors(programs, source, chosen);
+  if (errors.length > 0) return { errors };
+  if (!source.isUntrusted) for (const program of programs) trustProgram(program, source.folder);
+  try {
+    return {
+      system: programSystem(programs, source.folder, source.scenario.guarantees.to),
+      fingerprint: programsFingerprint(programs, source.folder, source.services),
+      folder: source.folder,
+      binaries: () => binaryBuilds(programs, source.folder),
+    };
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return { errors: [source.errorAt(['programs', error.program, error.key], error.message, error.remedy)] };
+  }
+}
+
+/** Files that do not exist or may not be used, and a protocol that was chosen for a scenario of programs. */
+function programErrors(
+  programs: readonly ProgramPlan[],
+  { errorAt: errorAtPath, file, folder, isUntrusted }: ScenarioFile,
+  chosen: ChosenProtocol | undefined,
+): readonly ScenarioError[] {
+  if (chosen !== undefined) {
+    const message = `${file} runs programs, and no protocol can replace them`;
+    return [errorAt({ file: '--protocol', line: 0, column: 0 }, message, 'leave the option out for this scenario')];
+  }
+  return programs.flatMap((program) => {
+    const missing = missingPartOf(program, folder);
+    if (missing) return errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+    const refusal = isUntrusted && refusalOfProgram(program, folder);
+    return refusal ? errorAtPath(['programs', program.name], refusal.message, refusal.remedy) : [];
+  });
+}
+
+/** A copy with other scenario data. Undefined if the data is not a valid scenario. */
+export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
+  const { file, folder, mutant, handlerMs, leadingKind } = prepared;
+  const input = { file, folder, text: JSON.stringify(data), mutant, isUntrusted: true };
+  const changed = prepare(input, prepared.chosen, () => prepared.services!);
+  return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
+}
+
+/**
+ * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
+ * A mutant gets the same scenario as its protocol.
+ *
+ * @throws SetupError if the scenario does not fit its protocol.
+ */
+export function scenarioForSchedule(
+  prepared: PreparedScenario,
+  schedule: Schedule,
+  onProgress?: RunOptions['onProgress'],
+): PreparedScenario {
+  const { scenario, system, data, file } = prepared;
+  if (scenario.chaos === undefined) return prepared;
+  const seed = seedOf(schedule) ?? scenario.seed;
+  const namesAllowedInScenario = knownNamesOf([...registry.values(), system]);
+  const options = { protocol: prepared.chosen?.protocol.name, readCompose: () => prepared.services! };
+  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
+  const parse = (changed: unknown) => {
+    const parsed = read(changed);
+    return 'errors' in parsed ? undefined : parsed.scenario;
+  };
+  const drawn = read(drawScenario({ scenario, system, data, parse, onProgress }, seed));
+  if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
+  return { ...prepared, scenario: { ...drawn.scenario, isDrawn: true }, data: drawn.data, isGenerated: true };
+}
+
+/** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */
+export function withPreferredViolationKind(
+  prepared: PreparedScenario,
+  finding: { readonly kind?: FindingKind | undefined; readonly signature?: string } = {},
+): PreparedScenario {
+  return { ...prepared, leadingKind: finding.kind ?? finding.signature };
+}
+
+/** The short time limit of a handler. Every run with a handler that never returns takes this long. */
+const handlerMs = 400;
+
+/** For many repetitions of a run in which a handler never returns. */
+export function withShortTimeLimit(prepared: PreparedScenario): PreparedScenario {
+  return { ...prepared, handlerMs };
+}
+
+export function runOptionsOf(given: PreparedScenario, schedule: Schedule): RunOptions {
+  const prepared = scenarioForSchedule(given, schedule);
+  const { scenario: original, system, mutant, handlerMs = Number.POSITIVE_INFINITY } = prepared;
+  const { limits } = original;
+  const isShorter = handlerMs < limits.handlerMs;
+  const scenario = isShorter ? { ...original, limits: { ...limits, handlerMs } } : original;
+  return {
+    scenario,
+    system,
+    mutant,
+    schedule,
+    leadingKind: prepared.leadingKind,
+  };
+}
+
+function unknownProtocolError(protocolSpecifier: string): ScenarioError {
+  const names = [...registry.keys()];
+  const file = ['ts', 'mts', 'js', 'mjs']
+    .map((extension) => `${protocolSpecifier}.${extension}`)
+    .find((each) => existsSync(each));
+  const nearest = file === undefined ? didYouMean(protocolSpecifier, names) : `; did you mean the file "./${file}"?`;
+  return errorAt(
+    { file: '--protocol', line: 0, column: 0 },
+    `there is no protocol "${protocolSpecifier}"${nearest}`,
+    `protocols are ${names.join(', ')}, or a file: ./my-protocol.ts`,
+  );
+}
+
+/** Replaces a protocol whose module threw after a banned call. It has no nodes; the run reports that call. */
+function placeholderProtocol(file: string): Protocol {
+  const name = basename(file, extname(file))
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-');
+  return { name, summary: 'threw while it was loaded', layout: () => [] };
+}
+
+function unknownMutantErrors(
+  name: string,
+  { name: protocol, mutants = {} }: SystemUnderTest,
+): readonly ScenarioError[] {
+  if (Object.hasOwn(mutants, name)) return [];
+  const location = { file: '--mutant', line: 0, column: 0 };
+  const known = Object.keys(mutants).sort();
+  if (known.length === 0) return [errorAt(location, `${protocol} has no mutants`)];
+  const message = `${protocol} has no mutant "${name}"${didYouMean(name, known)}`;
+  return [errorAt(location, message, `mutants are ${known.join(', ')}`)];
+}
+
+/** The error with its position: a `path` of keys in the scenario file, or `where` in the protocol's code. */
+export function asScenarioError(
+  { path, where, message }: SetupError,
+  { errorAt: errorAtPath, file, protocolSpecifier }: Pick<PreparedScenario, 'errorAt' | 'file' | 'protocolSpecifier'>,
+): ScenarioError {
+  if (path.length > 0) return errorAtPath(path, message);
+  if (where === undefined) return errorAt({ file: protocolSpecifier ?? file, line: 0, column: 0 }, message);
+  const [, sourceFile = where, line = 0, column = 0] = /^(.+):(\d+):(\d+)$/.exec(where) ?? [];
+  return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
+}
+
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress'> {
+  /** Whether the run keeps its trace. Default: as the cost of the system's runs suggests. */
+  readonly keepsTrace?: boolean | undefined;
+}
+
+export interface ExecutedRun {
+  /** With `chaos`, the generated scenario. */
+  readonly prepared: PreparedScenario;
+  /** Has no timeline. */
+  readonly result: RunResult;
+  readonly execution: Execution;
+  /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
+  timelineOf(result: RunResult): readonly TimelineStep[];
+}
+
+/** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
+export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
+  const { keepsTrace = given.system.cost.keepsTrace, tracer, keepGoing, onProgress } = extra;
+  // Generating a scenario takes a profiling run, which may be long.
+  const prepared = scenarioForSchedule(given, schedule, onProgress);
+  const { ignored, system } = prepared;
+  const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
+  const recorder = keepsTrace ? new TraceRecorder() : undefined;
+  const startedMs = performance.now();
+  const { result, execution } = runWithDetails(options, {
+    tracer: joinTracers(recorder, tracer),
+    checkpoints: { every: 1 },
+  });
+  rejectMisuse(result, execution);
+  let trace = recorder?.traceOf(execution);
+  return {
+    prepared,
+    execution,
+    result: {
+      ...result,
+      generatedScenario: prepared.isGenerated ? prepared.data : null,
+      notes: [...result.notes, ...ignored.map((name) => `${system.name} ignores ${name}`)],
+      warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
+      wallMs: performance.now() - startedMs,
+    },
+    timelineOf(failed) {
+      if (signatureOf(failed) === undefined) return [];
+      trace ??= traceOfRepetition(options, result);
+      return trace === undefined ? [] : timelineOf(trace, failed);
+    },
+  };
+}
+
+/** Undefined if the run now ends in another way. */
+function traceOfRepetition(options: RunOptions, original: RunResult): Trace | undefined {
+  const tracer = new TraceRecorder();
+  const { result, execution } = runWithDetails(options, { tracer });
+  return signatureOf(result) === signatureOf(original) ? tracer.traceOf(execution) : undefined;
+}
+
+/** The result of a schedule, with the timeline of its first finding. */
+export function runPrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): RunResult {
+  const ran = executePrepared(given, schedule, extra);
+  return { ...ran.result, timeline: ran.timelineOf(ran.result) };
+}

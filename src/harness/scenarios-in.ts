@@ -1,0 +1,34 @@
+/** Reads the scenario files beside the programs of a failure. */
+import { join, resolve } from 'node:path';
+import { FileError } from '../files/file-error.ts';
+import { readFolder, readText } from '../files/read.ts';
+import { knownNamesOf } from '../run/index.ts';
+import type { ComposeRequest } from '../scenario/compose/merge.ts';
+import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
+import { readCompose } from './compose.ts';
+
+/** A replay needs no scenario file, so one that is invalid or cannot be read is left out. */
+export function scenariosIn(folder: string): readonly (ParsedScenario & { readonly file: string })[] {
+  return orNothing(() => readFolder(folder))
+    .filter((entry) => /\.ya?ml$/.test(entry.name) && (entry.isFile() || entry.isSymbolicLink()))
+    .map(({ name }) => join(folder, name))
+    .flatMap((file) =>
+      orNothing(() => {
+        const options = {
+          absolutePath: resolve(file),
+          readCompose: (request: ComposeRequest) => readCompose(request, folder),
+        };
+        const parsed = parseScenario(readText(file), file, knownNamesOf([]), options);
+        return 'errors' in parsed ? [] : [{ ...parsed, file }];
+      }),
+    );
+}
+
+function orNothing<Item>(read: () => readonly Item[]): readonly Item[] {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof FileError) return [];
+    throw error;
+  }
+}

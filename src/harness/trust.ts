@@ -1,0 +1,110 @@
+/**
+ * A failure file may come from a stranger, so it gets no access that the user has not given. It may use the project in
+ * which tutti runs, installed binaries, and whatever the user's own scenarios and options name.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { binariesOf, identityOf, isInProjectOf, isInstalled, locate, mountsOf } from '../programs/index.ts';
+import type { ProgramPlan } from '../scenario/index.ts';
+import { entryFilesOf } from './fingerprint.ts';
+import { scenariosIn } from './scenarios-in.ts';
+
+interface Access {
+  /** `path`: a real folder or file that a program sees, or that tutti loads. */
+  readonly kind: 'path' | 'binary' | 'addon' | 'image';
+  readonly name: string;
+}
+
+export interface Refusal {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+/** The accesses of the scenarios and protocols that the user has given to this thread. */
+const granted = new Set<string>();
+
+const keyOf = ({ kind, name }: Access): string => `${kind} ${name}`;
+const fileAccess = (file: string): Access => ({
+  kind: 'path',
+  name: existsSync(resolve(file)) ? realpathSync(resolve(file)) : resolve(file),
+});
+
+function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
+  const { sourceRoot } = locate(program, folder);
+  const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
+  return [...paths.map((name): Access => ({ kind: 'path', name })), ...namedBy(program, folder)];
+}
+
+/** The links and interpreters of binaries need no check: the user's files name these. */
+function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
+  const binaries = [...binariesOf(program, realpathSync(folder)).values()];
+  const images = program.image === undefined ? [] : [identityOf(program.image, realpathSync(folder))];
+  return [
+    ...mountsOf(program, folder).map(([, name]): Access => ({ kind: 'path', name })),
+    ...binaries.map((name): Access => ({ kind: 'binary', name })),
+    ...program.addons.map((name): Access => ({ kind: 'addon', name })),
+    ...images.map((name): Access => ({ kind: 'image', name })),
+  ];
+}
+
+export function trustProgram(program: ProgramPlan, folder: string): void {
+  for (const access of accessesOf(program, folder)) granted.add(keyOf(access));
+}
+
+/** For a protocol or a compose file. */
+export function trustFile(file: string): void {
+  granted.add(keyOf(fileAccess(file)));
+}
+
+/** Undefined if a failure file may run the program. Its `cwd` and `run` must exist. */
+export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
+  const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
+  return refused && refusalOf(refused);
+}
+
+/** Undefined if a failure file may load the protocol. */
+export function refusalOfProtocol(file: string): Refusal | undefined {
+  const access = fileAccess(file);
+  return isAllowed(access) ? undefined : refusalOf(access);
+}
+
+/** Undefined if a failure file may use the compose file. The user wrote that file, so it may name any other. */
+export function refusalOfCompose(path: string, folder: string): Refusal | undefined {
+  const access = fileAccess(resolve(folder, path));
+  const isNamed = () => scenariosIn(folder).some(({ scenario }) => [scenario.compose].flat().includes(path));
+  return isAllowed(access) || isNamed() ? undefined : refusalOf(access);
+}
+
+function isAllowed(access: Access): boolean {
+  const { kind, name } = access;
+  if (granted.has(keyOf(access))) return true;
+  // tutti's own installation has the examples.
+  const isInProject = ['.', import.meta.dirname].some((folder) => isInProjectOf(folder, name));
+  return kind === 'path' ? isInProject : kind === 'binary' && (isInProject || isInstalled(name));
+}
+
+/**
+ * Whether a scenario file in the folder names the access. It also gives access to its own project, because
+ * the user may have run it from another folder.
+ */
+function isNamedIn(folder: string, access: Access): boolean {
+  const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
+  if (access.kind === 'path' && programs.length > 0 && isInProjectOf(folder, access.name)) return true;
+  return programs.some((program) => namedBy(program, folder).map(keyOf).includes(keyOf(access)));
+}
+
+function refusalOf({ kind, name }: Access): Refusal {
+  const [reason, remedy] = {
+    path: [
+      `${name}, which is outside the project of the current folder, ${resolve()}`,
+      'run tutti in the project of the failure; the home folder is no project',
+    ],
+    binary: [
+      `the binary ${name}, which is neither in the project nor on the PATH`,
+      "add the binary's folder to the PATH, or name the binary in your scenario file",
+    ],
+    addon: [`the native addon of ${name}`, 'list the package under `addons` in your scenario file'],
+    image: [`the image ${name}`, 'name the image in your scenario file'],
+  }[kind];
+  return { message: `a failure file may not use ${reason}`, remedy: `if you trust the file, ${remedy}` };
+}

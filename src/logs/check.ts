@@ -1,0 +1,109 @@
+/** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
+
+import { MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
+import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../contract/index.ts';
+import { beforeLog, eventsOf } from './events.ts';
+import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
+import { findNotChecked } from './not-checked.ts';
+import type { Recording } from './recording.ts';
+import { findRemedy } from './remedies.ts';
+
+/** An `options` line in the log sets the defaults for these. */
+export interface CheckOptions {
+  readonly guarantees?: StatedGuarantees | undefined;
+  readonly latencyMs?: number | undefined;
+  /** The recording has every broadcast, join and fault. */
+  readonly isComplete?: boolean | undefined;
+  /** The recording ends while messages are under way. A message that is missing at its end is then no violation. */
+  readonly isUnfinished?: boolean | undefined;
+}
+
+export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'at'> {
+  readonly nodes: readonly string[];
+  /** The change to make if the log is the reason, and not the system; null if that is unlikely. */
+  readonly remedy: string | null;
+  /** The line that shows the violation; null for the end of the history. */
+  readonly at: EvidenceLine | null;
+  /** In the order of the files. Includes `at`. */
+  readonly lines: readonly EvidenceLine[];
+}
+
+export interface CheckResult {
+  readonly verdict: 'held' | 'violated' | 'vacuous';
+  readonly guarantees: Guarantees;
+  readonly nodes: number;
+  readonly messages: number;
+  readonly deliveries: number;
+  readonly counts: MessageCounts;
+  /** One for each kind of finding. */
+  readonly violations: readonly HistoryViolation[];
+  /** Guarantees that the history cannot show, each with the reason. */
+  readonly skippedChecks: readonly string[];
+}
+
+/** The latency limit if none is stated; scenarios have the same default. */
+const defaultLatencyMs = 5_000;
+
+export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
+  const { files, options: logged } = recording;
+  const {
+    latencyMs = logged?.latencyMs,
+    isComplete = logged?.complete ?? false,
+    isUnfinished = logged?.unfinished,
+  } = options;
+  const guarantees = completeGuarantees(mergeGuarantees(logged, options.guarantees));
+  const checksLatency = latencyMs !== undefined;
+  const isOneFile = files.length === 1;
+  // Whether the log reaches back to the first message. Files of an unfinished recording may begin at different times.
+  const coversStart = isOneFile || !isUnfinished;
+  const checker = new MessageChecker({
+    guarantees,
+    checksLatency,
+    latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    listsAllFaults: isComplete && isOneFile,
+    happensBefore: isOneFile ? undefined : (at, other) => at === beforeLog || recording.isBefore(at, other),
+    nameOfNode: (node) => recording.nodes.texts[node]!,
+  });
+  for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
+  const whyUnfinished = [
+    ...(isUnfinished ? ['the recording is unfinished'] : []),
+    ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
+  ];
+  const { findings, counts, hasDelivered, persistence } = checker.verdict(whyUnfinished.length === 0);
+  return {
+    verdict: findings.length > 0 ? 'violated' : hasDelivered ? 'held' : 'vacuous',
+    guarantees,
+    nodes: recording.nodes.texts.length,
+    messages: recording.messages.texts.length,
+    deliveries: recording.countOf('delivered'),
+    counts,
+    violations: findings.map((finding) => withEvidence(recording, finding, isComplete)),
+    skippedChecks: [
+      ...findNotChecked(recording, { guarantees, checksLatency, isComplete }),
+      ...(persistence === 'untestable' ? ['whether messages survive a crash: no `read` or delivery shows it'] : []),
+      ...whyUnfinished.map(
+        (why) => `whether the ${coversStart ? 'last' : 'first and last'} messages reach everyone: ${why}`,
+      ),
+    ],
+  };
+}
+
+/** Each option replaces one key. A logged key that contradicts the options takes its default. */
+function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
+  let merged = options;
+  for (const key of ['delivery', 'to', 'order', 'persisted'] as const) {
+    const candidate = { ...merged, [key]: options[key] ?? logged[key] };
+    if (findContradiction(candidate) === undefined) merged = candidate;
+  }
+  return merged;
+}
+
+function withEvidence(recording: Recording, finding: MessageFinding, isComplete: boolean): HistoryViolation {
+  return {
+    ...finding,
+    nodes: finding.nodes.map((node) => recording.nodes.texts[node]!),
+    remedy: isComplete ? null : (findRemedy(recording, finding) ?? null),
+    at: finding.at === undefined ? null : evidenceLine(recording, finding.at),
+    lines: findEvidence(recording, finding).map((event) => evidenceLine(recording, event)),
+  };
+}

@@ -1,0 +1,71 @@
+/** Finds and describes the lines of a recorded history that show a finding. */
+import { type MessageFinding, nameOfMessage } from '../checker/index.ts';
+import type { Recording } from './recording.ts';
+
+export interface EvidenceLine {
+  readonly file: string;
+  readonly line: number;
+  readonly description: string;
+}
+
+const maxMessageLines = 10;
+const maxFaultLines = 3;
+
+/**
+ * Returns the indices of the events that show a finding, in recording order: those of its messages, and the faults
+ * between the first of them and the violation. Deliveries are shown only for the nodes of the finding, and for one
+ * other node to compare with.
+ */
+export function findEvidence(
+  recording: Recording,
+  { messageId, related = messageId, nodes, at }: MessageFinding,
+): readonly number[] {
+  const messages = [messageId, related].map((id) => recording.messages.numberOf(id));
+  const shownNodes = new Set(nodes);
+  const events: number[] = [];
+  const faults: number[] = [];
+  for (let event = 0; event < recording.length; event++) {
+    const [kind, node] = [recording.kindOf(event), recording.nodeOf(event)];
+    if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
+      const hitsOneClient = recording.detailsOf<'fault'>(event).scope === 'client';
+      if (!hitsOneClient || nodes.includes(node)) faults.push(event);
+    }
+    if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;
+    if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
+    if (kind !== 'delivered' || shownNodes.has(node)) events.push(event);
+  }
+  const shown = [...events.slice(0, maxMessageLines), ...faults.slice(0, maxFaultLines)].concat(at ?? []);
+  return [...new Set(shown)].sort((a, b) => a - b);
+}
+
+export function evidenceLine(recording: Recording, event: number): EvidenceLine {
+  return { ...recording.locationOf(event), description: describeEvent(recording, event) };
+}
+
+function describeEvent(recording: Recording, event: number): string {
+  const kind = recording.kindOf(event);
+  const node = recording.nodes.texts[recording.nodeOf(event)];
+  const message = nameOfMessage(recording.messages.texts[recording.messageOf(event)] ?? '');
+  switch (kind) {
+    case 'broadcast':
+      return `${node} sends ${message}`;
+    case 'delivered':
+      return `${node} gets ${message}${recording.isAltered(event) ? ', altered' : ''}`;
+    case 'applied':
+      return `${node} applies ${message}`;
+    case 'disconnected':
+      return `${node} disconnects`;
+    case 'accepted':
+      return `${message} is confirmed`;
+    case 'unknown':
+      return `the outcome of ${message} is unknown`;
+    case 'read':
+      return `${node} reads the history`;
+    case 'fault': {
+      const { scope } = recording.detailsOf<'fault'>(event);
+      return scope === 'crash' ? `${node ?? 'a server'} crashes` : `a fault hits ${node ?? `the ${scope}`}`;
+    }
+    default:
+      return `${message} is ${kind}`;
+  }
+}

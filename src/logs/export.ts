@@ -1,0 +1,82 @@
+/** Writes the history of a simulated run as a log for `tutti check`. */
+
+import type { HistoryEvent, MessageCopy } from '../checker/index.ts';
+import type { NodeId } from '../contract/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import type { HistoryLine } from './line.ts';
+
+export interface ExportedRun {
+  readonly events: readonly HistoryEvent[];
+  readonly scenario: Pick<Scenario, 'guarantees' | 'deadlines'>;
+  readonly isFinished: boolean;
+  nameOf(node: NodeId): string;
+}
+
+/** Line 1 has the options. */
+const firstEventLine = 2;
+
+/** Yields the lines, each with its newline. */
+export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
+  const { guarantees, deadlines } = scenario;
+  // Latency is checked only if the scenario sets a limit itself.
+  const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
+  yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
+  for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
+}
+
+function format(line: HistoryLine): string {
+  return `${JSON.stringify(line)}\n`;
+}
+
+function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
+  switch (event.type) {
+    case 'sent':
+      return {
+        event: 'broadcast',
+        node: nameOf(event.node!),
+        room: event.room,
+        ...idAndBodyOf(event),
+        probe: event.isProbe,
+      };
+    case 'applied':
+      return { event: event.type, node: nameOf(event.node), room: event.room, ...idAndBodyOf(event) };
+    case 'disconnected':
+      return { event: event.type, node: nameOf(event.node) };
+    case 'delivered':
+      return {
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        ...idAndBodyOf(event),
+        position: event.position,
+      };
+    case 'outcome':
+      return { event: event.outcome, message: event.message };
+    case 'restarted': // `durable`: the client still knows which messages it has delivered.
+      return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
+    case 'fault': // `scope` is what the fault hits, such as a server or the network.
+    case 'recovered':
+      return { event: event.type, scope: event.scope, node: event.node === undefined ? undefined : nameOf(event.node) };
+    case 'exempt': // The node need not get the message.
+    case 'stored':
+      return { event: event.type, node: nameOf(event.node), message: event.message };
+    case 'read':
+      return {
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        messages: event.items.map(idAndBodyOf),
+        extent: event.extent,
+        startLine: firstEventLine + event.startedAt,
+        baseline: event.baseline?.slice(),
+        beyondHead: event.beyondHead?.slice(),
+      };
+    default:
+      return { event: event.type, node: nameOf(event.node), room: event.room };
+  }
+}
+
+/** A client may deliver bytes that have no id. */
+function idAndBodyOf({ message, content }: MessageCopy) {
+  return { message: message || '(empty)', body: content };
+}

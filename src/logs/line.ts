@@ -1,0 +1,154 @@
+/**
+ * The format of recorded histories: JSON lines, one event each. A log needs only the events `broadcast` and
+ * `delivered`. Unknown fields are ignored, so that a line may also have a host or a log level.
+ */
+import { z } from 'zod';
+import { guaranteeValues } from '../contract/index.ts';
+import { didYouMean, quoteValue } from '../values/wording.ts';
+
+/** For lines that name no room. */
+export const defaultRoom = 'general';
+
+/** Numbers are read as text: 7 and "7" are the same message. */
+const name = z.union([z.string().min(1), z.number()]);
+
+const node = name.describe('a client: a user, a connection or a process');
+const message = name.describe('the id of the message, unique in the history');
+const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
+const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
+
+// Logs often have a `time` or `position` in another format. Such values are ignored.
+const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
+const position = z.unknown().optional().describe("the system's own number for the message; numbers may have holes");
+const fault = {
+  scope: z
+    .enum(['crash', 'server', 'client', 'network'])
+    .describe('a server loses its memory; any other fault of servers; a fault of the client `node`; lost packets'),
+  node: name.optional(),
+};
+
+function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summary: string, shape: Shape) {
+  return z.object({ event: z.literal(kind).describe(summary), ...shape, time });
+}
+
+const lineSchema = z.discriminatedUnion('event', [
+  line('broadcast', 'the node sends a new message', {
+    node,
+    message,
+    room,
+    body,
+    probe: z.boolean().optional().describe('it only tests that the system works: it is not counted'),
+  }),
+  line('applied', "a server puts the message into the room's log; exactly the members at this line must get it", {
+    node: name,
+    message,
+    room,
+    body,
+  }),
+  line('delivered', 'the node gets a message', { node, message, room, body, position }),
+  line('accepted', 'the sender gets the confirmation', { message }),
+  line('refused', 'the sender learns that nobody will get the message', { message }),
+  line('unknown', 'the sender gives up; the message may still be delivered', { message }),
+  line('joined', 'the node is a member from here on; its earlier deliveries no longer count', { node, room }),
+  line('left', 'the node gets nothing more of the room', { node, room }),
+  line('joining', 'the node asks to join; it is a member once it is subscribed or gets a message', { node, room }),
+  line('leaving', 'the node asks to leave; it may still get messages', { node, room }),
+  line('stuck', 'the node no longer works, so its missing messages are undecided', { node, room }),
+  line('resumed', 'the restarted node has loaded its earlier deliveries', { node, room }),
+  line('disconnected', 'the connection of the node ends', { node }),
+  line('subscribed', 'the server has confirmed the subscription of the node', { node, room }),
+  line('unsubscribed', 'the subscription has ended; under `to: connected` also if its connection is lost', {
+    node,
+    room,
+  }),
+  line('restarted', 'the node starts again; unless it is durable, it may get old messages again', {
+    node,
+    durable: z.boolean().optional(),
+  }),
+  line('fault', 'a fault begins', fault),
+  line('recovered', 'the fault with this scope and node ends', fault),
+  line('exempt', 'the message is not owed to the node, for example because it has expired', { node, message }),
+  line('stored', 'the disk of a server has the message at the end', { node: name, message }),
+  line('read', "the node has read the room's history", {
+    node,
+    room,
+    messages: z.array(z.union([message, z.object({ message, body })])).describe('oldest first'),
+    extent: z
+      .enum(['final', 'newest', 'page'])
+      .default('final')
+      .describe('everything after the test, the newest part, or any part'),
+    startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
+    // For a system that keeps only a part of the history, such as its newest messages.
+    // Only the messages in this list can count as lost.
+    baseline: z.array(message).optional().describe('the result of a final read without faults, if that is only a part'),
+    beyondHead: z.array(message).optional().describe('messages behind the one that the answer calls the newest'),
+  }),
+  line('options', 'defaults for the options of tutti check', {
+    delivery: z.enum(guaranteeValues.delivery).optional(),
+    order: z.enum(guaranteeValues.order).optional(),
+    to: z.enum(guaranteeValues.to).optional(),
+    persisted: z.boolean().optional(),
+    latencyMs: z.number().positive().optional(),
+    // The log has every broadcast, join and fault.
+    complete: z.boolean().optional(),
+    // Messages are under way when the recording begins or ends.
+    unfinished: z.boolean().optional(),
+  }),
+]);
+
+export type HistoryLine = z.infer<typeof lineSchema>;
+
+export type EventKind = HistoryLine['event'];
+
+export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind }>;
+
+/** Undefined if the line has no time in a known format. */
+export function timeUsOf({ time }: HistoryLine): number | undefined {
+  const ms = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : time;
+  return typeof ms === 'number' && ms >= 0 ? Math.round(ms * 1_000) : undefined;
+}
+
+/** The index of a kind in this list stands for it in memory. */
+export const eventKinds = lineSchema.options.map(({ shape }) => shape.event.value);
+
+export function historyJsonSchema(): object {
+  return { title: 'One line of a history that tutti check reads', ...z.toJSONSchema(lineSchema, { io: 'input' }) };
+}
+
+export interface LineMistake {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+const example = 'a line looks like {"event":"delivered","node":"alice","message":"m1"}; see tutti schema history';
+
+/** The event on this line, or what is wrong with it. */
+export function parseLine(text: string): HistoryLine | LineMistake {
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch {
+    return { message: `expected one JSON object, found ${quoteValue(text)}`, remedy: example };
+  }
+  const parsed = lineSchema.safeParse(data);
+  if (parsed.success) return parsed.data;
+  return { message: describeMistake(data, parsed.error.issues[0]!), remedy: example };
+}
+
+function describeMistake(data: unknown, issue: z.core.$ZodIssue): string {
+  const [field] = issue.path;
+  if (field === undefined) return `expected one JSON object, found ${quoteValue(data)}`;
+  const found = (data as Readonly<Record<PropertyKey, unknown>>)[field];
+  if (found === undefined) return `"${String(field)}" is missing`;
+  if (field !== 'event') return `expected ${expectedBy(issue)} as "${String(field)}", found ${quoteValue(found)}`;
+  return `unknown event ${quoteValue(found)}${didYouMean(String(found), eventKinds)}`;
+}
+
+const typeNames: Readonly<Record<string, string>> = { string: 'text', boolean: 'true or false', array: 'a list' };
+
+function expectedBy(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'invalid_value') return `one of ${issue.values.join(', ')}`;
+  if (issue.code === 'invalid_type') return typeNames[issue.expected] ?? 'a number';
+  if (issue.code === 'too_small' && issue.origin === 'number') return 'a positive number';
+  return issue.path.length > 1 ? 'a list of names' : 'a name';
+}

@@ -1,0 +1,117 @@
+/** The guarantees that a log cannot show, each with the reason. */
+
+import { nameOfMessage } from '../checker/index.ts';
+import type { Guarantees } from '../contract/index.ts';
+import type { Recording } from './recording.ts';
+
+interface Settings {
+  readonly guarantees: Guarantees;
+  readonly checksLatency: boolean;
+  /** The log has every send (`broadcast`), join and fault. */
+  readonly isComplete: boolean;
+}
+
+export function findNotChecked(
+  recording: Recording,
+  { guarantees, checksLatency, isComplete }: Settings,
+): readonly string[] {
+  const { delivery, order, to: recipients, persisted } = guarantees;
+  const hasSeveralFiles = recording.files.length > 1;
+  const noOrder = 'several files have no common order';
+  const lacksFaults = !isComplete || hasSeveralFiles;
+  // The guarantees allow a loss during a fault, and the log does not show when there was none.
+  const excusesEveryLoss = lacksFaults && !persisted && (recipients !== 'connected' || delivery === 'at-most-once');
+  const isPubSub = (recipients === 'connected' || recipients === 'subscribed') && !excusesEveryLoss;
+  const lacksSubscriptions = lacksFaults && recording.countOf('subscribed') === 0;
+  const unsent = recording.messages.texts.filter((_, message) => recording.broadcastOf(message) === undefined);
+  const unsentNames = recording.countOf('broadcast') > 0 ? listNames(unsent.map(nameOfMessage)) : 'delivered messages';
+  const { hasTwoReceivers, idleNodes, withoutPredecessor } = analyzeSessions(recording);
+  const gaps: readonly (readonly [isMissing: boolean, what: string, why: string])[] = [
+    [unsent.length > 0 && !isComplete, `anyone sent ${unsentNames}`, 'no line has their event `broadcast`'],
+    [recording.countOf('accepted') === 0, 'confirmed messages are kept', 'no line has the event `accepted`'],
+    [!recording.hasBodies, 'messages are altered', 'no line has a `body`'],
+    [order === 'total' && !hasTwoReceivers, 'all get the same order', 'no room has two nodes with deliveries'],
+    [
+      order === 'total' && persisted && !isComplete && withoutPredecessor.length > 0,
+      `anything is missing before ${listNames(withoutPredecessor)}`,
+      'no node was there before and after',
+    ],
+    [
+      excusesEveryLoss,
+      'messages are lost without a fault',
+      hasSeveralFiles ? noOrder : 'log all joins and faults, and use --complete',
+    ],
+    [
+      isPubSub && (hasSeveralFiles || (recipients === 'connected' && lacksSubscriptions)),
+      'subscribers get every message',
+      hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
+    ],
+    [
+      checksLatency && (hasSeveralFiles || !recording.hasTimes),
+      'messages are late',
+      hasSeveralFiles ? noOrder : 'no line has a `time`',
+    ],
+    [
+      hasSeveralFiles && order === 'total',
+      'messages of different senders keep the order in which they were sent',
+      noOrder,
+    ],
+    [
+      hasSeveralFiles && recipients === 'members' && order !== 'total' && recording.countOf('joined') > 0,
+      'clients get every message after `joined`',
+      noOrder,
+    ],
+    [
+      hasSeveralFiles && recipients === 'members' && idleNodes.length > 0,
+      `${listNames(idleNodes)} missed anything after joining`,
+      noOrder,
+    ],
+  ];
+  return gaps.flatMap(([isMissing, what, why]) => (isMissing ? [`whether ${what}: ${why}`] : []));
+}
+
+/**
+ * A session is one node's time in a room since its join. `hasTwoReceivers`: some room has deliveries at two nodes.
+ * `idleNodes`: nodes without a delivery since their last join. `withoutPredecessor`: messages that are first in some
+ * session, and that no session has after another message.
+ */
+function analyzeSessions(recording: Recording) {
+  const { nodes, messages } = recording;
+  const firstDeliveries = new Map<number, number>();
+  const hasDelivered = new Map<number, boolean>();
+  const starts = new Set<number>();
+  const hasPredecessor = new Uint8Array(messages.texts.length);
+  let hasTwoReceivers = false;
+  for (let event = 0; event < recording.length; event++) {
+    const kind = recording.kindOf(event);
+    if (kind !== 'joined' && kind !== 'delivered') continue;
+    const [node, room] = [recording.nodeOf(event), recording.roomOf(event)];
+    const session = room * nodes.texts.length + node;
+    if (kind === 'delivered') {
+      if (!firstDeliveries.has(room)) firstDeliveries.set(room, event);
+      hasTwoReceivers ||= recording.nodeOf(firstDeliveries.get(room)!) !== node;
+      if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(event)] = 1;
+      else starts.add(recording.messageOf(event));
+    }
+    hasDelivered.set(session, kind === 'delivered');
+  }
+  // A room's first message needs no predecessor. Skip one message per room: `Map.delete` returns true only once.
+  const withoutPredecessor = [...starts].filter(
+    (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
+  );
+  const idleNodes = [...hasDelivered].flatMap(([session, has]) =>
+    has ? [] : nodes.texts[session % nodes.texts.length]!,
+  );
+  return {
+    hasTwoReceivers,
+    idleNodes: [...new Set(idleNodes)],
+    withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.texts[message]!)),
+  };
+}
+
+const maxNamed = 3;
+
+function listNames(names: readonly string[]): string {
+  const rest = names.length - maxNamed;
+  return [...names.slice(0, maxNamed), ...(rest > 0 ? [`${rest} more`] : [])].join(', ');
+}

@@ -1,0 +1,304 @@
+/**
+ * A recorded history in memory. Logs may have millions of lines, so each field of the events is stored as a column of
+ * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
+ */
+
+import { doubles, integers, none } from '../checker/column.ts';
+import { findContradiction } from '../contract/index.ts';
+import { errorAt } from '../scenario/errors.ts';
+import type { ScenarioError } from '../scenario/index.ts';
+import { quoteValue } from '../values/wording.ts';
+import {
+  defaultRoom,
+  type EventKind,
+  eventKinds,
+  type HistoryLine,
+  type LineMistake,
+  type LineOf,
+  parseLine,
+  timeUsOf,
+} from './line.ts';
+
+/** Reading ends after this many mistakes. */
+const maxErrors = 5;
+
+/** Common formats that are no JSON lines. The first line of a file shows them. */
+const otherFormats: readonly { has(line: string): boolean; message: string; remedy: string }[] = [
+  {
+    // Bytes that are no UTF-8 are read as U+FFFD.
+    has: (line) => line.startsWith('\u001f\ufffd'),
+    message: 'the file is compressed',
+    remedy: 'unpack it first, for example with gunzip',
+  },
+  { has: (line) => line.includes('\0'), message: 'the file is not UTF-8 text', remedy: 'save it as UTF-8' },
+  {
+    has: (line) => line.startsWith('['),
+    message: 'the file is one JSON list',
+    remedy: "write one object on each line, for example with jq -c '.[]'",
+  },
+];
+
+/** Interns strings: numbers them from 0. */
+class Names {
+  /** The strings, by number. */
+  readonly texts: string[] = [];
+  readonly #numbers = new Map<string, number>();
+
+  numberOf(name: string | number): number {
+    const text = String(name);
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    this.#numbers.set(text, this.texts.length);
+    return this.texts.push(text) - 1;
+  }
+}
+
+/** These lines have fields that no column holds. */
+const detailedKinds = ['read', 'fault', 'recovered', 'restarted'] as const;
+
+export interface RecordedFile {
+  readonly name: string;
+  /** The number of its first event. */
+  readonly start: number;
+  /** The last line, if it is cut off. It is left out of the history. */
+  cutOffLine?: number;
+}
+
+export class Recording {
+  readonly nodes = new Names();
+  readonly rooms = new Names();
+  readonly messages = new Names();
+  readonly files: RecordedFile[] = [];
+  readonly errors: ScenarioError[] = [];
+  /** How many events there are. They are numbered from 0, in the order of the files. */
+  length = 0;
+  hasBodies = false;
+  hasTimes = false;
+  /** The last `options` line of the log. It states the guarantees and other settings of the check. */
+  options: LineOf<'options'> | undefined;
+  readonly #counts = new Map<EventKind, number>();
+  readonly #kinds = integers();
+  readonly #nodes = integers();
+  readonly #rooms = integers();
+  readonly #messages = integers();
+  readonly #lines = integers();
+  readonly #bodyTexts: string[] = [];
+  readonly #bodies = integers();
+  readonly #probes = new Set<number>();
+  readonly #timesUs = doubles();
+  readonly #positions = doubles();
+  readonly #details = new Map<number, HistoryLine>();
+  /** By message, its `broadcast` event: a client sends it. */
+  readonly #broadcasts = integers();
+  /** By message, the first event that delivers it, or confirms it to its sender (`accepted`). */
+  readonly #arrivals = integers();
+  /** By message, the room in which it was broadcast, or else first delivered. */
+  readonly #messageRooms = integers();
+  /** By message, the body that was broadcast, or else the first one that was delivered. */
+  readonly #originalBodies = integers();
+
+  /** A node that occurs in several files continues in the next one. */
+  read(file: string, lines: Iterable<string>): void {
+    const recorded: RecordedFile = { name: file, start: this.length };
+    this.files.push(recorded);
+    let line = 0;
+    let cutOff: ScenarioError | undefined;
+    for (const untrimmed of lines) {
+      line++;
+      const text = untrimmed.trim();
+      if (text === '') continue;
+      const other = line === 1 ? otherFormats.find(({ has }) => has(text)) : undefined;
+      if (other !== undefined) {
+        this.errors.push(errorAt({ file, line, column: 1 }, other.message, other.remedy));
+        return;
+      }
+      if (cutOff !== undefined) this.errors.push(cutOff);
+      cutOff = undefined;
+      const parsed = parseLine(text);
+      const mistake = 'event' in parsed ? this.#add(parsed, line) : parsed;
+      if (mistake === undefined) continue;
+      const error = errorAt({ file, line, column: 1 }, mistake.message, mistake.remedy);
+      // A program that is killed may leave half a line at the end.
+      if (isUnclosedObject(text)) cutOff = error;
+      else this.errors.push(error);
+      if (this.errors.length >= maxErrors) return;
+    }
+    if (cutOff !== undefined) recorded.cutOffLine = cutOff.line;
+    // Forgets an empty file: checks that need one order of all events run only if there is exactly one file.
+    else if (recorded.start === this.length) this.files.pop();
+  }
+
+  kindOf(event: number) {
+    return eventKinds[this.#kinds.get(event)] as Exclude<EventKind, 'options'>;
+  }
+
+  /** Negative for a line without a node. */
+  nodeOf(event: number): number {
+    return this.#nodes.get(event);
+  }
+
+  /** Negative for a line without a message. */
+  messageOf(event: number): number {
+    return this.#messages.get(event);
+  }
+
+  timeUsOf(event: number): number | undefined {
+    return this.#timesUs.find(event);
+  }
+
+  /** The position that the logged system gave to the message. */
+  positionOf(event: number): number | undefined {
+    return this.#positions.find(event);
+  }
+
+  detailsOf<Kind extends (typeof detailedKinds)[number]>(event: number): LineOf<Kind> {
+    return this.#details.get(event) as LineOf<Kind>;
+  }
+
+  /** The messages that a read returned. */
+  messagesReadAt(event: number): readonly { readonly message: number; readonly body: string | undefined }[] {
+    return this.detailsOf<'read'>(event).messages.map((item) => {
+      const { message, body } = typeof item === 'object' ? item : { message: item, body: undefined };
+      return { message: this.messages.numberOf(message), body };
+    });
+  }
+
+  bodyOf(event: number): string | undefined {
+    return this.#bodyTexts[this.#bodies.get(event)];
+  }
+
+  originalBodyOf(message: number): string | undefined {
+    return this.#bodyTexts[this.#originalBodies.get(message)];
+  }
+
+  isProbe(event: number): boolean {
+    return this.#probes.has(event);
+  }
+
+  roomOf(event: number): number {
+    const room = this.#rooms.get(event);
+    return room === none ? this.roomOfMessage(this.messageOf(event)) : room;
+  }
+
+  /** The room in which the message was broadcast, or else first delivered. */
+  roomOfMessage(message: number): number {
+    const room = this.#messageRooms.get(message);
+    return room === none ? this.rooms.numberOf(defaultRoom) : room;
+  }
+
+  /** Whether the message has another body here than where it was broadcast, or first delivered. */
+  isAltered(event: number): boolean {
+    const body = this.bodyOf(event);
+    return body !== undefined && body !== this.originalBodyOf(this.messageOf(event));
+  }
+
+  /** The event that broadcasts the message. */
+  broadcastOf(message: number): number | undefined {
+    return this.#broadcasts.find(message);
+  }
+
+  /**
+   * The event that broadcasts the message, if the log shows when that was. It does not if the line comes after a
+   * delivery, or if the message was sent before the log begins.
+   */
+  sentAt(message: number): number | undefined {
+    const event = this.broadcastOf(message);
+    const isLate = event !== undefined && this.files.length === 1 && (this.#arrivals.find(message) ?? event) < event;
+    return isLate ? undefined : event;
+  }
+
+  /** Whether one node logged both events in one file, in this order. */
+  isBefore(event: number, other: number): boolean {
+    return event < other && this.nodeOf(event) === this.nodeOf(other) && this.#fileOf(event) === this.#fileOf(other);
+  }
+
+  locationOf(event: number): { readonly file: string; readonly line: number } {
+    return { file: this.#fileOf(event).name, line: this.#lines.get(event) };
+  }
+
+  #fileOf(event: number): RecordedFile {
+    return this.files.findLast(({ start }) => start <= event)!;
+  }
+
+  #add(parsed: HistoryLine, line: number): LineMistake | undefined {
+    if (parsed.event === 'options') {
+      this.options = parsed;
+      const wrong = findContradiction(parsed);
+      return wrong && { message: wrong.reason, remedy: `remove "${wrong.key}"` };
+    }
+    const event = this.length;
+    const message = 'message' in parsed ? this.messages.numberOf(parsed.message) : none;
+    if (parsed.event === 'broadcast') {
+      const earlier = this.broadcastOf(message);
+      if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
+      this.#broadcasts.set(message, event);
+      if (parsed.probe) this.#probes.add(event);
+    }
+    const body = 'body' in parsed && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
+    if (body !== none) {
+      this.hasBodies = true;
+      if (parsed.event === 'broadcast' || this.#originalBodies.get(message) === none)
+        this.#originalBodies.set(message, body);
+    }
+    const room = this.#roomOfLine(parsed);
+    if (parsed.event === 'broadcast' || (parsed.event === 'delivered' && this.#messageRooms.get(message) === none)) {
+      this.#messageRooms.set(message, room);
+    }
+    const hasArrived = parsed.event === 'delivered' || parsed.event === 'accepted';
+    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, event);
+    this.#kinds.set(event, eventKinds.indexOf(parsed.event));
+    this.#nodes.set(event, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);
+    this.#rooms.set(event, room);
+    this.#messages.set(event, message);
+    this.#lines.set(event, line);
+    this.#bodies.set(event, body);
+    this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
+    this.#addOptionalFields(parsed, event);
+    this.length++;
+    return undefined;
+  }
+
+  /** Copies of the message's original body are not stored. */
+  #addBody(message: number, text: string): number {
+    return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
+  }
+
+  #addOptionalFields(parsed: HistoryLine, event: number): void {
+    const timeUs = timeUsOf(parsed);
+    this.hasTimes ||= timeUs !== undefined;
+    this.#timesUs.set(event, timeUs);
+    if ('position' in parsed && typeof parsed.position === 'number') this.#positions.set(event, parsed.position);
+    if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(event, parsed);
+    if (parsed.event !== 'read') return;
+    for (const { message } of this.messagesReadAt(event))
+      this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(event));
+  }
+
+  #describeReuse(parsed: LineOf<'broadcast'>, earlier: number): LineMistake {
+    const { file, line } = this.locationOf(earlier);
+    const room = this.#roomOfLine(parsed);
+    return {
+      message: `message ${quoteValue(parsed.message)} is broadcast again, after line ${line} of ${file}`,
+      remedy:
+        this.#rooms.get(earlier) === room
+          ? 'each message needs an id of its own; if its sender tries again, log only the first time'
+          : `ids must be unique in all rooms: log room and id, such as "${this.rooms.texts[room]}/${parsed.message}"`,
+    };
+  }
+
+  /** A delivery may come in one file before another file says in which room the message was broadcast. */
+  #roomOfLine(parsed: HistoryLine): number {
+    if ('room' in parsed && parsed.room !== undefined) return this.rooms.numberOf(parsed.room);
+    return 'message' in parsed && parsed.event !== 'broadcast' ? none : this.rooms.numberOf(defaultRoom);
+  }
+
+  countOf(kind: EventKind): number {
+    return this.#counts.get(kind) ?? 0;
+  }
+}
+
+function isUnclosedObject(text: string): boolean {
+  const withoutStrings = text.replace(/\\./g, '').replace(/"[^"]*"?/g, '');
+  const count = (brace: string) => withoutStrings.split(brace).length - 1;
+  return text.startsWith('{') && count('{') > count('}');
+}

@@ -1,0 +1,39 @@
+/** A correct system looks wrong if its log lacks something. A remedy says how to change the log. */
+import type { MessageFinding } from '../checker/index.ts';
+import type { EventKind } from './line.ts';
+import type { Recording } from './recording.ts';
+
+/** Undefined if the log is unlikely to be the reason. */
+export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
+  const { kind, check, messageId, related, at, nodes, room } = finding;
+  const [node = -1] = nodes;
+  const name = recording.nodes.texts[node];
+  const hasEarlier = (wanted: EventKind, message?: number) => {
+    for (let event = 0; event < (at ?? recording.length); event++) {
+      if (recording.nodeOf(event) !== node || recording.kindOf(event) !== wanted) continue;
+      if (
+        message === undefined
+          ? recording.rooms.texts[recording.roomOf(event)] === room
+          : recording.messageOf(event) === message
+      )
+        return true;
+    }
+    return false;
+  };
+  if (at !== undefined && recording.kindOf(at) !== 'delivered') return undefined;
+  if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
+    return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
+  }
+  // Showing one's own messages before they are confirmed can break the total order, but not the order per sender.
+  if (
+    kind === 'out-of-order' &&
+    check !== 'sender-order' &&
+    hasEarlier('broadcast', recording.messages.numberOf(related ?? messageId))
+  ) {
+    return `if ${name} shows its own messages at once, log \`delivered\` when the server confirms them`;
+  }
+  if (kind !== 'lost' && kind !== 'not-delivered') return undefined;
+  if (related === undefined) return 'if the log ends while messages are under way, use --unfinished';
+  if (hasEarlier('joined') || hasEarlier('subscribed') || hasEarlier('delivered')) return undefined;
+  return `if ${name} came after the first message, log \`joined\` when it came`;
+}

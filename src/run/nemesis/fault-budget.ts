@@ -1,0 +1,159 @@
+/**
+ * Tracks the fault budget. Decides which shards exceed it, and which liveness violations are therefore excused. The
+ * answer depends on the current voters, so a reconfiguration can change it.
+ *
+ * A shard may have bad copies on as many voters as the protocol declares. Two replicas with different bad entries count
+ * as two, and repairs are not noticed. A shard may also lose the declared number of replicas to wiped disks. If that is
+ * `minority`, the remaining voters must be a majority, and every majority must include an undamaged voter: then each
+ * committed entry has a good copy.
+ *
+ * Some faults exceed every budget: a sync that falsely reports success, a misdirected write, a file rolled back, and
+ * bit rot in the latest sync. They lose the data synced last, and look like a torn write. The loss of a fixed leader
+ * also exceeds every budget.
+ */
+
+import type { ClusterStatus } from '../../checker/index.ts';
+import type { FaultBudget, Finding, NodeId, Property } from '../../contract/index.ts';
+import type { DiskDamage, SimNodeSpec } from '../../simulator/index.ts';
+
+type BudgetNode = Pick<SimNodeSpec, 'role' | 'shard' | 'isFixedLeader'>;
+
+const alwaysExceeding: ReadonlySet<DiskDamage> = new Set([
+  'lying-sync',
+  'misdirected-write',
+  'roll-back',
+  'rot-of-last-batch',
+]);
+
+/** `requiredVoterSets` are the sets whose majority a shard may still need: several during a reconfiguration. */
+type BudgetStatus = Pick<ClusterStatus, 'requiredVoterSets' | 'shardsOf'>;
+
+/** Implements `Property` only to receive the events of the run. It reports no violations. */
+export class FaultBudgetTracker implements Property {
+  readonly #badCopies: number;
+  readonly #lostNodes: number | 'minority';
+  /** Files of one node that are copies of each other. One of them must stay undamaged. */
+  readonly #redundantFiles: readonly string[];
+  readonly #nodes: readonly BudgetNode[];
+  readonly #status: BudgetStatus;
+  readonly #badReplicas = new Set<NodeId>();
+  readonly #lostReplicas = new Set<NodeId>();
+  /** By node. A file stays in here even if it is written again. */
+  readonly #badRedundantFiles = new Map<NodeId, Set<string>>();
+  /** Nodes with damage that exceeds the budget for any set of voters. */
+  readonly #exceedingNodes = new Set<NodeId>();
+  readonly #exceededBy = new Set<string>();
+  /** By shard, the latest fault that counts against its voters. */
+  readonly #latestFaults = new Map<number, string>();
+
+  /** Without a declared budget, no bad copy and no loss is allowed. */
+  constructor(faultBudget: FaultBudget | undefined, nodes: readonly BudgetNode[], status: BudgetStatus) {
+    this.#status = status;
+    this.#badCopies = faultBudget?.badCopies ?? 0;
+    this.#lostNodes = faultBudget?.lostNodes ?? 0;
+    this.#redundantFiles = faultBudget?.redundantFiles ?? [];
+    this.#nodes = nodes;
+  }
+
+  /** The faults that exceeded the budget when they happened, in order; then those that do with the present voters. */
+  get exceededBy(): readonly string[] {
+    const now = [...this.#latestFaults].flatMap(([shard, fault]) => (this.#votersSurvive(shard) ? [] : [fault]));
+    return [...new Set([...this.#exceededBy, ...now])];
+  }
+
+  /** Whether any shard or node exceeds the budget now. */
+  get isExceeded(): boolean {
+    return this.#exceedingNodes.size > 0 || [...this.#latestFaults.keys()].some((shard) => !this.#votersSurvive(shard));
+  }
+
+  /**
+   * Whether damage beyond the budget explains that something is late or missing: damage of one of these nodes, of a
+   * gateway, or of a shard that they or the room depend on.
+   */
+  excuses({ nodes, room }: Pick<Finding, 'nodes' | 'room'>): boolean {
+    if (!this.isExceeded) return false;
+    const exceeding = [...this.#exceedingNodes];
+    if (exceeding.some((node) => nodes.includes(node) || this.#nodes[node - 1]?.role === 'gateway')) return true;
+    const own = nodes.flatMap((node) => this.#shardOf(node) ?? []);
+    const shards = room === undefined && own.length > 0 ? own : this.#status.shardsOf(room);
+    return shards.some((shard) => this.#inShard(exceeding, shard).length > 0 || !this.#votersSurvive(shard));
+  }
+
+  recordDamage(node: NodeId, fault: DiskDamage, file = ''): void {
+    const shard = this.#shardOf(node);
+    // Only replicas hold copies that others rely on.
+    if (shard === undefined && fault === 'wipe') return;
+    if (shard === undefined || this.#exceedsForAnyVoters(node, shard, fault, file)) {
+      this.#exceedingNodes.add(node);
+      this.#exceededBy.add(fault);
+    }
+    if (shard === undefined) return;
+    if (fault === 'wipe') this.#lostReplicas.add(node);
+    else this.#badReplicas.add(node);
+    if (this.#redundantFiles.includes(file))
+      this.#badRedundantFiles.set(node, new Set(this.#badRedundantFiles.get(node)).add(file));
+    this.#latestFaults.set(shard, fault);
+    if (!this.#votersSurvive(shard)) this.#exceededBy.add(fault);
+  }
+
+  /**
+   * A retired replica counts as lost, because a later reconfiguration may need it for a majority. It does not count if
+   * retiring it already leaves the voters without a majority: that run is stuck.
+   */
+  retired(node: NodeId): void {
+    const shard = this.#shardOf(node);
+    if (shard === undefined || this.#lostReplicas.has(node) || this.#lostNodes !== 'minority') return;
+    const remains = (voter: NodeId) => voter !== node && !this.#lostReplicas.has(voter);
+    if (!this.#status.requiredVoterSets(shard).every((set) => set.filter(remains).length * 2 > set.length)) return;
+    this.#lostReplicas.add(node);
+    this.#latestFaults.set(shard, 'retire');
+  }
+
+  /**
+   * Whether one more bad copy, in this file of this node, is within the budget. Non-voters count: they may vote later.
+   */
+  allowsBadCopy(node: NodeId, file = ''): boolean {
+    const shard = this.#shardOf(node);
+    if (shard === undefined || this.#isLastGoodFile(node, file)) return false;
+    const bad = new Set(this.#badReplicas).add(node);
+    return this.#inShard(bad, shard).length <= this.#badCopies && this.#votersSurvive(shard, bad);
+  }
+
+  hasDamagedDisk(node: NodeId): boolean {
+    return this.#badReplicas.has(node);
+  }
+
+  #exceedsForAnyVoters(node: NodeId, shard: number, fault: DiskDamage, file: string): boolean {
+    if (fault !== 'wipe') return alwaysExceeding.has(fault) || this.#isLastGoodFile(node, file);
+    if (this.#nodes[node - 1]?.isFixedLeader === true) return true;
+    return this.#lostNodes !== 'minority' && this.#inShard(this.#lostReplicas, shard).length >= this.#lostNodes;
+  }
+
+  #isLastGoodFile(node: NodeId, file: string): boolean {
+    const bad = this.#badRedundantFiles.get(node);
+    return (
+      this.#redundantFiles.includes(file) && this.#redundantFiles.every((other) => other === file || bad?.has(other))
+    );
+  }
+
+  #votersSurvive(shard: number, bad: ReadonlySet<NodeId> = this.#badReplicas): boolean {
+    const sets = this.#status.requiredVoterSets(shard);
+    if (new Set(sets.flat().filter((voter) => bad.has(voter))).size > this.#badCopies) return false;
+    if (this.#lostNodes !== 'minority') return true;
+    return sets.every((voters) => {
+      const remaining = voters.filter((voter) => !this.#lostReplicas.has(voter));
+      const good = remaining.filter((voter) => !bad.has(voter));
+      return remaining.length * 2 > voters.length && good.length * 2 >= voters.length;
+    });
+  }
+
+  #inShard(nodes: Iterable<NodeId>, shard: number): readonly NodeId[] {
+    return [...nodes].filter((node) => this.#shardOf(node) === shard);
+  }
+
+  /** Undefined for a node that is no replica. */
+  #shardOf(node: NodeId): number | undefined {
+    const { role, shard = 1 } = this.#nodes[node - 1] ?? {};
+    return role === 'replica' ? shard : undefined;
+  }
+}

@@ -1,0 +1,332 @@
+/**
+ * The nemesis (Jepsen's name) decides when each rule injects its fault. `rule` below is an index into the scenario's
+ * `faults:`. Faults of different rules may overlap. Random faults of packets, disks and clocks are decided elsewhere.
+ */
+
+import type { NodeId } from '../../contract/index.ts';
+import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
+import type { SimulatorControl } from '../../faults/control.ts';
+import { FaultDecisions } from '../../faults/decisions.ts';
+import { kindOf } from '../../faults/index.ts';
+import type { CutShape, FaultRule, Target } from '../../scenario/types.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+import {
+  type FaultTime,
+  faultName,
+  type IdTranslation,
+  type RuleId,
+  ruleName,
+  type ScheduledFault,
+} from '../../simulator/random/index.ts';
+import { type EventNames, Triggers } from './triggers.ts';
+
+/** A fault that was injected. It caused the events numbered from `after` (exclusive) to `until` (inclusive). */
+export interface InjectedFault extends ScheduledFault {
+  readonly atUs: number;
+  readonly after: number;
+  readonly until: number;
+}
+
+export interface NemesisOptions extends FaultContextOptions {
+  readonly rules: readonly FaultRule[];
+  /** The last time for a fault of an `every` rule. */
+  readonly chaosEndUs: number;
+  /** If given, exactly these faults happen, whatever the rules say about times. */
+  readonly scheduledFaults?: readonly ScheduledFault[] | undefined;
+  readonly eventNames?: EventNames | undefined;
+  /** Gives the name that `scheduledFaults` use for an event. */
+  readonly translate?: IdTranslation | undefined;
+}
+
+/**
+ * The decisions about each fault are:
+ *
+ * - `gap`: the time since the previous fault
+ * - `delay`: the time since the event that triggered it
+ * - `happens`: whether it is injected; unless overridden, 1 with a seed and 0 without
+ * - `target`: the node that it hits
+ * - `target led`, `target connected`: replace `target` if the rule hits the current leader, or a client's server
+ * - `lasts`: the duration
+ *
+ * So a replay without a seed has only the faults that it overrides, and removing one fault changes no other.
+ */
+export class Nemesis {
+  readonly #simulator: SimulatorControl;
+  readonly #rules: readonly FaultRule[];
+  readonly #ruleIds: readonly RuleId[];
+  readonly #context: FaultContext;
+  readonly #chaosEndUs: number;
+  readonly #faultCounts: number[];
+  readonly #triggers: Triggers;
+  /** Undefined if the rules decide. */
+  readonly #scheduled: ScheduledFaults | undefined;
+  readonly #eventNames: EventNames | undefined;
+  readonly #translate: IdTranslation | undefined;
+  readonly #injectedFaults: InjectedFault[] = [];
+  /** Injections that run after all other events of this microsecond. */
+  #waitingForIdle: (() => void)[] = [];
+  #isFrozen = false;
+  #workloadStartUs = 0;
+
+  constructor(options: NemesisOptions) {
+    this.#simulator = options.simulator;
+    this.#rules = options.rules;
+    this.#ruleIds = ruleIdsOf(options.rules);
+    this.#context = new FaultContext(options);
+    this.#chaosEndUs = options.chaosEndUs;
+    this.#faultCounts = options.rules.map(() => 0);
+    this.#triggers = new Triggers(options.rules, (target, node) => this.#context.targets.matchesTarget(target, node));
+    this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
+    this.#eventNames = options.eventNames;
+    this.#translate = options.translate;
+  }
+
+  /** The faults so far. Passing them as `scheduledFaults` replays them. */
+  get injectedFaults(): readonly InjectedFault[] {
+    return this.#injectedFaults;
+  }
+
+  /** The number of faults by rule. */
+  get faultCounts(): readonly number[] {
+    return this.#faultCounts;
+  }
+
+  /** Whether the rule waits for an event of `release-on` that never came. */
+  neverTriggered(rule: number): boolean {
+    const faultRule = this.#rules[rule] as FaultRule;
+    return 'release-on' in faultRule && !this.#context.hasOccurred(faultRule['release-on']);
+  }
+
+  /** The names of the rules, as used in decision IDs. */
+  get labels(): readonly string[] {
+    return this.#ruleIds.map(ruleName);
+  }
+
+  /**
+   * Schedules the first fault of every rule. Call it once. The times of rules and of `scheduledFaults` count from
+   * `workloadStartUs`.
+   */
+  start(workloadStartUs = 0): void {
+    this.#workloadStartUs = workloadStartUs;
+    if (this.#scheduled !== undefined) {
+      this.#scheduled.start((atUs, rule, nth) => {
+        const inject = () => this.#inject(rule, nth, 0, { atUs });
+        this.#simulator.schedule(
+          workloadStartUs + atUs,
+          this.#rules[rule]?.timing.kind === 'every' ? () => this.#runLastInMicrosecond(inject) : inject,
+        );
+      });
+      return;
+    }
+    for (const [rule, { timing }] of this.#rules.entries()) {
+      if (timing.kind === 'at')
+        this.#simulator.schedule(Math.max(workloadStartUs + timing.atUs, this.#simulator.nowUs), () =>
+          this.#injectIfDecided(rule, 1),
+        );
+      else if (timing.kind === 'every')
+        this.#scheduleNext(rule, 1, Math.max(workloadStartUs + timing.fromUs, this.#simulator.nowUs));
+    }
+  }
+
+  /** Needed only if a rule waits for events, or events need names. Events before the workload trigger no fault. */
+  onEvent(entry: TraceEntry, isStartup = false): void {
+    if (this.#isFrozen) return;
+    this.#eventNames?.onEvent(entry);
+    if (isStartup) return;
+    // Save this event's name first: injecting a fault causes newer events.
+    const event = this.#eventNames?.latest ?? '';
+    const scheduledName = this.#translate?.(event, this.#eventNames?.latestSeries ?? '') ?? event;
+    this.#context.onEvent(entry);
+    if (this.#scheduled === undefined) {
+      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
+    } else {
+      this.#scheduled.onEvent(scheduledName, entry.node, (...due) => this.#onFaultDue(event, ...due));
+    }
+  }
+
+  /** From now on no fault is injected or undone. `Simulator.heal` ends the active ones. */
+  freeze(): void {
+    this.#isFrozen = true;
+    this.#context.freeze();
+  }
+
+  #scheduleNext(rule: number, nth: number, sinceUs: number): void {
+    const { timing } = this.#rules[rule] as FaultRule;
+    if (timing.kind !== 'every') return;
+    const gapUs = this.#decisionsOf(rule, nth).inRange('gap', timing.everyUs);
+    const atUs = sinceUs + Math.max(1, gapUs);
+    if (atUs > this.#workloadStartUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
+    this.#simulator.schedule(atUs, () => {
+      this.#runLastInMicrosecond(() => {
+        if (this.#isFrozen) return;
+        if (this.#triggers.mayInjectNow(rule)) this.#injectIfDecided(rule, nth);
+        this.#scheduleNext(rule, nth + 1, atUs);
+      });
+    });
+  }
+
+  /**
+   * Injects the fault after every other event of this microsecond. The run is then the same whether faults are planned
+   * one by one (from a seed) or all at the start (from `scheduledFaults`).
+   */
+  #runLastInMicrosecond(inject: () => void): void {
+    this.#waitingForIdle.push(inject);
+    if (this.#waitingForIdle.length === 1) this.#deferUntilIdle();
+  }
+
+  #deferUntilIdle(): void {
+    const { nowUs, hasMoreEventsNow } = this.#simulator;
+    if (hasMoreEventsNow) {
+      this.#simulator.schedule(nowUs, () => this.#deferUntilIdle());
+      return;
+    }
+    const injections = this.#waitingForIdle;
+    this.#waitingForIdle = [];
+    for (const inject of injections) inject();
+  }
+
+  /**
+   * A rule waited for this event. Between two handlers the fault is injected at once, before the process handles the
+   * event. During a handler it is injected as soon as the handler returns.
+   */
+  #onTriggered(event: string, rule: number, nth: number, eventNode: NodeId): void {
+    const { timing } = this.#rules[rule] as FaultRule;
+    if (timing.kind !== 'after') return;
+    const delayUs = this.#decisionsOf(rule, nth).inRange('delay', timing.delayUs);
+    if (this.#happens(rule, nth)) this.#onFaultDue(event, rule, nth, eventNode, delayUs);
+  }
+
+  #onFaultDue(event: string, rule: number, nth: number, eventNode: NodeId, delayUs: number): void {
+    const { nowUs, runningHost } = this.#simulator;
+    const isInHandler = runningHost !== undefined;
+    const when = { after: event, delayUs };
+    const inject = () => this.#inject(rule, nth, eventNode, when);
+    if (delayUs === 0 && !isInHandler) inject();
+    else this.#simulator.schedule(nowUs + delayUs, inject);
+  }
+
+  #injectIfDecided(rule: number, nth: number): void {
+    if (!this.#happens(rule, nth)) return;
+    this.#inject(rule, nth, 0, { atUs: this.#simulator.nowUs - this.#workloadStartUs });
+  }
+
+  #inject(rule: number, nth: number, eventNode: NodeId, when: FaultTime): void {
+    if (this.#isFrozen) return;
+    const eventCountBefore = this.#simulator.events;
+    const faultRule = this.#rules[rule] as FaultRule;
+    const kind = kindOf(faultRule);
+    const onBegin = () => {
+      this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
+    };
+    this.#context.targets.eventNode = eventNode;
+    if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
+    if (!kind.beginsLater) onBegin();
+    this.#injectedFaults.push({
+      fault: { ...this.#ruleIds[rule]!, nth },
+      when,
+      atUs: this.#simulator.nowUs,
+      after: eventCountBefore,
+      until: this.#simulator.events,
+    });
+  }
+
+  #happens(rule: number, nth: number): boolean {
+    return this.#decisionsOf(rule, nth).value('happens', 0, () => 1) !== 0;
+  }
+
+  #decisionsOf(rule: number, nth: number): FaultDecisions {
+    return new FaultDecisions(this.#context, { ...this.#ruleIds[rule]!, nth });
+  }
+}
+
+/**
+ * Stable ids for the rules, made of verb and target: `crash-leader`, `partition-s1-to-clients`. Repeated ones get a
+ * number: `crash-leader/2`. The position in the file does not matter, so a new rule changes no other.
+ */
+export function ruleIdsOf(rules: readonly FaultRule[]): readonly RuleId[] {
+  const counts = new Map<string, number>();
+  return rules.map((rule) => {
+    const id = { verb: rule.verb, target: 'cut' in rule ? cutLabel(rule.cut) : targetLabel(rule.target) };
+    const copy = (counts.get(ruleName(id)) ?? 0) + 1;
+    counts.set(ruleName(id), copy);
+    return copy === 1 ? id : { ...id, copy };
+  });
+}
+
+function cutLabel(cut: CutShape): string {
+  switch (cut.kind) {
+    case 'isolate':
+      return targetLabel(cut.target);
+    case 'bridge':
+    case 'ring':
+    case 'split':
+      return `${cut.kind}-${targetLabel(cut.target)}`;
+    case 'between':
+      return `${targetLabel(cut.a)}-and-${targetLabel(cut.b)}`;
+    case 'one-way':
+      return `${targetLabel(cut.from)}-to-${targetLabel(cut.to)}`;
+    case 'zone':
+      return `zone-${cut.zone ?? 'any'}`;
+  }
+}
+
+function targetLabel(target: Target): string {
+  switch (target.kind) {
+    case 'named':
+      return target.names.join('+');
+    case 'it':
+      return 'it';
+    case 'one':
+      return target.role;
+    case 'copy':
+      return target.program;
+    case 'all':
+      return `${target.role}s`;
+    case 'gateway-of':
+      return `gateway-of-${targetLabel(target.client)}`;
+    default:
+      return target.shard === undefined ? target.kind : `${target.kind}-of-${target.shard}`;
+  }
+}
+
+/** Called when a fault is due after `delayUs`. `eventNode` is the node of the event that triggered it, or 0. */
+export type OnFaultDue = (rule: number, nth: number, eventNode: NodeId, delayUs: number) => void;
+
+export class ScheduledFaults {
+  readonly #timed: { readonly atUs: number; readonly rule: number; readonly nth: number }[] = [];
+  /** By the name of the event that triggers them. */
+  readonly #waiting = new Map<string, { readonly rule: number; readonly nth: number; readonly delayUs: number }[]>();
+
+  /** @throws Error for a fault of an unknown rule. */
+  constructor(faults: readonly ScheduledFault[], labels: readonly string[]) {
+    for (const { fault, when } of faults) {
+      const rule = labels.indexOf(ruleName(fault));
+      const { nth } = fault;
+      if (rule < 0) throw new Error(`fault "${faultName(fault)}" names no rule of the fault plan`);
+      if ('atUs' in when) this.#timed.push({ atUs: when.atUs, rule, nth });
+      else {
+        const waiting = this.#waiting.get(when.after) ?? [];
+        this.#waiting.set(when.after, [...waiting, { rule, nth, delayUs: when.delayUs }]);
+      }
+    }
+  }
+
+  /** The index of the first fault of an unknown rule; -1 if there is none. */
+  static findUnknown(faults: readonly ScheduledFault[], labels: readonly string[]): number {
+    return faults.findIndex(({ fault }) => !labels.includes(ruleName(fault)));
+  }
+
+  /** Whether any fault waits for an event. */
+  static needEvents(faults: readonly ScheduledFault[]): boolean {
+    return faults.some(({ when }) => 'after' in when);
+  }
+
+  /** Calls `at` for each fault with a fixed time. */
+  start(at: (atUs: number, rule: number, nth: number) => void): void {
+    for (const { atUs, rule, nth } of this.#timed) at(atUs, rule, nth);
+  }
+
+  onEvent(event: string, node: NodeId, due: OnFaultDue): void {
+    for (const { rule, nth, delayUs } of this.#waiting.get(event) ?? []) due(rule, nth, node, delayUs);
+  }
+}

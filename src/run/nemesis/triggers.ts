@@ -1,0 +1,142 @@
+/**
+ * Matches the events of a run against fault rules that wait for one, and gives events stable names. Both need a trace
+ * of the run; `needsEvents` says whether a scenario does.
+ */
+
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { type MatchesTarget, matchesEvent } from '../../faults/match-event.ts';
+import { type EventPattern, type FaultRule, triggerEventsOf } from '../../scenario/index.ts';
+import type { TraceEntry } from '../../simulator/index.ts';
+
+/** The rule with index `rule` is triggered for the `nth` time. `eventNode` is the node at which the event happened. */
+export type OnTrigger = (rule: number, nth: number, eventNode: NodeId) => void;
+
+export function needsEvents(rules: readonly FaultRule[]): boolean {
+  return rules.some((rule) => triggerEventsOf(rule).length > 0);
+}
+
+function patternsOf(timing: FaultRule['timing']): readonly EventPattern[] {
+  if (timing.kind === 'after') return [timing.event];
+  return timing.kind === 'every' ? (timing.between ?? []) : [];
+}
+
+/**
+ * A topic is a coarse key for finding the rules that may match an entry. Invariant: an entry that matches a pattern has
+ * the topic of the pattern.
+ */
+function topicOfEntry({ what, name }: TraceEntry): string | undefined {
+  return what === 'observe' || what === 'disk' ? name : what;
+}
+
+const topics = {
+  sometimes: 'sometimes',
+  wrote: 'write',
+  synced: 'sync',
+  renamed: 'rename',
+  sent: 'send',
+  received: 'receive',
+};
+
+function topicOfPattern(pattern: EventPattern): string {
+  return pattern.kind === 'observed' ? pattern.name : topics[pattern.kind];
+}
+
+export class Triggers {
+  readonly #rules: readonly FaultRule[];
+  readonly #matchesTarget: MatchesTarget;
+  /** Matching events so far, by rule. */
+  readonly #matchCounts: number[];
+  /** Rules that inject only `between` two events, and have seen the first but not yet the second. */
+  readonly #openWindows = new Set<number>();
+  /** The rules that wait for an event, in order, by its topic. Without this index, matching took 6% of a run. */
+  readonly #rulesByTopic = new Map<string | undefined, Set<number>>();
+
+  constructor(rules: readonly FaultRule[], matchesTarget: MatchesTarget) {
+    this.#rules = rules;
+    this.#matchesTarget = matchesTarget;
+    this.#matchCounts = rules.map(() => 0);
+    for (const [rule, { timing }] of rules.entries()) {
+      for (const pattern of patternsOf(timing)) {
+        getOrCreate(this.#rulesByTopic, topicOfPattern(pattern), () => new Set()).add(rule);
+      }
+    }
+  }
+
+  /** False while a rule that is limited to the time `between` two events is outside that time. */
+  mayInjectNow(rule: number): boolean {
+    const { timing } = this.#rules[rule] as FaultRule;
+    return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
+  }
+
+  /** The times of rules count from `workloadStartUs`. */
+  onEvent(entry: TraceEntry, onTrigger: OnTrigger, workloadStartUs = 0): void {
+    const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
+    if (waiting === undefined) return;
+    for (const rule of waiting) {
+      const { timing } = this.#rules[rule] as FaultRule;
+      if (timing.kind === 'every' && timing.between !== undefined) {
+        const [since, until] = timing.between;
+        if (matchesEvent(since, entry, this.#matchesTarget)) this.#openWindows.add(rule);
+        else if (matchesEvent(until, entry, this.#matchesTarget)) this.#openWindows.delete(rule);
+      } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
+        if (entry.atUs < workloadStartUs + (timing.fromUs ?? 0)) continue;
+        this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
+        // The rule triggers `timing.times` times, from match number `timing.nth` on.
+        const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;
+        if (nth >= timing.times) waiting.delete(rule);
+        if (nth >= 1 && nth <= timing.times) onTrigger(rule, nth, entry.node);
+      }
+    }
+  }
+}
+
+/**
+ * Names each event of a run by its kind, its node and a count: `c1 observes accepted #3`,
+ * `r2 receives append from r1 #7`. Each kind has its own count, so a name survives code changes that do not concern it.
+ */
+export class EventNames {
+  /** The name of the latest event. */
+  latest = '';
+  /** That name without its count. */
+  latestSeries = '';
+  readonly #nameOf: (node: NodeId) => string;
+  readonly #counts = new Map<string, number>();
+
+  constructor(nameOf: (node: NodeId) => string) {
+    this.#nameOf = nameOf;
+  }
+
+  onEvent(entry: TraceEntry): void {
+    const words = this.#describe(entry);
+    const count = (this.#counts.get(words) ?? 0) + 1;
+    this.#counts.set(words, count);
+    this.latestSeries = words;
+    this.latest = `${words} #${count}`;
+  }
+
+  #describe({ what, node, other, name, detail }: TraceEntry): string {
+    // `world` stands for events of no single node.
+    const at = node === 0 ? 'world' : this.#nameOf(node);
+    switch (what) {
+      case 'receive':
+      case 'corrupt':
+        return `${at} receives ${detail.kind} from ${this.#nameOf(other)}`;
+      case 'send':
+      case 'lost':
+      case 'duplicate':
+      case 'straggler':
+        return `${at} ${what === 'send' ? 'sends' : what} ${detail.kind} to ${this.#nameOf(other)}`;
+      case 'observe':
+        return `${at} observes ${name}`;
+      case 'timer':
+        return `${at} timer ${name}`;
+      case 'disk':
+        return `${at} disk ${name}`;
+      case 'operation':
+        return `${at} performs ${detail.kind}`;
+      default:
+        return `${at} ${what}`;
+    }
+  }
+}

@@ -1,0 +1,373 @@
+/** Drives a run through its phases, and decides whether it is stuck. */
+
+import type { MessageFinding, MessageVerdict } from '../checker/index.ts';
+import type { NodeId } from '../contract/index.ts';
+import { formatDuration } from '../scenario/index.ts';
+import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
+import type { TimedOperation } from '../simulator/random/index.ts';
+import type { Nemesis } from './nemesis/nemesis.ts';
+import type { RecoveryContext } from './recovery/context.ts';
+import { FinalRead, type FinalReadPlan } from './recovery/final-read.ts';
+import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
+import { Probes, probeGapUs } from './recovery/probes.ts';
+import { ProgressWatch } from './recovery/progress.ts';
+import { QuiescenceWatch } from './recovery/quiescence.ts';
+import { awaitLogins, awaitStartup, hasStartup } from './setup/startup.ts';
+import { explainStranded, explainStuck, type StuckReason, type Symptom } from './verdict/stuck.ts';
+
+/** How often the run checks whether all pending deliveries and answers have arrived. */
+const pollIntervalUs = 50_000;
+const quiescencePollIntervalUs = 10_000;
+
+/** Once a run is sure to fail, it waits only this long to name the failure, even if `heal.within` is longer. */
+const diagnosisWaitUs = 10_000_000;
+
+/** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
+const minQuietPeriods = 4;
+
+export interface RunPhasesOptions extends RecoveryContext {
+  readonly nemesis: Nemesis;
+  readonly operations: readonly TimedOperation[];
+  readonly chaosEndUs: number;
+  /** The run ends at this virtual time at the latest. */
+  readonly maxVirtualUs: number;
+  /** Another run's final read, to repeat without faults or probes: it shows what the system normally keeps. */
+  readonly finalReadToRepeat?: FinalReadPlan | undefined;
+  /** Whether clients report the results of reads to the checker. If not, there is no final read. */
+  readonly reportsReads: boolean;
+  /** Whether the scenario expects some findings. The first one then does not decide whether the run is as expected. */
+  readonly expectsFindings: boolean;
+  readonly quiescence: SystemUnderTest['quiescence'];
+  readonly diagnosis: Diagnosis;
+  readonly readBack: ReadBack;
+}
+
+/** A run goes through these in order. From `draining` on, each times out after `heal.within` without progress. */
+type Phase =
+  /** Programs start and become ready, and clients log in. */
+  | { readonly name: 'startup' }
+  /** Operations and faults. */
+  | { readonly name: 'chaos' }
+  /** All faults have ended, and pending messages must arrive without the help of new ones. */
+  | { readonly name: 'draining' }
+  /** Every member must send or receive a probe, and every pending delivery and answer must arrive. */
+  | { readonly name: 'probing'; readonly probes: Probes }
+  /** A probe may still be confirmed now, and must then be delivered, unless the run has given up on messages. */
+  | { readonly name: 'final-read'; readonly awaitsMessages: boolean }
+  /** If nothing is broken, disks must stop growing, and only heartbeats may be sent. */
+  | { readonly name: 'quiescence' };
+
+export class RunPhases {
+  /** Defined once the run is stuck. A stranded message makes it so, even if a probe releases the message. */
+  stuck: StuckReason | undefined;
+  /** Times of faults and operations count from this. Undefined during the startup. */
+  workloadStartUs: number | undefined;
+  readonly #options: RunPhasesOptions;
+  readonly #progress: ProgressWatch;
+  readonly #finalRead: FinalRead;
+  #phase: Phase = { name: 'startup' };
+  /** The start of the phase, or the latest progress in it. */
+  #progressUs = 0;
+
+  constructor(options: RunPhasesOptions) {
+    this.#options = options;
+    this.#finalRead = new FinalRead(options, options.readBack);
+    this.#progress = new ProgressWatch(options);
+    if (options.reportsReads) options.checker.addObserver(this.#finalRead);
+  }
+
+  /** Whether all pending deliveries and answers have arrived or timed out. */
+  get isFinished(): boolean {
+    return this.#phase.name === 'final-read' || this.#phase.name === 'quiescence';
+  }
+
+  get finalReadPlan(): FinalReadPlan | undefined {
+    return this.#finalRead.plan;
+  }
+
+  /** The operations that reached a running node, in order. */
+  get performedOperations(): readonly TimedOperation[] {
+    return this.#options.requests.performed;
+  }
+
+  start(): void {
+    const { simulator } = this.#options;
+    if (!hasStartup(simulator)) {
+      this.#startChaos();
+      return;
+    }
+    // Nothing heals during the startup, so a program that exits on disk errors would count as stuck. So would
+    // one that creates its database on a slow disk.
+    const setStartup = (isStartup: boolean) => {
+      simulator.links.allowRandomFaults(!isStartup);
+      for (const node of simulator.nodes) node?.disk.setStartup(isStartup);
+    };
+    setStartup(true);
+    simulator.schedule(0, () => {
+      this.#bootNewNodes();
+      this.#afterStartup(() =>
+        awaitLogins(simulator, () => {
+          for (const node of simulator.nodes) node?.machine?.kernel.endStartup?.();
+          setStartup(false);
+          this.#startChaos();
+        }),
+      );
+    });
+  }
+
+  #bootNewNodes(): void {
+    const { participants, nodeControl } = this.#options.simulator;
+    for (const node of participants) if (node.incarnation === 0) nodeControl.restart(node.id);
+  }
+
+  #afterStartup(then: () => void): void {
+    const { simulator, diagnosis, heal } = this.#options;
+    awaitStartup(simulator, diagnosis, heal.withinUs, (symptom) =>
+      symptom === undefined ? then() : this.#endStuck(symptom),
+    );
+  }
+
+  #startChaos(): void {
+    const { simulator, nemesis, diagnosis, operations, chaosEndUs } = this.#options;
+    const workloadStartUs = simulator.nowUs;
+    this.#phase = { name: 'chaos' };
+    this.workloadStartUs = workloadStartUs;
+    simulator.schedule(workloadStartUs, () => {
+      this.#bootNewNodes();
+      diagnosis.onWorkloadStart();
+      nemesis.start(workloadStartUs);
+      this.#scheduleFrom(0, workloadStartUs);
+    });
+    const lastUs = operations.at(-1)?.atUs ?? 0;
+    simulator.schedule(workloadStartUs + Math.max(chaosEndUs, lastUs), () => this.#heal());
+  }
+
+  #scheduleFrom(first: number, workloadStartUs: number): void {
+    const { operations, simulator, requests } = this.#options;
+    const timed = operations[first];
+    if (timed === undefined) return;
+    simulator.schedule(workloadStartUs + timed.atUs, () => {
+      requests.perform(timed.node, timed.operation);
+      this.#scheduleFrom(first + 1, workloadStartUs);
+    });
+  }
+
+  #heal(): void {
+    const { simulator, nemesis, checker, replicas, heal, clients, requests } = this.#options;
+    nemesis.freeze();
+    if (heal.mode === 'quorum' && replicas !== undefined) retireOutsideQuorum(simulator, replicas);
+    simulator.heal();
+    for (const client of clients) requests.perform(client, { kind: 'connect' });
+    checker.healed();
+    checker.addObserver(this.#progress);
+    const lastArrivalUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);
+    simulator.schedule(lastArrivalUs, () => this.#afterStartup(() => this.#startDraining()));
+  }
+
+  #startDraining(): void {
+    const { simulator, finalReadToRepeat } = this.#options;
+    if (finalReadToRepeat !== undefined) {
+      this.#startFinalRead(finalReadToRepeat.readers, false);
+      return;
+    }
+    this.#phase = { name: 'draining' };
+    this.#markProgress(simulator.nowUs);
+    this.#sendDueProbes();
+    this.#poll();
+  }
+
+  /**
+   * New traffic can hide a lost wake-up: it makes a service read its backlog, or a client notice a dead connection. So
+   * pending messages get the whole time limit first. After that, probes only show whether they are lost or stranded.
+   */
+  #sendDueProbes(): void {
+    const { simulator, heal, guarantees } = this.#options;
+    const awaited = this.#awaitedMessage();
+    if (awaited !== undefined) {
+      if (simulator.nowUs - this.#progressUs < heal.withinUs) return;
+      this.stuck = explainStranded(this.#options, awaited, guarantees, heal.withinUs);
+      this.#markProgress(simulator.nowUs);
+    }
+    if (this.#phase.name === 'probing') {
+      this.#phase.probes.send(simulator.nowUs - this.#progressUs, this.#limitUs);
+      return;
+    }
+    const probes = new Probes(this.#options);
+    this.#phase = { name: 'probing', probes };
+    probes.send(0, heal.withinUs);
+    this.#markProgress(simulator.nowUs + probeGapUs);
+  }
+
+  /** A pending message that the next probes must wait for. None if the run has already failed. */
+  #awaitedMessage(): MessageFinding | undefined {
+    const { simulator, checker, replicas, maxVirtualUs } = this.#options;
+    // The last tenth of the run's time is kept for the probes.
+    if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
+    if (replicas?.budget.isExceeded || this.stuck !== undefined || checker.hasViolation) return undefined;
+    // With a deadline for connected clients, the first probes overlap the backlog: a large room takes seconds for each.
+    if (this.#phase.name === 'draining' && checker.history.reportsConnections) return undefined;
+    const pending = checker.history.pendingFinding();
+    // A message that may still arrive has no event that proves a violation.
+    return pending?.at === undefined ? pending : undefined;
+  }
+
+  #poll(): void {
+    const { simulator, checker, replicas, diagnosis, heal } = this.#options;
+    simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
+      if (heal.mode === 'quorum' && replicas !== undefined) crashPartlyCutOff(simulator, replicas);
+      // A final reader may have booted, and receives the history of its rooms.
+      if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
+      const phase = this.#phase;
+      const probes = phase.name === 'probing' && phase.probes.waitingCount > 0 ? phase.probes : undefined;
+      const needsProbes = phase.name === 'draining' || probes !== undefined;
+      const awaitsAnswers = needsProbes || this.#finalRead.isPending;
+      if (!awaitsAnswers && !(this.#awaitsMessages && checker.pending() !== undefined)) {
+        this.#nextPhase(true);
+        return;
+      }
+      this.#progress.probes = probes;
+      this.#markProgress(this.#progress.poll());
+      if (needsProbes) this.#sendDueProbes();
+      const stalledUs = simulator.nowUs - this.#progressUs;
+      const crashLoop = diagnosis.findCrashLoop(stalledUs);
+      if (crashLoop !== undefined) this.#endStuck(crashLoop);
+      else if (stalledUs >= this.#limitUs) this.#onDeadline();
+      else if (stalledUs >= diagnosisWaitUs && stalledUs - pollIntervalUs < diagnosisWaitUs)
+        this.#onStall(awaitsAnswers);
+      else this.#poll();
+    });
+  }
+
+  get #awaitsMessages(): boolean {
+    return this.#phase.name !== 'final-read' || this.#phase.awaitsMessages;
+  }
+
+  /**
+   * Stops waiting if a violation is already certain. If clients have got later messages than each missing one, the
+   * missing ones are violations too. Otherwise they stay undecided, because they have not had their time.
+   */
+  #onStall(awaitsAnswers: boolean): void {
+    const { simulator, checker, expectsFindings } = this.#options;
+    const certain = checker.messages.verdict(!this.#awaitsMessages);
+    const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.verdict(true));
+    if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();
+    else if (certain.findings.length === 0 || expectsFindings || this.isFinished) this.#poll();
+    else simulator.stop();
+  }
+
+  /** The longest wait without progress. */
+  get #limitUs(): number {
+    const { withinUs } = this.#options.heal;
+    return this.stuck === undefined || (this.isFinished && this.#awaitsMessages)
+      ? withinUs
+      : Math.min(withinUs, diagnosisWaitUs);
+  }
+
+  #markProgress(timeUs: number): void {
+    if (timeUs <= this.#progressUs) return;
+    this.#progressUs = timeUs;
+    this.#options.diagnosis.onProgress();
+  }
+
+  /** The run is stuck if probes or reads do not get through. Otherwise, everything still pending is a violation. */
+  #onDeadline(): void {
+    const ofProbes = this.#phase.name === 'probing' ? this.#phase.probes.giveUp() : undefined;
+    const ofReads = this.#finalRead.giveUp();
+    const symptom = ofProbes ?? ofReads;
+    if (symptom === undefined) this.#reportOverdue();
+    else this.#setStuck(symptom);
+    // Lost history may be the reason why clients are stuck, so the final read still follows.
+    this.#nextPhase(false, symptom?.nodes);
+  }
+
+  /** The first symptom counts, but any says more than a stranded message. */
+  #setStuck(symptom: Symptom): void {
+    if (!this.#hasSymptom) this.stuck = explainStuck(this.#options, symptom);
+  }
+
+  get #hasSymptom(): boolean {
+    return this.stuck !== undefined && this.stuck.details.stranded === undefined;
+  }
+
+  #endStuck(symptom: Symptom): void {
+    this.#setStuck(symptom);
+    this.#options.simulator.stop();
+  }
+
+  #nextPhase(isInTime: boolean, stuckNodes: readonly NodeId[] = []): void {
+    this.#progress.probes = undefined;
+    if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
+    else this.#startFinalRead(this.#finalRead.chooseReaders(stuckNodes), isInTime);
+  }
+
+  #startFinalRead(readers: FinalReadPlan['readers'], awaitsMessages: boolean): void {
+    const { simulator, checker } = this.#options;
+    this.#phase = { name: 'final-read', awaitsMessages };
+    checker.settled();
+    this.#finalRead.start(readers, { isStuck: this.#hasSymptom, awaitsMessages });
+    this.#markProgress(simulator.nowUs);
+    this.#poll();
+  }
+
+  #reportOverdue(): void {
+    const { checker, heal } = this.#options;
+    checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
+  }
+
+  #startQuiescence(): void {
+    const { simulator, checker, replicas, heal, quiescence } = this.#options;
+    this.#phase = { name: 'quiescence' };
+    const hasFailed =
+      this.stuck !== undefined || checker.hasViolation || checker.history.pendingFinding() !== undefined;
+    const isBroken = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
+    if (quiescence === undefined || hasFailed || isBroken) {
+      simulator.stop();
+      return;
+    }
+    this.#progressUs = simulator.nowUs;
+    this.#pollQuiescence(
+      new QuiescenceWatch({
+        simulator,
+        // A request to a room that does not exist may cause packets for ever, so any kind of packet is allowed.
+        heartbeats: replicas?.status.isAbsentRoomRequested ? undefined : quiescence.heartbeats,
+        maxQuietPeriodUs: heal.withinUs,
+        logLengthOf: (node) => replicas?.status.logLengthOf(node) ?? 0,
+      }),
+    );
+  }
+
+  #pollQuiescence(watch: QuiescenceWatch): void {
+    const { simulator } = this.#options;
+    simulator.schedule(simulator.nowUs + quiescencePollIntervalUs, () => {
+      if (this.#isQuiescenceDecided(watch)) simulator.stop();
+      else this.#pollQuiescence(watch);
+    });
+  }
+
+  /** An operator's command that is still under way may cause new pending deliveries, or exceed the budget. */
+  #isQuiescenceDecided(watch: QuiescenceWatch): boolean {
+    const { simulator, checker, replicas, heal } = this.#options;
+    const activity = watch.poll();
+    if (watch.isQuiescent || replicas?.budget.isExceeded) return true;
+    const limitUs = Math.max(heal.withinUs, minQuietPeriods * watch.quietPeriodUs);
+    this.#markProgress(this.#progress.poll());
+    const isOverdue = simulator.nowUs - this.#progressUs >= limitUs;
+    if (activity !== undefined && isOverdue) {
+      const description = `${activity.description}; nothing was requested or broken for ${formatDuration(limitUs)}`;
+      checker.contractBroken(activity.node, { check: 'not-quiescent', description });
+      return true;
+    }
+    if (watch.areTimersStopped || !watch.hasBeenIdleForOnePeriod) return false;
+    if (checker.pending() === undefined) {
+      watch.stopTimers();
+      this.#progressUs = simulator.nowUs;
+      return false;
+    }
+    if (isOverdue) this.#reportOverdue();
+    return isOverdue;
+  }
+}
+
+function missingCountOf({ counts: { violated } }: MessageVerdict): number {
+  return (violated.lost ?? 0) + (violated['not-delivered'] ?? 0);
+}

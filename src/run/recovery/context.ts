@@ -1,0 +1,27 @@
+/** The parts of a run that probes and the final read need after the heal. */
+import type { Checker } from '../../checker/index.ts';
+import type { Guarantees, NodeId, RoomId } from '../../contract/index.ts';
+import { formatDuration, type Scenario } from '../../scenario/index.ts';
+import type { Simulator } from '../../simulator/index.ts';
+import type { Replicas } from '../setup/create-checker.ts';
+import { describeVoters } from '../trace/describe.ts';
+import type { Requests } from '../workload/requests.ts';
+
+export interface RecoveryContext {
+  readonly simulator: Simulator;
+  readonly checker: Checker;
+  readonly replicas: Replicas | undefined;
+  readonly heal: Scenario['heal'];
+  readonly guarantees: Guarantees;
+  readonly requests: Requests;
+  /** `clients[0]` is client 1, named `c1`. */
+  readonly clients: readonly NodeId[];
+}
+
+/** Describes the time limit, the state of the room's replicas, and something that they still owe. */
+export function describeStall({ simulator, checker, replicas, heal }: RecoveryContext, room: RoomId): string {
+  const within = `within ${formatDuration(heal.withinUs)} after heal`;
+  if (replicas === undefined) return within;
+  const state = describeVoters(room, replicas.status, (id) => simulator.node(id).name);
+  return [within, state, checker.pending()].filter(Boolean).join('; ');
+}

@@ -1,0 +1,80 @@
+/** `heal.mode: quorum`: only a quorum of each shard is healed, and must work without the other replicas. */
+import type { ClusterStatus } from '../../checker/index.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Simulator } from '../../simulator/index.ts';
+import { uniformBelow } from '../../simulator/random/index.ts';
+import type { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
+import type { Replicas } from '../setup/create-checker.ts';
+
+/** Healthy replicas outside the quorum crash, so that no node can depend on them. The others stay broken. */
+export function retireOutsideQuorum(simulator: Simulator, replicas: Replicas): void {
+  const options = { simulator, ...replicas };
+  for (const id of excludedFromQuorum(options)) {
+    if (isHealthy(id, options)) simulator.nodeControl.crash(id);
+    simulator.nodeControl.retire(id);
+  }
+}
+
+/**
+ * A replica outside the quorum may stay leader while it cannot reach a part of the quorum. No protocol with a stable
+ * leader repairs that, so the replica is crashed. The voters may change after the heal, so call this repeatedly.
+ */
+export function crashPartlyCutOff({ nodes, nodeControl }: Simulator, { status }: Replicas): void {
+  for (const node of nodes) {
+    if (node?.retired && node.state !== 'down' && status.isPartlyCutOff(node.id)) nodeControl.crash(node.id);
+  }
+}
+
+export interface HealQuorumOptions {
+  readonly simulator: Pick<Simulator, 'nodes' | 'decisions' | 'disks'>;
+  readonly status: Pick<ClusterStatus, 'isHealthy' | 'isQuorum'>;
+  readonly budget: Pick<FaultBudgetTracker, 'hasDamagedDisk'>;
+}
+
+/**
+ * In quorum mode, heal leaves out all replicas of a shard except a quorum, so that the shard must work without them.
+ * (TigerBeetle's simulator does the same, but lets healthy replicas outside the quorum run on.) Nodes that are not
+ * replicas are always healed. So is a replica that the quorum needs: a leader that no election replaces, or one with an
+ * intact disk if others are damaged.
+ *
+ * Returns the excluded replicas in order of node id, without those already retired; none if no quorum is left.
+ *
+ * The ids of the random choices are `heal quorum of SHARD without`, `… without 2` and so on, one for each excluded
+ * node. If the quorum needs the drawn node, the next one by node id is taken. Without a seed or a recorded choice, it
+ * is the first unhealthy replica, else the last healthy one.
+ */
+export function excludedFromQuorum(options: HealQuorumOptions): readonly NodeId[] {
+  const replicas = options.simulator.nodes.filter((node) => node?.spec.role === 'replica');
+  const shards = new Set(replicas.map((node) => node?.spec.shard ?? 1));
+  return [...shards].flatMap((shard) => excludedFromShard(shard, options)).sort((a, b) => a - b);
+}
+
+function isHealthy(id: NodeId, { simulator, status }: Pick<HealQuorumOptions, 'simulator' | 'status'>): boolean {
+  return status.isHealthy(id) && !simulator.disks.isFull(id);
+}
+
+function excludedFromShard(shard: number, options: HealQuorumOptions): readonly NodeId[] {
+  const { simulator, status, budget } = options;
+  const replicas = simulator.nodes.flatMap((node) =>
+    node?.spec.role === 'replica' && (node.spec.shard ?? 1) === shard ? [node] : [],
+  );
+  const remaining = replicas.filter(({ retired }) => !retired).map(({ id }) => id);
+  let quorum = remaining.filter((id) => !budget.hasDamagedDisk(id));
+  if (!status.isQuorum(quorum, shard)) return [];
+  const unhealthy = remaining.filter((id) => !isHealthy(id, options));
+  const healthy = remaining.filter((id) => !unhealthy.includes(id)).reverse();
+  for (let nth = 1; ; nth++) {
+    const without = (id: NodeId) => quorum.filter((each) => each !== id);
+    const isDispensable = (id: NodeId) => quorum.includes(id) && status.isQuorum(without(id), shard);
+    const defaultId = [...unhealthy, ...healthy].find(isDispensable);
+    if (defaultId === undefined) return remaining.filter((id) => !quorum.includes(id));
+    const drawnId = simulator.decisions.decideNode(
+      { about: 'heal', shard, nth },
+      (randomWord) => replicas[uniformBelow(randomWord, replicas.length)]?.id ?? 0,
+    );
+    const from = replicas.findIndex(({ id }) => id === drawnId);
+    const candidates = [...replicas.slice(from), ...replicas.slice(0, from)].map(({ id }) => id);
+    const chosen = from < 0 ? defaultId : candidates.find(isDispensable);
+    quorum = quorum.filter((id) => id !== chosen);
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Sends the probes. A system may lose or never confirm a message, so they repeat in numbered rounds, with a backoff,
+ * until each sender has got one through, and each receiver has got one from another client.
+ */
+import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
+import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
+import type { StuckCause } from '../result.ts';
+import type { Symptom } from '../verdict/stuck.ts';
+import { describeStall, type RecoveryContext } from './context.ts';
+
+/** Between the heal and the first probe, and between two probes of a room, so that they do not race. */
+export const probeGapUs = 20_000;
+
+const firstBackoffUs = 1_000_000;
+
+/** In rooms with more members, a single member sends probes. */
+const maxProbersPerRoom = 50;
+
+const never = Number.POSITIVE_INFINITY;
+
+interface ProbedRoom {
+  readonly room: Readonly<Room>;
+  readonly members: readonly Receiver[];
+  /** The members that have sent a message, or else one that can. */
+  readonly senders: ReadonlySet<Receiver>;
+  readonly probers: readonly Receiver[];
+  readonly probes: MessageRecord[];
+  /** The members that may not have got a probe yet. */
+  candidates: readonly Receiver[];
+}
+
+/** The members of a room that have not yet shown that they can send or receive. */
+interface Waiting {
+  readonly probed: ProbedRoom;
+  readonly probers: readonly Receiver[];
+  readonly cannotSend: readonly Receiver[];
+  readonly cannotReceive: readonly Receiver[];
+}
+
+export class Probes {
+  readonly #context: RecoveryContext;
+  #rooms: readonly ProbedRoom[];
+  readonly #retries = new Set<MessageId>();
+  #round = 0;
+  #nextRoundUs = 0;
+
+  constructor(context: RecoveryContext) {
+    this.#context = context;
+    this.#rooms = Array.from(context.checker.messages.rooms.values(), (room) => this.#plan(room));
+  }
+
+  /** How many members have yet to show that they can send, or that they can receive. */
+  get waitingCount(): number {
+    return this.#waiting().reduce((sum, each) => sum + each.cannotSend.length + each.cannotReceive.length, 0);
+  }
+
+  /** Whether the message is a probe of a later round than the first. */
+  isRetry(messageId: MessageId): boolean {
+    return this.#retries.has(messageId);
+  }
+
+  /**
+   * Sends a round if one is due. `stalledUs` is the time without progress, and at `limitUs` the run is stuck. No round
+   * starts in the last quarter of that time, so that the last probes can arrive.
+   */
+  send(stalledUs: number, limitUs: number): void {
+    const { simulator } = this.#context;
+    if (simulator.nowUs < this.#nextRoundUs || stalledUs * 4 > limitUs * 3) return;
+    const round = ++this.#round;
+    this.#nextRoundUs = simulator.nowUs + Math.min(firstBackoffUs * 2 ** (round - 1), Math.floor(limitUs / 8));
+    for (const { probed, probers, cannotSend, cannotReceive } of this.#waiting()) {
+      for (const [index, { node }] of (cannotReceive.length > 0 ? probers : cannotSend).entries()) {
+        simulator.schedule(simulator.nowUs + (index + 1) * probeGapUs, () => this.#sendOne(probed, node, round));
+      }
+    }
+  }
+
+  /** Ends the probing and returns what is stuck. Messages that a stuck client lacks may yet come: no violation. */
+  giveUp(): Symptom | undefined {
+    const { history, messages } = this.#context.checker;
+    const rooms = this.#waiting();
+    const symptom = rooms[0] && this.#symptomOf(rooms[0]);
+    this.#rooms = [];
+    for (const waiting of rooms) {
+      const { probed, cannotSend, cannotReceive } = waiting;
+      // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
+      const mayRecover = messages.hasFaults && this.#context.replicas === undefined;
+      const hitByFaults = mayRecover ? [...cannotSend, ...cannotReceive] : [];
+      for (const { node, state } of new Set(acceptsNothing(waiting) ? probed.members : hitByFaults)) {
+        if (state === 'member') history.add({ type: 'stuck', node, room: probed.room.name });
+      }
+    }
+    return symptom;
+  }
+
+  #plan(room: Readonly<Room>): ProbedRoom {
+    const { simulator, checker } = this.#context;
+    // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
+    const members = room.clients
+      .map((node) => room.receiverOf(node)!)
+      .filter(({ state, joinedAt }) => state === 'member' && (joinedAt !== never || !checker.messages.hasFaults));
+    const senderIds = new Set(room.messages.map(({ sender }) => sender));
+    const senders = members.filter(({ node }) => senderIds.has(node));
+    const canSend = ({ node }: Receiver) => simulator.node(node).handles('broadcast');
+    const substitute = senders.length > 0 ? undefined : members.find(canSend);
+    if (substitute !== undefined) senders.push(substitute);
+    const probers = members.length > maxProbersPerRoom ? senders.slice(0, 1) : senders;
+    return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
+  }
+
+  #sendOne(probed: ProbedRoom, node: NodeId, round: number): void {
+    const { simulator, requests, checker } = this.#context;
+    if (!this.#rooms.includes(probed) || this.#waitingIn(probed) === undefined) return;
+    const room = probed.room.name;
+    const messageId = `probe-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
+    if (round > 1) this.#retries.add(messageId);
+    requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, 'still there?'), isProbe: true });
+    const probe = checker.messages.messages.get(messageId);
+    if (probe !== undefined) probed.probes.push(probe);
+  }
+
+  #waiting(): readonly Waiting[] {
+    return this.#rooms.flatMap((probed) => this.#waitingIn(probed) ?? []);
+  }
+
+  #waitingIn(probed: ProbedRoom): Waiting | undefined {
+    const { checker } = this.#context;
+    const { room, members, probes } = probed;
+    const isBeyondBudget = this.#context.replicas?.budget.isExceeded === true;
+    const mustWork = ({ node, state }: Receiver) =>
+      state === 'member' && !(isBeyondBudget && checker.isBeyondBudget({ nodes: [node], room: room.name }));
+    // The only member of a room is its only receiver, so there a late echo counts as a delivery.
+    const isAccepted = (probe: MessageRecord) =>
+      probe.committedAt !== never || (members.length === 1 && probe.hasLateEcho);
+    const probers = probed.probers.filter(mustWork);
+    const cannotSend = probers.filter(
+      ({ node }) => !probes.some((probe) => probe.sender === node && isAccepted(probe)),
+    );
+    const working = probers.filter((prober) => !cannotSend.includes(prober));
+    const cannotReceive = probers.length === 0 ? [] : this.#findCannotReceive(probed, working).filter(mustWork);
+    return cannotSend.length + cannotReceive.length === 0 ? undefined : { probed, probers, cannotSend, cannotReceive };
+  }
+
+  /** `working` are the probers that have got a probe through. */
+  #findCannotReceive(probed: ProbedRoom, working: readonly Receiver[]): readonly Receiver[] {
+    const { to } = this.#context.guarantees;
+    const { members, senders, probes } = probed;
+    // In a queue, one consumer that gets a probe is enough.
+    if (to === 'one') return probes.some(({ firstReceiver }) => firstReceiver !== undefined) ? [] : members;
+    const hasGot = ({ node, deliveries }: Receiver, isOwn: boolean) => {
+      for (const probe of probes) if ((probe.sender === node) === isOwn && deliveries.has(probe)) return true;
+      return false;
+    };
+    const isAway = (member: Receiver) => to === 'connected' && isUnsubscribed(member);
+    // A connection may end at any time, so under `to: connected` nobody is done for good.
+    if (to !== 'connected') probed.candidates = probed.candidates.filter((member) => !hasGot(member, false));
+    const sendersOnlyPublish = to !== 'members' && ![...senders].some(isReceiver);
+    return probed.candidates.filter((member) => {
+      if (senders.has(member) && (sendersOnlyPublish || (to === 'subscribed' && !isReceiver(member)))) return false;
+      if (to === 'subscribed' && isUnsubscribed(member)) return false;
+      if (isAway(member)) return true;
+      const hasWorkingPeer = working.length > (working.includes(member) ? 1 : 0);
+      return !hasGot(member, false) && (hasWorkingPeer || !hasGot(member, true));
+    });
+  }
+
+  #symptomOf(waiting: Waiting): Symptom {
+    const { probed, cannotSend, cannotReceive } = waiting;
+    const room = probed.room.name;
+    const symptom = (cause: StuckCause, members: readonly Receiver[], text: string): Symptom => {
+      const nodes = members.map(({ node }) => node);
+      const names = nodes.slice(0, 3).map((node) => this.#context.simulator.node(node).name);
+      const others = nodes.length > names.length ? ` and ${nodes.length - names.length} more` : '';
+      return { cause, nodes, reason: `${names.join(', ')}${others} ${text} ${describeStall(this.#context, room)}` };
+    };
+    if (acceptsNothing(waiting)) {
+      const isRefused = probed.probes.at(-1)?.outcome === 'refused';
+      const result = isRefused ? 'only refusals' : 'no message confirmed or delivered';
+      return symptom('probe-unaccepted', cannotSend, `got ${result} in ${room}`);
+    }
+    const unsubscribed = cannotReceive.filter(isUnsubscribed);
+    if (unsubscribed.length > 0) return symptom('not-resubscribed', unsubscribed, `did not subscribe to ${room} again`);
+    // The producers of a queue are not expected to receive anything.
+    const isQueue = this.#context.guarantees.to === 'one';
+    const consumers = cannotReceive.filter((member) => !isQueue || isReceiver(member) || !probed.senders.has(member));
+    const silent = consumers.length > 0 ? consumers : cannotReceive;
+    if (silent.length > 0) return symptom('cannot-receive', silent, `received no new message of ${room}`);
+    return symptom('cannot-send', cannotSend, `could not send to ${room}`);
+  }
+}
+
+function acceptsNothing({ probers, cannotSend }: Waiting): boolean {
+  return cannotSend.length === probers.length;
+}
+
+function isReceiver({ deliveries, subscriptions }: Receiver): boolean {
+  return deliveries.size > 0 || subscriptions.length > 0;
+}
+
+function isUnsubscribed({ subscriptions }: Receiver): boolean {
+  return (subscriptions.at(-1)?.endAt ?? never) !== never;
+}

@@ -1,0 +1,102 @@
+/**
+ * Tracks the time of the last progress after the heal: a new delivery, an answer, or a replica that catches up. A slow
+ * system is not stuck while it makes progress. Repetitions do not count, so a livelock is stuck.
+ */
+import type { LogSlot, Message, MessageId, NodeId, Property, RoomId } from '../../contract/index.ts';
+import type { RecoveryContext } from './context.ts';
+import type { Probes } from './probes.ts';
+
+export class ProgressWatch implements Property {
+  /** Set while probes wait for members. Their retries then are no progress, unless fewer members are waiting. */
+  probes: Pick<Probes, 'isRetry' | 'waitingCount'> | undefined;
+  readonly #context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>;
+  readonly #seen = new Set<string>();
+  /** The largest disk size seen so far, keyed by the replica and the last slot of its log. */
+  readonly #sizesBytes = new Map<string, number>();
+  /**
+   * By shard, the last slot of the newest log when a node last reported something new. Only catching up to this slot is
+   * progress, because a log may grow forever in a livelock.
+   */
+  #targetSlots: ReadonlyMap<number, LogSlot> = new Map();
+  /** Whether a node has reported something new since the last poll. */
+  #hasNewReport = true;
+  #deliveries = { workload: 0, probes: 0 };
+  #fewestWaiting = Number.POSITIVE_INFINITY;
+  #latestUs = 0;
+
+  constructor(context: Pick<RecoveryContext, 'simulator' | 'checker' | 'replicas'>) {
+    this.#context = context;
+  }
+
+  /** The time of the latest progress, rounded up to a call of this method. */
+  poll(): number {
+    const { simulator, checker, replicas } = this.#context;
+    const hasDelivered = this.#pollDeliveries();
+    const isNew = this.#hasNewReport || hasDelivered || (checker.cluster?.progressedUs ?? 0) > this.#latestUs;
+    this.#hasNewReport = false;
+    if (isNew && replicas !== undefined) this.#targetSlots = replicas.status.newestSlots();
+    if (isNew || this.#isAnyCatchingUp()) this.#latestUs = simulator.nowUs;
+    return this.#latestUs;
+  }
+
+  applied(node: NodeId, _room: RoomId, _position: number, { id }: Message): void {
+    if (!this.probes?.isRetry(id)) this.#countOnce(`applied ${node} ${id}`);
+  }
+
+  restored(node: NodeId, room: RoomId, position: number): void {
+    this.#countOnce(`restored ${node} ${room} ${position}`);
+  }
+
+  outcome(_node: NodeId, _room: RoomId, messageId: MessageId): void {
+    if (!this.probes?.isRetry(messageId)) this.#countOnce(`answered ${messageId}`);
+  }
+
+  memberJoined(_node: NodeId, _room: RoomId, _client: NodeId, request: MessageId): void {
+    this.#countOnce(`answered ${request}`);
+  }
+
+  memberLeft(_node: NodeId, _room: RoomId, _client: NodeId, request: MessageId): void {
+    this.#countOnce(`answered ${request}`);
+  }
+
+  readReturned(_node: NodeId, read: number): void {
+    this.#countOnce(`read ${read}`);
+  }
+
+  connected(node: NodeId): void {
+    this.#countOnce(`connected ${node}`);
+  }
+
+  subscribed(node: NodeId, room: RoomId): void {
+    this.#countOnce(`subscribed ${node} ${room}`);
+  }
+
+  #countOnce(key: string): void {
+    this.#hasNewReport ||= !this.#seen.has(key);
+    this.#seen.add(key);
+  }
+
+  #pollDeliveries(): boolean {
+    const before = this.#deliveries;
+    const now = { ...this.#context.checker.messages.progress };
+    const waiting = this.probes?.waitingCount;
+    const hasProbed = waiting === undefined ? now.probes > before.probes : waiting < this.#fewestWaiting;
+    this.#deliveries = now;
+    this.#fewestWaiting = Math.min(this.#fewestWaiting, waiting ?? Number.POSITIVE_INFINITY);
+    return hasProbed || now.workload > before.workload;
+  }
+
+  /** Parts of a snapshot, and entries without messages, lead to no report. Only the disk shows them. */
+  #isAnyCatchingUp(): boolean {
+    const { simulator, replicas } = this.#context;
+    let isAny = false;
+    for (const { id, head } of replicas?.status.logsBehind(this.#targetSlots) ?? []) {
+      const key = `${id} ${head?.epoch} ${head?.index}`;
+      const { sizeBytes } = simulator.node(id).disk;
+      if (sizeBytes <= (this.#sizesBytes.get(key) ?? 0)) continue;
+      this.#sizesBytes.set(key, sizeBytes);
+      isAny = true;
+    }
+    return isAny;
+  }
+}

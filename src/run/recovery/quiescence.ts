@@ -1,0 +1,113 @@
+/**
+ * Checks that a system becomes quiescent once nothing is requested, pending or broken. First there must be a quiet
+ * period, in which no server's disk grows and only heartbeats are sent. Then all timers stop, and the traffic must die
+ * out, because only timers may cause heartbeats.
+ *
+ * Not checked: disks of clients, and periodic work with an interval longer than the quiet period.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import type { Simulator } from '../../simulator/index.ts';
+
+/** A disk write or a packet which shows that the system is not quiescent. */
+export interface Activity {
+  readonly node: NodeId;
+  readonly description: string;
+}
+
+/**
+ * A quiet period lasts a fixed time or a number of events, whichever ends first, so that fast heartbeats and large
+ * rooms stay cheap. The number is 1/25 of the run's events so far, within these bounds.
+ */
+const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
+
+/** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
+const finalSilenceUs = 100_000;
+
+export interface QuiescenceOptions {
+  readonly simulator: Simulator;
+  /** The kinds of packets that count as heartbeats; undefined: every kind may be a heartbeat. */
+  readonly heartbeats: readonly string[] | undefined;
+  readonly maxQuietPeriodUs: number;
+  /** The last index of a node's log. It grows even if compaction keeps the disk small. */
+  logLengthOf(node: NodeId): number;
+}
+
+export class QuiescenceWatch {
+  /** Long enough for each timer that is set to fire, even if its delay varies. At most `maxQuietPeriodUs`. */
+  readonly quietPeriodUs: number;
+  readonly #options: QuiescenceOptions;
+  readonly #servers: { readonly id: NodeId; sizeBytes: number; logLength: number }[];
+  /** The number of events in the run before this watch began. */
+  readonly #eventsBeforeWatch: number;
+  #activity: Activity | undefined;
+  #quietSince: { readonly atUs: number; readonly event: number };
+  #areTimersStopped = false;
+
+  constructor(options: QuiescenceOptions) {
+    const { simulator, maxQuietPeriodUs, logLengthOf } = options;
+    this.#options = options;
+    this.#servers = simulator.nodes.flatMap((node) =>
+      node === undefined || node.spec.role === 'client'
+        ? []
+        : [{ id: node.id, sizeBytes: node.disk.sizeBytes, logLength: logLengthOf(node.id) }],
+    );
+    this.quietPeriodUs = Math.min(maxQuietPeriodUs, 2 * simulator.longestTimerUs);
+    this.#eventsBeforeWatch = simulator.events;
+    this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    simulator.watchPackets((from, to, kind) => this.#onPacket(from, to, kind));
+  }
+
+  /** An activity since the last call, if there was one. */
+  poll(): Activity | undefined {
+    const { simulator } = this.#options;
+    this.#checkDisks();
+    const activity = this.#activity;
+    this.#activity = undefined;
+    if (activity !== undefined) this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
+    return activity;
+  }
+
+  /** Whether the quiet period is complete. Events between the start of the watch and the last activity lengthen it. */
+  get hasBeenIdleForOnePeriod(): boolean {
+    const { nowUs, events } = this.#options.simulator;
+    const { atUs, event } = this.#quietSince;
+    const baseEvents = Math.max(minEvents, Math.floor(this.#eventsBeforeWatch / eventsDivisor));
+    const requiredEvents = Math.min(maxEvents, baseEvents + event - this.#eventsBeforeWatch);
+    return nowUs - atUs > this.quietPeriodUs || events - event >= requiredEvents;
+  }
+
+  stopTimers(): void {
+    this.#areTimersStopped = true;
+    this.#options.simulator.stopTimers();
+  }
+
+  get areTimersStopped(): boolean {
+    return this.#areTimersStopped;
+  }
+
+  /** Whether the traffic has died out. `lastArrivalUs` is when the last packet in flight arrives. */
+  get isQuiescent(): boolean {
+    const { nowUs, lastArrivalUs } = this.#options.simulator;
+    return this.#areTimersStopped && nowUs > Math.max(lastArrivalUs, this.#quietSince.atUs + finalSilenceUs);
+  }
+
+  #onPacket(from: NodeId, to: NodeId, kind: string): void {
+    const { simulator, heartbeats } = this.#options;
+    if (this.#activity !== undefined || (!this.#areTimersStopped && heartbeats?.includes(kind) !== false)) return;
+    const why = this.#areTimersStopped ? 'although no timer fires' : 'which is none of the `heartbeats`';
+    const description = `${simulator.node(from).name} still sends ${simulator.node(to).name} ${kind}, ${why}`;
+    this.#activity = { node: from, description };
+  }
+
+  #checkDisks(): void {
+    const { simulator, logLengthOf } = this.#options;
+    for (const server of this.#servers) {
+      const { name, disk } = simulator.node(server.id);
+      const [sizeBytes, logLength] = [disk.sizeBytes, logLengthOf(server.id)];
+      if (sizeBytes <= server.sizeBytes && logLength <= server.logLength) continue;
+      server.sizeBytes = Math.max(server.sizeBytes, sizeBytes);
+      server.logLength = logLength;
+      this.#activity = { node: server.id, description: `${name} still adds data to its disk` };
+    }
+  }
+}

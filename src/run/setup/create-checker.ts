@@ -1,0 +1,176 @@
+/** Sets up the checker of a run, and protects the run from errors in the protocol's properties and disk readers. */
+
+import { Checker, type CheckerOptions, ClusterStatus } from '../../checker/index.ts';
+import type {
+  ContractViolation,
+  DiskReader,
+  NodeId,
+  NodeInfo,
+  ObservationName,
+  Property,
+  PropertyContext,
+  PropertyFactory,
+} from '../../contract/index.ts';
+import type { SystemUnderTest } from '../../simulator/index.ts';
+import { callSite, describeThrown } from '../../simulator/index.ts';
+import { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
+import { SafeDiskReader } from './disk-readers.ts';
+import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
+import type { RunPlan } from './run-setup.ts';
+
+const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
+
+/** The observations that a protocol declares, and the required ones. */
+export function observationsOf({ observes = [] }: SystemUnderTest): ReadonlySet<ObservationName> {
+  return new Set([...requiredObservations, ...observes]);
+}
+
+/** What a run knows about a protocol's replicas. Programs have none. */
+export interface Replicas {
+  readonly status: ClusterStatus;
+  readonly budget: FaultBudgetTracker;
+}
+
+/** The checker of a run, and the objects that it reads. */
+export interface CheckerWithReaders {
+  readonly checker: Checker;
+  readonly replicas: Replicas | undefined;
+  /** By node id. They must get each durable change of their disk. */
+  readonly diskReaders: readonly (DiskReader | undefined)[];
+}
+
+export interface CheckerHooks extends Pick<CheckerOptions, 'onLatency' | 'onEvent' | 'isCompressed'> {
+  readonly clock: Pick<CheckerOptions['facts'], 'nowUs' | 'event'>;
+}
+
+/** Buffers contract violations until the checker exists. */
+class ContractViolationBuffer {
+  readonly #early: (readonly [NodeId, ContractViolation])[] = [];
+  #checker: Checker | undefined;
+
+  report(node: NodeId, violation: ContractViolation): void {
+    if (this.#checker === undefined) this.#early.push([node, violation]);
+    else this.#checker.contractBroken(node, violation);
+  }
+
+  subscribe(checker: Checker): void {
+    this.#checker = checker;
+    for (const [node, violation] of this.#early) checker.contractBroken(node, violation);
+  }
+}
+
+export function createChecker(
+  { system, layout, topology, scenario }: RunPlan,
+  { clock, ...hooks }: CheckerHooks,
+): CheckerWithReaders {
+  const contractViolations = new ContractViolationBuffer();
+  const nodes = layout.nodes.map(({ name, role, shard, isFixedLeader = false }, index): NodeInfo => {
+    const id = index + 1;
+    const reader = layout.readers[index];
+    const onContractViolation = (violation: ContractViolation) =>
+      contractViolations.report(id, { ...violation, description: `${name} ${violation.description}` });
+    return { id, name, role, shard, isFixedLeader, disk: reader && new SafeDiskReader(reader, onContractViolation) };
+  });
+  const checker = new Checker({
+    ...hooks,
+    facts: {
+      nodes: [undefined, ...nodes],
+      rooms: topology.rooms,
+      retention: topology.retention,
+      deadlines: scenario.deadlines,
+      guarantees: scenario.guarantees,
+      observes: observationsOf(system),
+      hasConsecutivePositions: system.positions !== 'sparse',
+      nowUs: clock.nowUs,
+      event: clock.event,
+    },
+    hasLatencyLimit: scenario.deadlines.hasDeliveryDeadline === true,
+    recoveryLimitUs: scenario.heal.withinUs,
+    properties: (system.properties ?? []).map((factory) =>
+      safePropertyFactory(factory, (violation) => contractViolations.report(0, violation)),
+    ),
+  });
+  contractViolations.subscribe(checker);
+  const diskReaders = [undefined, ...nodes.map(({ disk }) => disk)];
+  if (checker.cluster === undefined) return { checker, replicas: undefined, diskReaders };
+  const status = new ClusterStatus(checker.cluster);
+  const budget = new FaultBudgetTracker(system.faultBudget, layout.nodes, status);
+  checker.isBeyondBudget = (finding) => budget.excuses(finding);
+  checker.addObserver(budget);
+  return { checker, replicas: { status, budget }, diskReaders };
+}
+
+/** Milliseconds of processor time for making a property. */
+const timeLimitMs = 10_000;
+
+/**
+ * Protects a run from a user's property. An error while the property is made is a setup error. A later error is a
+ * contract violation, and the property gets no more events.
+ */
+function safePropertyFactory(
+  factory: PropertyFactory,
+  onContractViolation: (violation: ContractViolation) => void,
+): PropertyFactory {
+  const { name, summary, checks, livenessChecks = [], skippedChecks } = factory;
+  return {
+    name,
+    summary,
+    checks,
+    livenessChecks,
+    create: (context) => safeProperty(name, createProperty(factory, context), onContractViolation),
+    ...(skippedChecks !== undefined && {
+      skippedChecks: (context) => callOrThrow(name, () => skippedChecks.call(factory, context)),
+    }),
+  };
+}
+
+function createProperty(factory: PropertyFactory, context: PropertyContext): Property {
+  const property = callOrThrow(factory.name, () => factory.create(context));
+  if (typeof property === 'object' && property !== null) return property;
+  throw new SetupError(`the property ${factory.name} cannot be made: create gives ${String(property)}`);
+}
+
+function callOrThrow<Answer>(name: string, call: () => Answer): Answer {
+  try {
+    return callUserCodeOrThrow(call, timeLimitMs);
+  } catch (error) {
+    throw error instanceof UserCodeError ? SetupError.of(`the property ${name} cannot be made`, error) : error;
+  }
+}
+
+/** The proxy has exactly the methods of the property, because the checker asks which events it listens to. */
+function safeProperty(
+  name: string,
+  property: Property,
+  onContractViolation: (violation: ContractViolation) => void,
+): Property {
+  const safeMethods = new Map<PropertyKey, (...report: readonly unknown[]) => unknown>();
+  let hasFailed = false;
+  return new Proxy(property, {
+    get(target, method) {
+      const value: unknown = Reflect.get(target, method);
+      if (typeof value !== 'function') return value;
+      const known = safeMethods.get(method);
+      if (known !== undefined) return known;
+      const safeMethod = (...report: readonly unknown[]): unknown => {
+        if (hasFailed) return undefined;
+        try {
+          return Reflect.apply(value, target, report);
+        } catch (thrown) {
+          hasFailed = true;
+          const where = callSite(thrown);
+          const description = `the property ${name} throws ${describeThrown(thrown)} in ${String(method)}`;
+          onContractViolation({
+            check: 'threw',
+            description,
+            error: describeThrown(thrown),
+            ...(where === undefined ? {} : { where }),
+          });
+          return undefined;
+        }
+      };
+      safeMethods.set(method, safeMethod);
+      return safeMethod;
+    },
+  });
+}

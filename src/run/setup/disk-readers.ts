@@ -1,0 +1,218 @@
+/** Guards and checks the disk readers of a protocol. */
+
+import { getOrCreate } from '../../base/maps.ts';
+import type {
+  ContractViolation,
+  DiskReader,
+  DurableMessage,
+  LogSlot,
+  MessageId,
+  NodeId,
+  RoomId,
+} from '../../contract/index.ts';
+import { callSite, describeThrown, type Simulator } from '../../simulator/index.ts';
+import { callUserCode, type Layout, UserCodeError } from './layout.ts';
+
+/**
+ * Protects a run from a user's disk reader. If the reader throws, that is reported as a contract violation, and the
+ * disk counts as empty.
+ */
+export class SafeDiskReader implements DiskReader {
+  readonly #reader: DiskReader;
+  readonly #onContractViolation: (violation: ContractViolation) => void;
+
+  constructor(reader: DiskReader, onContractViolation: (violation: ContractViolation) => void) {
+    this.#reader = reader;
+    this.#onContractViolation = onContractViolation;
+  }
+
+  changed(file: string, from: number, to: number, bytes: Uint8Array): void {
+    this.#answerOr(undefined, () => this.#reader.changed(file, from, to, bytes));
+  }
+
+  removed(file: string): void {
+    this.#answerOr(undefined, () => this.#reader.removed(file));
+  }
+
+  head(): LogSlot | undefined {
+    return this.#answerOr(undefined, () => this.#reader.head());
+  }
+
+  holds(slot: LogSlot): boolean {
+    return this.#answerOr(false, () => this.#reader.holds(slot));
+  }
+
+  votersAt(slot: LogSlot): readonly (readonly NodeId[])[] {
+    return this.#answerOr([], () => this.#reader.votersAt(slot));
+  }
+
+  slotOf(room: RoomId, messageId: MessageId): LogSlot | undefined {
+    return this.#answerOr(undefined, () => this.#reader.slotOf(room, messageId));
+  }
+
+  contents(above?: LogSlot): Iterable<DurableMessage> {
+    const contents = this.#answerOr([], () => this.#reader.contents(above));
+    return Array.isArray(contents) ? contents : this.#safeContents(contents);
+  }
+
+  /** An iterator may throw late. */
+  *#safeContents(contents: Iterable<DurableMessage>): Iterable<DurableMessage> {
+    try {
+      yield* contents;
+    } catch (thrown) {
+      this.#reportThrown(thrown);
+    }
+  }
+
+  #answerOr<Answer>(otherwise: Answer, ask: () => Answer): Answer {
+    try {
+      return ask();
+    } catch (thrown) {
+      this.#reportThrown(thrown);
+      return otherwise;
+    }
+  }
+
+  #reportThrown(thrown: unknown): void {
+    const where = callSite(thrown);
+    const description = `throws ${describeThrown(thrown)} in its disk reader`;
+    this.#onContractViolation({
+      check: 'threw',
+      description,
+      error: describeThrown(thrown),
+      ...(where === undefined ? {} : { where }),
+    });
+  }
+}
+
+export interface DiskReaderCheckOptions {
+  readonly layout: Layout;
+  readonly simulator: Simulator;
+  /** By node id; they got every durable change during the run. */
+  readonly diskReaders: readonly (DiskReader | undefined)[];
+  /** Every message that a client sent. */
+  readonly messages: readonly { readonly room: RoomId; readonly messageId: MessageId }[];
+  /** Milliseconds of processor time for each reader. */
+  readonly timeLimitMs: number;
+  onContractViolation(node: NodeId, violation: ContractViolation): void;
+}
+
+/**
+ * Checks disk readers when a run is over. A reader that got every sync one by one must give the same answers as a new
+ * reader that gets the whole disk at once, and `holds` must be true for the slot of every message in `contents`. A
+ * mistake that both readers make is left to the check of the guarantee `persisted`.
+ *
+ * Reports the first wrong or missing answer of each reader as `misread`. Returns whether all are correct.
+ */
+export function checkDiskReaders(options: DiskReaderCheckOptions): boolean {
+  let areCorrect = true;
+  const { layout, simulator, diskReaders, messages, timeLimitMs } = options;
+  for (const [index, spec] of layout.nodes.entries()) {
+    const id = index + 1;
+    const incremental = diskReaders[id];
+    // The reader of a wiped disk keeps its old answers.
+    if (incremental === undefined || simulator.node(id).disk.isWiped) continue;
+    const report = (violation: ContractViolation) => {
+      areCorrect = false;
+      options.onContractViolation(id, { ...violation, description: `${spec.name} ${violation.description}` });
+    };
+    try {
+      const { value, contractViolations } = callUserCode(() => {
+        const made = layout.newDiskReader(id);
+        if (made === undefined) return 'exists at the start of the run, but not at its end';
+        const rebuilt = new SafeDiskReader(made, report);
+        for (const [file, bytes] of simulator.node(id).disk.durable()) rebuilt.changed(file, 0, bytes.length, bytes);
+        return firstMismatch(incremental, rebuilt, messages);
+      }, timeLimitMs);
+      for (const violation of contractViolations) report(violation);
+      if (value !== undefined) report({ check: 'misread', description: `has a disk reader that ${value}` });
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      report({
+        check: 'misread',
+        description: `has a disk reader that fails at the end of the run: ${error.message}`,
+      });
+    }
+  }
+  return areCorrect;
+}
+
+/** The first difference between the two readers, or contradiction within one. */
+function firstMismatch(
+  incremental: DiskReader,
+  rebuilt: DiskReader,
+  messages: DiskReaderCheckOptions['messages'],
+): string | undefined {
+  const [head, rebuiltHead] = [incremental.head(), rebuilt.head()];
+  if (!isSameSlot(head, rebuiltHead)) return describeMismatch('its head', slotText(head), slotText(rebuiltHead));
+
+  const held = new Map<RoomId, Set<MessageId>>();
+  const rebuiltContents = rebuilt.contents()[Symbol.iterator]();
+  let nth = 0;
+  for (const durable of incremental.contents()) {
+    const next: DurableMessage | undefined = rebuiltContents.next().value;
+    nth++;
+    if (!isSameMessage(durable, next))
+      return describeMismatch(`message ${nth}`, durableText(durable), durableText(next));
+    const { room, messageId, slot } = durable;
+    getOrCreate(held, room, () => new Set()).add(messageId);
+    if (!incremental.holds(slot) || !rebuilt.holds(slot))
+      return `lists ${messageId} at ${slotText(slot)}, but does not hold that slot`;
+    const voters = incremental.votersAt(slot);
+    const rebuiltVoters = rebuilt.votersAt(slot);
+    if (!areSameSets(voters, rebuiltVoters)) {
+      return describeMismatch(`who votes at ${slotText(slot)}`, votersText(voters), votersText(rebuiltVoters));
+    }
+  }
+  const extra: DurableMessage | undefined = rebuiltContents.next().value;
+  if (extra !== undefined) return describeMismatch(`message ${nth + 1}`, durableText(undefined), durableText(extra));
+
+  for (const { room, messageId } of messages) {
+    const slot = incremental.slotOf(room, messageId);
+    const rebuiltSlot = rebuilt.slotOf(room, messageId);
+    if (!isSameSlot(slot, rebuiltSlot))
+      return describeMismatch(`the slot of ${messageId}`, slotText(slot), slotText(rebuiltSlot));
+    const isHeld = held.get(room)?.has(messageId) ?? false;
+    if (isHeld !== (slot !== undefined)) {
+      return isHeld
+        ? `lists ${messageId}, but has no slot for it`
+        : `has a slot for ${messageId}, ${slotText(slot)}, but does not list it`;
+    }
+  }
+  return undefined;
+}
+
+function describeMismatch(what: string, ofIncremental: string, ofRebuilt: string): string {
+  return `says that ${what} is ${ofIncremental} after each sync one by one, but ${ofRebuilt} after the whole disk at once`;
+}
+
+function isSameMessage(a: DurableMessage, b: DurableMessage | undefined): boolean {
+  return a.room === b?.room && a.messageId === b.messageId && a.digest === b.digest && isSameSlot(a.slot, b.slot);
+}
+
+function isSameSlot(a: LogSlot | undefined, b: LogSlot | undefined): boolean {
+  return a?.index === b?.index && a?.epoch === b?.epoch && a?.log === b?.log;
+}
+
+function areSameSets(a: readonly (readonly NodeId[])[], b: readonly (readonly NodeId[])[]): boolean {
+  if (a === b) return true;
+  return a.length === b.length && a.every((set, at) => isSameSet(set, b[at] as readonly NodeId[]));
+}
+
+function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return a.length === b.length && a.every((voter) => b.includes(voter)) && b.every((voter) => a.includes(voter));
+}
+
+function slotText(slot: LogSlot | undefined): string {
+  return slot === undefined ? 'none' : `${slot.log} ${slot.epoch}/${slot.index}`;
+}
+
+function durableText(durable: DurableMessage | undefined): string {
+  if (durable === undefined) return 'none';
+  const { room, messageId, slot, digest } = durable;
+  return `${messageId} in ${room} at ${slotText(slot)} with digest ${digest}`;
+}
+
+function votersText(sets: readonly (readonly NodeId[])[]): string {
+  return sets.map((set) => set.join('+')).join(' and ');
+}

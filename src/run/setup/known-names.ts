@@ -1,0 +1,36 @@
+/** The names that protocols define, for parsing scenarios and for reports. */
+import { builtInProperties } from '../../checker/index.ts';
+import { faultCounterNames } from '../../scenario/fault-catalogue.ts';
+import type { KnownNames, ProtocolNames } from '../../scenario/index.ts';
+import type { Declarations, SystemUnderTest } from '../../simulator/index.ts';
+import type { RunOptions } from '../execution.ts';
+import { buildNodeLayout } from './layout.ts';
+import { topologyOf } from './simulator-config.ts';
+
+type Names = Declarations & Pick<SystemUnderTest, 'sometimes'>;
+
+/** The names that a scenario may use with these protocols. */
+export function knownNamesOf(protocols: Iterable<Names>): KnownNames {
+  const known = [...protocols];
+  const properties = [...builtInProperties, ...known.flatMap((protocol) => protocol.properties ?? [])];
+  return {
+    protocols: new Map(known.map((protocol) => [protocol.name, protocolNamesOf(protocol)])),
+    properties: [...new Set(properties.map(({ name }) => name))],
+    counters: faultCounterNames,
+  };
+}
+
+function protocolNamesOf(protocol: Names): ProtocolNames {
+  const { commands, sometimes = [], settings = {}, mutants = {} } = protocol;
+  return {
+    commands,
+    sometimes,
+    settings: new Map(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))),
+    mutants: Object.keys(mutants).sort(),
+  };
+}
+
+/** The names of a run's nodes, from id 1. */
+export function nodeNamesOf({ scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): readonly string[] {
+  return buildNodeLayout(system, topologyOf(scenario, system)).nodes.map(({ name }) => name);
+}

@@ -1,0 +1,261 @@
+/** Lists the nodes of a system before a run, and checks the node names in the scenario and the schedule. */
+
+import {
+  type ContractViolation,
+  commandName,
+  type DiskReader,
+  InvalidTopologyError,
+  type NodeId,
+  roles,
+  type Topology,
+} from '../../contract/index.ts';
+import { type Scenario, targetsOf } from '../../scenario/index.ts';
+import type { SystemLayout, SystemUnderTest } from '../../simulator/index.ts';
+import { callSite, describeThrown, noDiagnosis, runUserCode, type UserCodeResult } from '../../simulator/index.ts';
+import { faultName, ruleName, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
+import { ruleIdsOf, ScheduledFaults } from '../nemesis/nemesis.ts';
+
+/**
+ * A scenario and a protocol do not fit each other, or a protocol cannot be run. `path` is a key path in the scenario
+ * file. `where` is a source location in the protocol's code; it is also appended to the message.
+ */
+export class SetupError extends Error {
+  override readonly name = 'SetupError';
+  readonly path: readonly (string | number)[];
+  readonly where: string | undefined;
+
+  constructor(message: string, path: readonly (string | number)[] = [], where?: string) {
+    super(message);
+    this.path = path;
+    this.where = where;
+  }
+
+  /** `what` describes the step that failed. */
+  static of(what: string, { message, where }: UserCodeError): SetupError {
+    return new SetupError(`${what}: ${message}`, [], where);
+  }
+}
+
+/** The nodes of a system for one topology, checked. */
+export interface Layout extends Required<SystemLayout> {
+  /** By node: the initial files and the disk reader, if the system has them. */
+  readonly initialFiles: readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
+  readonly readers: readonly (DiskReader | undefined)[];
+  /** In order of client numbers, without final readers. */
+  readonly clients: readonly NodeId[];
+  nodeId(name: string): NodeId | undefined;
+  /** Contract violations while the system's code loaded, or while it listed its nodes. */
+  readonly contractViolations: readonly ContractViolation[];
+}
+
+const emptyLayout: Omit<Layout, 'contractViolations'> = {
+  nodes: [],
+  finalReaders: [],
+  newDiskReader: () => undefined,
+  readBack: { finalReaders: () => [], needsBaseline: false },
+  diagnosis: noDiagnosis,
+  initialFiles: [],
+  readers: [],
+  clients: [],
+  nodeId: () => undefined,
+};
+
+/**
+ * If the system broke its contract, the layout has no nodes. `timeLimitMs` is the limit of processor time.
+ *
+ * @throws SetupError when the system rejects the topology, or the layout is invalid.
+ */
+export function buildNodeLayout(system: SystemUnderTest, topology: Topology, timeLimitMs = 10_000): Layout {
+  const { violationsAtLoad = [] } = system;
+  if (violationsAtLoad.length > 0) return { ...emptyLayout, contractViolations: violationsAtLoad };
+  const { value, contractViolations } = callLayout(system, topology, timeLimitMs);
+  if (contractViolations.length > 0) return { ...emptyLayout, contractViolations };
+  const layout = { ...emptyLayout, ...value, contractViolations };
+  const ids = new Map<string, NodeId>();
+  const clients: NodeId[] = [];
+  for (const [index, node] of layout.nodes.entries()) {
+    if (ids.has(node.name)) throw new SetupError(`${system.name} lays out two nodes named "${node.name}"`);
+    ids.set(node.name, index + 1);
+    if (node.role === 'client' && !layout.finalReaders.includes(index + 1)) clients.push(index + 1);
+  }
+  if (clients.length !== topology.clients) {
+    throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
+  }
+  return { ...layout, clients, nodeId: (name) => ids.get(name) };
+}
+
+/**
+ * Operations and faults may only name nodes of the layout.
+ *
+ * @throws SetupError for the first unknown name.
+ */
+export function checkNodeNames(scenario: Scenario, layout: Layout): void {
+  if (layout.contractViolations.length > 0) return;
+  const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
+  for (const [index, { node }] of scenario.operations.entries()) check(node, 'operations', index);
+  for (const [index, rule] of scenario.faults.entries()) {
+    for (const [target, at] of targetsOf(rule)) {
+      if (target.kind === 'named') for (const name of target.names) check(name, 'faults', index, ...at);
+    }
+  }
+}
+
+/**
+ * An operator's command must go to a node whose role has it. Commands that no role has are reported when the scenario
+ * is parsed.
+ *
+ * @throws SetupError for the first command that does not.
+ */
+export function checkCommands({ operations }: Scenario, layout: Layout, { commands = {} }: SystemUnderTest): void {
+  const rolesWith = (name: string) => roles.filter((role) => commands[role]?.map(commandName).includes(name));
+  for (const [index, { node, operation }] of operations.entries()) {
+    const role = layout.nodes[(layout.nodeId(node) ?? 0) - 1]?.role;
+    if (operation.kind !== 'command' || role === undefined) continue;
+    const fitting = rolesWith(operation.name);
+    if (fitting.length === 0 || fitting.some((each) => each === role)) continue;
+    const message = `${node} is a ${role}, and "${operation.name}" is a command to a ${fitting.join(' or ')}`;
+    throw new SetupError(message, ['operations', index, 'command']);
+  }
+}
+
+/** @throws SetupError if no node has this name. */
+function requireNode(layout: Layout, name: string, path: readonly (string | number)[]): NodeId {
+  const id = layout.nodeId(name);
+  if (id !== undefined) return id;
+  const known = layout.nodes.filter((_, index) => !layout.finalReaders.includes(index + 1)).map((node) => node.name);
+  const listed = known.length > 12 ? `${known.slice(0, 12).join(', ')}, …` : known.join(', ');
+  throw new SetupError(`there is no node "${name}"; nodes are ${listed}`, path);
+}
+
+/** Asks the system for its nodes, their initial files and their disk readers. */
+function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number) {
+  try {
+    return callUserCode(() => {
+      const layout = system.layout(topology);
+      const initialFiles = layout.nodes.map((node) => node.initialFiles?.());
+      return { ...layout, initialFiles, readers: layout.nodes.map((_, index) => layout.newDiskReader?.(index + 1)) };
+    }, timeLimitMs);
+  } catch (error) {
+    if (!(error instanceof UserCodeError)) throw error;
+    const { cause } = error;
+    if (cause instanceof InvalidTopologyError) throw new SetupError(`${system.name}: ${cause.message}`, ['topology']);
+    if (cause instanceof SetupError) throw new SetupError(`${system.name} ${cause.message}`);
+    throw SetupError.of(`${system.name} cannot be laid out`, error);
+  }
+}
+
+/** User code failed. The message describes how. */
+export class UserCodeError extends Error {
+  override readonly name = 'UserCodeError';
+  /** A source location in the user's code, if known. The message ends with it. */
+  readonly where: string | undefined;
+  /** The thrown value, if any. */
+  override readonly cause: unknown;
+
+  constructor(description: string, where?: string, cause?: unknown) {
+    super(where === undefined ? description : `${description} (${where})`);
+    this.where = where;
+    this.cause = cause;
+  }
+}
+
+/**
+ * Calls user code outside the event handlers of nodes. The value is undefined if the code was stopped for calling
+ * something that is not deterministic.
+ *
+ * @throws UserCodeError when the code throws for another reason, or takes longer than `timeLimitMs`.
+ */
+export function callUserCode<Value>(
+  code: () => Value,
+  timeLimitMs: number,
+): Pick<UserCodeResult<Value>, 'value' | 'contractViolations'> {
+  const { ended, thrown, ...result } = runUserCode(code, timeLimitMs);
+  if (ended === 'timed-out') throw new UserCodeError(`it did not end within ${timeLimitMs} ms`);
+  if (ended === 'returned' || result.contractViolations.length > 0) return result;
+  throw new UserCodeError(`it throws ${describeThrown(thrown)}`, callSite(thrown), thrown);
+}
+
+/** Like `callUserCode`, but a contract violation is an error too. */
+export function callUserCodeOrThrow<Value>(code: () => Value, timeLimitMs: number): Value {
+  const { value, contractViolations } = callUserCode(code, timeLimitMs);
+  const [violation] = contractViolations;
+  if (violation !== undefined) throw new UserCodeError(`it ${violation.description}`, violation.where);
+  return value as Value;
+}
+
+/**
+ * The nodes of each region. A region has the nodes that it names, and those of its roles that no region names.
+ *
+ * @throws SetupError for an unknown name, or a node in two regions.
+ */
+export function nodesByRegionOf(
+  { network: { regions } }: Scenario,
+  layout: Layout,
+): ReadonlyMap<string, readonly NodeId[]> {
+  const nodesByRegion = new Map<string, NodeId[]>(regions.map(({ name }) => [name, []]));
+  if (layout.contractViolations.length > 0) return nodesByRegion;
+  const regionOf = new Map<NodeId, string>();
+  const assign = (node: NodeId, region: string, path: readonly (string | number)[]) => {
+    const other = regionOf.get(node);
+    if (other !== undefined) {
+      const { name } = layout.nodes[node - 1] ?? {};
+      throw new SetupError(`${name} is in two regions, ${other} and ${region}`, path);
+    }
+    regionOf.set(node, region);
+    nodesByRegion.get(region)?.push(node);
+  };
+  for (const { name: region, members } of regions) {
+    for (const [index, member] of members.entries()) {
+      const path = ['network', 'regions', region, 'nodes', index];
+      if (member.kind !== 'named') continue;
+      for (const name of member.names) assign(requireNode(layout, name, path), region, path);
+    }
+  }
+  const namedNodes = new Set(regionOf.keys());
+  for (const { name: region, members } of regions) {
+    for (const [index, member] of members.entries()) {
+      if (member.kind !== 'all') continue;
+      for (const [nodeIndex, { role }] of layout.nodes.entries()) {
+        const isMember =
+          member.role === 'node' || (member.role === 'server' ? role !== 'client' : role === member.role);
+        if (isMember && !namedNodes.has(nodeIndex + 1))
+          assign(nodeIndex + 1, region, ['network', 'regions', region, 'nodes', index]);
+      }
+    }
+  }
+  return nodesByRegion;
+}
+
+/** The schedule does not fit the scenario or the protocol. `at` is a key path in the schedule. */
+export class ScheduleError extends SetupError {
+  readonly at: readonly (string | number)[];
+
+  constructor(message: string, at: readonly (string | number)[]) {
+    super(message);
+    this.at = at;
+  }
+}
+
+/** In order of time. @throws ScheduleError for an unknown node. */
+export function resolveOperations(
+  scheduled: NonNullable<Schedule['operations']>,
+  layout: Pick<Layout, 'nodeId'>,
+): readonly TimedOperation[] {
+  const resolved = scheduled.map(({ atUs, node, operation }, index) => {
+    const id = layout.nodeId(node);
+    if (id !== undefined) return { atUs, node: id, operation };
+    const at = ['operations', index, 'node'];
+    throw new ScheduleError(`operation ${index + 1} of the schedule names an unknown node: "${node}"`, at);
+  });
+  return resolved.sort((one, other) => one.atUs - other.atUs);
+}
+
+/** @throws ScheduleError for a fault of an unknown rule. */
+export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario['faults']): void {
+  const labels = ruleIdsOf(rules).map(ruleName);
+  const unknown = ScheduledFaults.findUnknown(faults, labels);
+  if (unknown < 0) return;
+  const rulesAre = labels.length === 0 ? 'it has none' : `its rules are ${labels.join(', ')}`;
+  const message = `fault "${faultName(faults[unknown]!.fault)}" of the schedule names no rule of the fault plan; ${rulesAre}`;
+  throw new ScheduleError(message, ['faults', unknown, 'fault']);
+}

@@ -1,0 +1,95 @@
+/** Adapts a protocol to `SystemUnderTest`. */
+import { type ContractViolation, type NodeSpec, type Protocol, roles, type Topology } from '../../contract/index.ts';
+import type { InstanceOptions, RunCost, SystemUnderTest } from '../../simulator/index.ts';
+import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
+
+/** The file that a protocol came from. */
+export interface ProtocolModule {
+  /** Evaluates its modules again. Otherwise their variables carry state from run to run. */
+  readonly reloadProtocol?: (() => Protocol) | undefined;
+  /** Calls of banned APIs, such as `Math.random`, while it was loaded. */
+  readonly contractViolations?: readonly ContractViolation[];
+}
+
+/** A run takes milliseconds, in the calling thread. */
+const cost: RunCost = { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false };
+
+/** Processor time for instantiating a protocol. */
+const timeLimitMs = 10_000;
+
+/** Limits `isolateProcesses`, whose cost is quadratic: each process builds the whole layout again when it boots. */
+const maxIsolatedNodes = 64;
+
+export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}): SystemUnderTest {
+  const { reloadProtocol, contractViolations = [] } = module;
+  const adapt = (instance: Protocol, instanceForProcess?: () => Protocol): SystemUnderTest => ({
+    ...instance,
+    cost,
+    sometimes: instance.sometimes ?? [],
+    quiescence: instance.neverQuiescent === true ? undefined : { heartbeats: instance.heartbeats },
+    violationsAtLoad: contractViolations,
+    instantiate,
+    layout(topology) {
+      const nodes = checkedNodes(instance.layout(topology));
+      const isIsolated = instanceForProcess !== undefined && nodes.length <= maxIsolatedNodes;
+      return {
+        nodes: isIsolated ? isolated(nodes, instanceForProcess, topology) : nodes,
+        newDiskReader: (id) => instance.diskReader?.(nodes[id - 1]!),
+      };
+    },
+  });
+
+  function instantiate({ mutant, isolateProcesses }: InstanceOptions): SystemUnderTest {
+    if (mutant !== undefined && protocol.mutants?.[mutant] === undefined) {
+      throw new Error(`${protocol.name} has no mutant "${mutant}"`);
+    }
+    const create = () => {
+      const fresh = reloadProtocol?.() ?? protocol;
+      return mutant === undefined ? fresh : (fresh.mutants?.[mutant]?.apply(fresh) ?? fresh);
+    };
+    const runsUserCode = mutant !== undefined || reloadProtocol !== undefined;
+    try {
+      const instance = runsUserCode ? callUserCodeOrThrow(create, timeLimitMs) : protocol;
+      return adapt(instance, isolateProcesses ? create : undefined);
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      const what = mutant === undefined ? ' cannot be evaluated again' : `'s mutant "${mutant}" cannot be made`;
+      throw SetupError.of(`${protocol.name}${what}`, error);
+    }
+  }
+
+  return adapt(protocol);
+}
+
+/** Protocols written in JavaScript are not type-checked. */
+function checkedNodes(nodes: readonly NodeSpec[]): readonly NodeSpec[] {
+  if (!Array.isArray(nodes)) throw new SetupError(`lays out ${String(nodes)}, not a list of nodes`);
+  let clients = 0;
+  for (const node of nodes) {
+    if (typeof node?.name !== 'string' || !/^[A-Za-z][A-Za-z0-9-]*$/.test(node.name)) {
+      throw new SetupError(`names a node ${JSON.stringify(node?.name)}; names are letters, digits and -`);
+    }
+    if (!roles.includes(node.role)) {
+      throw new SetupError(
+        `gives ${node.name} the role ${JSON.stringify(node.role)}; roles are client, gateway and replica`,
+      );
+    }
+    if (typeof node.boot !== 'function') throw new SetupError(`gives ${node.name} no boot function`);
+    if (node.role === 'client' && node.name !== `c${++clients}`)
+      throw new SetupError(`calls client ${clients} "${node.name}"; it must be "c${clients}"`);
+  }
+  return nodes;
+}
+
+/** Each process evaluates the protocol's modules and layout again when it boots. */
+function isolated(nodes: readonly NodeSpec[], newInstance: () => Protocol, topology: Topology): readonly NodeSpec[] {
+  return nodes.map((node, index) => ({
+    ...node,
+    boot: (host) => {
+      const ownNode = newInstance().layout(topology)[index];
+      if (ownNode?.name !== node.name)
+        throw new Error(`layout returns different nodes than before: ${ownNode?.name} instead of ${node.name}`);
+      return ownNode.boot(host);
+    },
+  }));
+}

@@ -1,0 +1,127 @@
+/** Decides what precedes the first event of a run: its layout, its operations, and the end of its chaos phase. */
+
+import type { NodeId, Topology } from '../../contract/index.ts';
+import { longestFaultUs } from '../../faults/index.ts';
+import { type FaultRule, formatDuration, type Scenario } from '../../scenario/index.ts';
+import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
+import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
+import { planWorkload } from '../workload/index.ts';
+import {
+  buildNodeLayout,
+  checkCommands,
+  checkNodeNames,
+  checkScheduledFaults,
+  type Layout,
+  nodesByRegionOf,
+  resolveOperations,
+  SetupError,
+} from './layout.ts';
+import { topologyOf } from './simulator-config.ts';
+
+/** Everything that is decided before the first event. */
+export interface RunPlan {
+  readonly system: SystemUnderTest;
+  readonly scenario: Scenario;
+  readonly topology: Topology;
+  readonly layout: Layout;
+  readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
+  readonly nameOf: (id: NodeId) => string;
+  readonly decisions: Decisions;
+  readonly translate: IdTranslation | undefined;
+  /** The rooms and clients for the probes. */
+  readonly operations: readonly TimedOperation[];
+  readonly chaosEndUs: number;
+}
+
+interface PlanOptions extends InstanceOptions {
+  readonly system: SystemUnderTest;
+  readonly scenario: Scenario;
+  readonly schedule: Schedule;
+}
+
+interface DecisionOptions {
+  readonly nowUs: () => number;
+  readonly recordDecisions?: boolean;
+  readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
+}
+
+/** @throws SetupError when protocol, scenario and schedule do not fit each other. */
+export function planRun(
+  options: PlanOptions,
+  { nowUs, recordDecisions: record = false, translateAt }: DecisionOptions,
+): RunPlan {
+  const { scenario, schedule } = options;
+  // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
+  if (scenario.chaos !== undefined) {
+    throw new SetupError('`chaos` needs a seed that draws the scenario: use simulate() or explore() with seeds', [
+      'chaos',
+    ]);
+  }
+  const system = options.system.instantiate(options);
+  const topology = topologyOf(scenario, system);
+  const layout = buildNodeLayout(system, topology, scenario.limits.handlerMs);
+  const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
+  const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
+  const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });
+  checkNodeNames(scenario, layout);
+  checkCommands(scenario, layout, system);
+  const nodesByRegion = nodesByRegionOf(scenario, layout);
+  if (scenario.network.wire === 'encoded' && system.codec === undefined) {
+    throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
+  }
+  checkScheduledFaults(schedule, scenario.faults);
+  const planned =
+    schedule.operations === undefined
+      ? planWorkload({
+          rooms: topology.rooms,
+          clients: layout.clients,
+          decisions,
+          plan: scenario.workload,
+          operations: scenario.operations,
+          nodeId: layout.nodeId,
+          nameOf,
+          retention: topology.retention,
+        })
+      : resolveOperations(schedule.operations, layout);
+  const endUs = schedule.healAtUs ?? chaosEndOf(planned, scenario.faults, layout);
+  checkFaultCounts(scenario.faults, endUs);
+  const operations = planned.filter(({ atUs }) => atUs <= endUs);
+  return {
+    system,
+    scenario,
+    topology,
+    layout,
+    nodesByRegion,
+    nameOf,
+    decisions,
+    translate,
+    operations,
+    chaosEndUs: endUs,
+  };
+}
+
+/** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
+function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
+  // A heal in the same microsecond would come first, and cancel a fault that takes no time.
+  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
+  let endUs = operations.at(-1)?.atUs ?? 0;
+  for (const rule of faults) {
+    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + lastsUs(rule));
+  }
+  return endUs;
+}
+
+/** A fault that happens more often than this would fill the run. */
+const maxFaultsPerRule = 100_000;
+
+/** @throws SetupError for a fault that is repeated without end. */
+function checkFaultCounts(faults: readonly FaultRule[], endUs: number): void {
+  for (const [rule, { timing }] of faults.entries()) {
+    if (timing.kind !== 'every') continue;
+    const { fromUs, untilUs = endUs, everyUs } = timing;
+    const count = Math.floor((2 * (Math.min(untilUs, endUs) - fromUs)) / (everyUs.min + everyUs.max));
+    if (count <= maxFaultsPerRule) continue;
+    const message = `this fault would happen ${count} times in ${formatDuration(endUs)}; the limit is ${maxFaultsPerRule}`;
+    throw new SetupError(`${message}. Write a longer time after \`every\``, ['faults', rule, 'every']);
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Waits for programs to start and to become ready: before the workload, and again after all faults have ended. The
+ * workload also waits for clients to log in.
+ */
+import { formatDuration } from '../../scenario/index.ts';
+import type { Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
+import type { Symptom } from '../verdict/stuck.ts';
+
+const pollIntervalUs = 10_000;
+
+/** A client that only consumes may never show its login, so the workload then begins without it. */
+const loginLimitUs = 30_000_000;
+
+export function hasStartup(simulator: Simulator): boolean {
+  return [waitingNodes, uncheckedNodes, clientsLoggingIn].some((nodesOf) => nodesOf(simulator).length > 0);
+}
+
+/** The nodes that cannot start yet. */
+function waitingNodes({ participants, nodeControl }: Simulator): readonly SimNode[] {
+  return participants.filter(({ id }) => nodeControl.unmetDependenciesOf(id).length > 0);
+}
+
+/** The nodes whose own check has not passed. */
+function uncheckedNodes({ participants }: Simulator): readonly SimNode[] {
+  return participants.filter(({ retired, spec: { program } }) => !retired && program?.readyCheck && !program.isReady);
+}
+
+/** Without the clients that have exited and do not start again. */
+function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
+  return participants.filter(
+    ({ state, spec: { role, program } }) =>
+      role === 'client' && program?.hasLoggedIn === false && (program.isRunning || state === 'down'),
+  );
+}
+
+export function awaitLogins(simulator: Simulator, done: () => void): void {
+  const deadlineUs = simulator.nowUs + loginLimitUs;
+  const poll = () => {
+    if (clientsLoggingIn(simulator).length === 0 || simulator.nowUs >= deadlineUs) done();
+    else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
+  };
+  poll();
+}
+
+/**
+ * Calls `done` when all waiting nodes have started and all checks have passed, or with the reason (`symptom`) after
+ * `limitUs` or a crash loop.
+ */
+export function awaitStartup(
+  simulator: Simulator,
+  diagnosis: Diagnosis,
+  limitUs: number,
+  done: (symptom?: Symptom) => void,
+): void {
+  const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
+  const startUs = simulator.nowUs;
+  // Exits before this call do not count towards a crash loop.
+  diagnosis.onProgress();
+  const poll = () => {
+    const waitedUs = simulator.nowUs - startUs;
+    const symptom = waitedUs < limitUs ? diagnosis.findCrashLoop(waitedUs) : findNotReady(simulator, limitUs);
+    const haveStarted = waiting.every(({ node, incarnation }) => node.incarnation > incarnation);
+    if (haveStarted && uncheckedNodes(simulator).length === 0) done();
+    else if (symptom !== undefined) done(symptom);
+    else simulator.schedule(simulator.nowUs + pollIntervalUs, poll);
+  };
+  poll();
+}
+
+/** Names the end of a chain of waiting programs. */
+function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefined {
+  const waiting = waitingNodes(simulator);
+  const awaited = [
+    ...waiting.flatMap(({ id, name }) =>
+      simulator.nodeControl
+        .unmetDependenciesOf(id)
+        .map((unmet) => ({ ...unmet, effect: `, so ${name} cannot start (see \`after\`)` })),
+    ),
+    ...uncheckedNodes(simulator).map((node) => ({ node, condition: 'ready', effect: '' })),
+  ].find(({ node }) => !waiting.includes(node));
+  if (awaited === undefined) return undefined;
+  const { node, condition, effect } = awaited;
+  const when = `after ${formatDuration(limitUs)}${effect}`;
+  const reason =
+    condition === 'ready'
+      ? `${node.name} is not ready ${when}: ${node.spec.program!.whyUnready}`
+      : `${node.name} has not ${condition} ${when}`;
+  return { cause: 'not-ready', nodes: [node.id], reason };
+}

@@ -1,0 +1,293 @@
+/** Describes events, and the reasons why a room makes no progress, in words. */
+import type { ClusterStatus, StallReason } from '../../checker/index.ts';
+import {
+  type AnyPacket,
+  type Message,
+  type NodeId,
+  type Operation,
+  observations,
+  type RoomId,
+} from '../../contract/index.ts';
+import { formatDuration, formatFraction } from '../../scenario/index.ts';
+import type { ClockChange, EntryOf, Links, LostData, SocketCall, TraceEntry } from '../../simulator/index.ts';
+
+/** Names a node. Node 0 stands for no node, in events that concern no single one. */
+export type NameOf = (node: NodeId) => string;
+
+/** Describes one trace entry, without its time. `other` is the node at the other end of a packet. */
+export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
+  const node = nameOf(entry.node);
+  const other = nameOf(entry.other);
+  switch (entry.what) {
+    case 'receive':
+      return `${node} receives ${describePacket(entry.detail)} from ${other}`;
+    case 'send':
+      return `${node} sends ${describePacket(entry.detail)} to ${other}`;
+    case 'duplicate':
+      return `the network duplicates ${describePacket(entry.detail)} from ${node} to ${other}`;
+    case 'straggler':
+      return `the network delays a copy of ${describePacket(entry.detail)} from ${node} to ${other}`;
+    case 'corrupt':
+      return `${node} receives ${describePacket(entry.detail)} from ${other} with bits flipped`;
+    case 'lost':
+      return describeLoss(entry, node, other);
+    case 'socket':
+      return `${node} ${describeSocketCall(entry, other)}`;
+    case 'data-loss':
+      return `${node} loses ${describeLostData(entry.detail)}`;
+    case 'disk-damage':
+      return `the disk of ${node} ${entry.name === 'lying-sync' ? 'reports a sync, and makes nothing durable' : 'writes to the wrong sector'}`;
+    case 'timer':
+    case 'disk':
+      return `${node}: ${describeAtNode(entry, nameOf)}`;
+    case 'operation':
+      return `${node} is ${describeAtNode(entry, nameOf)}`;
+    case 'boot':
+      return `${node} boots`;
+    case 'crash':
+      if (entry.name === 'SIGKILL') return `${node} has not exited in time, and gets SIGKILL`;
+      return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
+    case 'exit-reason':
+      return `${node} ${firstLine(`ends with ${entry.detail}`)}`;
+    case 'preemption':
+      return `${node}: ${printable(entry.detail)}`;
+    case 'signal':
+      return `${node} gets ${entry.name}`;
+    case 'power-loss':
+      return `${node} loses power${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
+    case 'pause':
+      return `${node} is paused`;
+    case 'resume':
+      return `${node} resumes`;
+    case 'degrade':
+    case 'slowdown-end':
+      return describeSlowdown(entry, node);
+    case 'wipe':
+      return `the disk of ${node} is wiped, and ${node} never comes back`;
+    case 'retire':
+      return `${node} is retired: nothing restarts or repairs it`;
+    case 'clock':
+      return describeClockChange(entry.detail, node);
+    case 'cut':
+      return `links are cut: ${describeLinks(entry.detail, nameOf)}`;
+    case 'link-restored':
+      return `a link fault ends: ${describeLinks(entry.detail, nameOf)}`;
+    case 'disk-fault':
+      return describeDiskFault(entry, node);
+    case 'clog':
+      return `links are clogged: ${describeLinks(entry.detail, nameOf)}`;
+    case 'grey':
+      return `links are slow and lossy: ${describeLinks(entry.detail, nameOf)}`;
+    case 'heal':
+      return 'everything is healed, except retired nodes';
+    case 'violation':
+      return entry.detail.description;
+    case 'observe':
+      return `${node} ${entry.name === 'printed' ? '' : 'reports '}${describeAtNode(entry, nameOf)}`;
+  }
+}
+
+/** For a reader who knows the node: the frequent kinds of entries are described without it. */
+export function describeAtNode(entry: TraceEntry, nameOf: NameOf): string {
+  switch (entry.what) {
+    case 'timer':
+      return `timer ${entry.name} fires`;
+    case 'disk':
+      return describeDiskOperation(entry);
+    case 'operation':
+      return `asked to ${describeOperation(entry.detail)}`;
+    case 'observe':
+      if (entry.name === 'printed') return `prints: ${firstLine(entry.detail[0])}`;
+      return `${entry.name}${describeReport(entry, nameOf)}`;
+    default:
+      return describeEvent(entry, nameOf);
+  }
+}
+
+function describeSocketCall({ name, detail }: SocketCall, peer: string): string {
+  switch (name) {
+    case 'connect':
+      return `connects to ${peer}`;
+    case 'write':
+      return `writes ${countBytes(detail.bytes.length)} to ${peer}`;
+    case 'read':
+      return `reads ${countBytes(detail.length)} from ${peer}`;
+    case 'close':
+      return `closes its connection to ${peer}`;
+    case 'eof':
+      return `sees that ${peer} has closed the connection`;
+    case 'error':
+      return `gets ${detail.errno} on its connection to ${peer}`;
+  }
+}
+
+/** `12 bytes of data/log (not synced)` */
+export function describeLostData({ file, isNameLost, ranges }: LostData): string {
+  if (isNameLost) return `the new file ${file} (its directory was not synced)`;
+  let count = 0;
+  for (const { before, after } of ranges)
+    count += before.reduce((sum, byte, at) => sum + Number(byte !== after[at]), 0);
+  return `${countBytes(count)} of ${file} (not synced)`;
+}
+
+export function countBytes(count: number): string {
+  return count === 1 ? '1 byte' : `${count} bytes`;
+}
+
+function describeDiskOperation({ name, detail, diskArguments: [file] }: EntryOf<'disk'>): string {
+  const operation = file === undefined ? name : `${name} of ${file}`;
+  return `the disk ${detail === undefined ? `completes a ${operation}` : `fails a ${operation} (${detail})`}`;
+}
+
+function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string): string {
+  switch (name) {
+    case 'stall':
+      return `the disk of ${node} stalls`;
+    case 'stall-end':
+      return `the disk of ${node} works again`;
+    case 'full':
+      return `the disk of ${node} is full`;
+    case 'full-end':
+      return `the disk of ${node} has room again`;
+    case 'rot':
+      return `bits rot on ${node} in ${detail}`;
+    case 'roll-back':
+      return `${node} gets back an older copy of ${detail}`;
+  }
+}
+
+function describeSlowdown({ what, name, detail }: EntryOf<'degrade' | 'slowdown-end'>, node: string): string {
+  if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
+  if (name === 'stop-reading') return `${node} stops reading`;
+  const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(detail.costUs)}`;
+  return `${node} ${name === 'slow' ? 'is slow' : 'reads slowly'}: ${each}`;
+}
+
+function describeClockChange(change: ClockChange, node: string): string {
+  switch (change.what) {
+    case 'step': {
+      const way = change.byUs < 0 ? 'back' : 'forward';
+      return `${node}'s wall clock is set ${way} by ${formatDuration(Math.abs(change.byUs))}`;
+    }
+    case 'freeze':
+      return `${node}'s ${change.clock} clock stands still`;
+    case 'unfreeze':
+      return `${node}'s ${change.clock} clock runs again`;
+    case 'drift': {
+      if (change.byPpm === 0) return `${node}'s clocks run at their normal rate`;
+      return `${node}'s clocks run ${formatFraction(Math.abs(change.byPpm))} ${change.byPpm < 0 ? 'slow' : 'fast'}`;
+    }
+  }
+}
+
+function describeLoss({ name, detail }: EntryOf<'lost'>, from: string, to: string): string {
+  const packet = `${describePacket(detail)} from ${from}`;
+  if (name === 'drop') return `the network loses ${packet} to ${to}`;
+  if (name === 'cut') return `${packet} is lost to a partition on its way to ${to}`;
+  if (name === 'grey-drop') return `the grey link loses ${packet} to ${to}`;
+  if (name === 'tail-drop') return `${packet} does not fit into the buffer to ${to}`;
+  return `${packet} is lost, because ${to} is down`;
+}
+
+/** One line of a program's output for a terminal. NUL bytes stay visible: they are the usual sign of a damaged file. */
+export function printable(line: string): string {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with ESC
+  const withoutColors = line.replace(/\x1b\[[\d;]*m/g, '');
+  return withoutColors.replaceAll('\0', '\\0').replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ');
+}
+
+function firstLine(output: string): string {
+  const [line = ''] = output.trim().split('\n', 1);
+  return truncateText(printable(line), 120);
+}
+
+/** A packet's own `summary` if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
+export function describePacket({ kind, summary, ...rest }: AnyPacket): string {
+  if (typeof summary === 'string') return summary;
+  const text = Object.entries(rest)
+    .map(([name, value]) => `${name} ${describeValue(value)}`)
+    .join(', ');
+  return text === '' ? kind : `${kind} (${truncateText(text, 90)})`;
+}
+
+function describeOperation(operation: Operation): string {
+  switch (operation.kind) {
+    case 'broadcast':
+      return `broadcast ${operation.message.id} in ${operation.room}`;
+    case 'join':
+      return `join ${operation.room} (${operation.request})`;
+    case 'leave':
+      return `leave ${operation.room} (${operation.request})`;
+    case 'read':
+      return `read ${operation.room} from position ${operation.from}`;
+    case 'command':
+      return `do ${describePacket({ ...operation.arguments, kind: operation.name })}`;
+    default:
+      return operation.kind;
+  }
+}
+
+/** The arguments of an observation. */
+function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): string {
+  const kinds = observations[name].arguments.map(([, kind]) => kind);
+  const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
+  const text = [...detail].flatMap((value, nth) => {
+    // A system without positions reports 0.
+    if (value === undefined || (value === 0 && kinds[nth] === 'position')) return [];
+    return isNode(nth) && typeof value === 'number' ? nameOf(value) : describeValue(value);
+  });
+  return text.length === 0 ? '' : ` ${truncateText(text.join(' '), 90)}`;
+}
+
+function describeLinks({ from, to }: Links, nameOf: NameOf): string {
+  return `${describeNodes(from, nameOf)} to ${describeNodes(to, nameOf)}`;
+}
+
+/** The most node names that one text lists. */
+const maxNamed = 6;
+
+function describeNodes(nodes: readonly NodeId[], nameOf: NameOf): string {
+  const names = nodes.slice(0, maxNamed).map(nameOf).join(', ');
+  return nodes.length > maxNamed ? `${names} and ${nodes.length - maxNamed} more` : names;
+}
+
+function describeValue(value: unknown): string {
+  if (value instanceof Uint8Array) return `${value.length} bytes`;
+  if (Array.isArray(value)) return `[${value.map(describeValue).join(', ')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (isMessage(value)) return value.id;
+  const text = Object.entries(value).map(([name, inner]) => `${name} ${describeValue(inner)}`);
+  return `{${text.join(', ')}}`;
+}
+
+function isMessage(value: object): value is Message {
+  return 'id' in value && 'bytes' in value && value.bytes instanceof Uint8Array;
+}
+
+function truncateText(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+}
+
+/** Why a room may make no progress: `r2 and r3 are down since 1.2s`. */
+export function describeVoters(room: RoomId, status: ClusterStatus, nameOf: NameOf): string {
+  const blockers = status.stallReasonsOf(room).map((blocker) => describeBlocker(blocker, nameOf));
+  if (blockers.length > 0) return blockers.join('; ');
+  const voters = status.votersOf(room);
+  return `${joinNames(voters, nameOf)} ${voters.length === 1 ? 'runs' : 'run, and packets pass between them'}`;
+}
+
+function describeBlocker(blocker: StallReason, nameOf: NameOf): string {
+  // Round down to milliseconds.
+  const since = `since ${formatDuration(blocker.sinceUs - (blocker.sinceUs % 1_000))}`;
+  if (blocker.kind === 'leaderless') return `shard ${blocker.shard} has no leader ${since}`;
+  const { kind, nodes } = blocker;
+  // A late node is paused or slow, or has a faulty disk or clock.
+  const how = { down: 'down', late: 'held up', 'cut-off': 'cut off' }[kind];
+  return `${joinNames(nodes, nameOf)} ${nodes.length === 1 ? 'is' : 'are'} ${how} ${since}`;
+}
+
+function joinNames(nodes: readonly NodeId[], nameOf: NameOf): string {
+  const all = nodes.slice(0, maxNamed).map(nameOf);
+  if (nodes.length > maxNamed) all.push(`${nodes.length - maxNamed} more`);
+  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
+}

@@ -1,0 +1,37 @@
+/** The largest values in a run. A pass covers nothing beyond them, and a finding may be a limit that is by design. */
+
+import type { FaultRule } from '../../scenario/index.ts';
+import { ruleName } from '../../simulator/random/index.ts';
+import type { Execution } from '../execution.ts';
+import { ruleIdsOf } from '../nemesis/nemesis.ts';
+import type { Bounds } from '../result.ts';
+
+/** The key and the least length of a fault that lasts, such as `for` of a partition or `restart` of a crash. */
+export function lengthOfFault(rule: FaultRule): { readonly key: string; readonly us: number } | undefined {
+  if ('for' in rule) return { key: 'for', us: rule.for.min };
+  return 'restart' in rule && rule.restart !== 'never' ? { key: 'restart', us: rule.restart.min } : undefined;
+}
+
+const [quote, lineFeed] = [0x22, 0x0a];
+
+export function boundsOf({ simulator, scenario, nemesis, phases, statistics, chaosEndUs }: Execution): Bounds {
+  const { workloadStartUs = 0, performedOperations } = phases;
+  const bounds = { messageBytes: 0, hasQuotes: false, hasLineBreaks: false, silenceUs: 0, faultUs: 0 };
+  let previousUs = workloadStartUs;
+  for (const { atUs, operation } of performedOperations) {
+    if (operation.kind !== 'broadcast' || operation.isProbe) continue;
+    const { bytes } = operation.message;
+    bounds.messageBytes = Math.max(bounds.messageBytes, bytes.length);
+    bounds.hasQuotes ||= bytes.includes(quote);
+    bounds.hasLineBreaks ||= bytes.includes(lineFeed);
+    bounds.silenceUs = Math.max(bounds.silenceUs, atUs - previousUs);
+    previousUs = atUs;
+  }
+  const rules = new Map(ruleIdsOf(scenario.faults).map((id, nth) => [ruleName(id), scenario.faults[nth]!]));
+  const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);
+  for (const { fault, atUs } of nemesis.injectedFaults) {
+    const { us = 0 } = lengthOfFault(rules.get(ruleName(fault))!) ?? {};
+    bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, healUs - atUs));
+  }
+  return { ...bounds, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };
+}

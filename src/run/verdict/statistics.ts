@@ -1,0 +1,125 @@
+/** Observers that measure a run for its report. They implement `Property` to get its events, but check nothing. */
+import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../../contract/index.ts';
+import { Histogram } from '../result.ts';
+
+/** Counts messages, outcomes and latencies. Probes are left out. */
+export class Statistics implements Property {
+  broadcasts = 0;
+  readonly outcomes = { accepted: 0, refused: 0, unknown: 0 };
+  /** Only of first deliveries: a client that restarts may get the whole history again. */
+  readonly latenciesUs = new Histogram();
+  /** How often the protocol reached each coverage point. */
+  readonly sometimesCounts = new Map<string, number>();
+  /** The longest absence of a client. */
+  offlineUs = 0;
+  readonly #outcomeOf = new Map<MessageId, Outcome | undefined>();
+  readonly #offlineSinceUs = new Map<NodeId, number>();
+  readonly #nowUs: () => number;
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs;
+  }
+
+  requested(node: NodeId, operation: Operation): void {
+    if (operation.kind === 'disconnect') this.#offlineSinceUs.set(node, this.#nowUs());
+    if (operation.kind === 'connect') this.#endAbsence(node);
+    if (operation.kind !== 'broadcast' || operation.isProbe) return;
+    this.broadcasts++;
+    this.#outcomeOf.set(operation.message.id, undefined);
+  }
+
+  outcome(_node: NodeId, _room: RoomId, messageId: MessageId, outcome: Outcome): void {
+    if (!this.#outcomeOf.has(messageId)) return;
+    const earlier = this.#outcomeOf.get(messageId);
+    if (earlier === 'unknown') this.outcomes.unknown--;
+    else if (earlier !== undefined) return;
+    this.#outcomeOf.set(messageId, outcome);
+    this.outcomes[outcome]++;
+  }
+
+  sometimes(_node: NodeId, name: string): void {
+    this.sometimesCounts.set(name, (this.sometimesCounts.get(name) ?? 0) + 1);
+  }
+
+  /** A new process connects by itself. */
+  booted(node: NodeId): void {
+    this.#endAbsence(node);
+  }
+
+  #endAbsence(node: NodeId): void {
+    const sinceUs = this.#offlineSinceUs.get(node);
+    if (sinceUs !== undefined) this.offlineUs = Math.max(this.offlineUs, this.#nowUs() - sinceUs);
+    this.#offlineSinceUs.delete(node);
+  }
+}
+
+interface Absence {
+  readonly sinceUs: number;
+  /** When the client connected again, or got a message from its restarted server; undefined before. */
+  reconnectedUs: number | undefined;
+}
+
+/**
+ * Measures how long clients take to reconnect and catch up. An absence starts when a client's gateway crashes or the
+ * client reports `disconnected`. It ends when the client has received, in some room, everything that was there when it
+ * reconnected. Clients that missed nothing, or crash meanwhile, are not counted.
+ */
+export class ReconnectTimes implements Property {
+  readonly durationsUs = new Histogram();
+  count = 0;
+  readonly #nowUs: () => number;
+  readonly #gateways = new Map<NodeId, NodeId>();
+  readonly #crashed = new Set<NodeId>();
+  readonly #absences = new Map<NodeId, Absence>();
+  /** By room and position, when a replica first applied the message. */
+  readonly #appliedUs = new Map<RoomId, number[]>();
+
+  constructor(nowUs: () => number) {
+    this.#nowUs = nowUs;
+  }
+
+  connected(client: NodeId, gateway: NodeId): void {
+    this.#gateways.set(client, gateway);
+    const absence = this.#absences.get(client);
+    if (absence !== undefined) absence.reconnectedUs = this.#nowUs();
+  }
+
+  disconnected(client: NodeId): void {
+    this.#startAbsence(client);
+    this.#gateways.delete(client);
+  }
+
+  booted(node: NodeId): void {
+    this.#crashed.delete(node);
+  }
+
+  crashed(node: NodeId): void {
+    this.#crashed.add(node);
+    this.#absences.delete(node);
+    this.#gateways.delete(node);
+    for (const [client, gateway] of this.#gateways) if (gateway === node) this.#startAbsence(client);
+  }
+
+  applied(_node: NodeId, room: RoomId, position: number): void {
+    const known = this.#appliedUs.get(room);
+    if (known === undefined) this.#appliedUs.set(room, [0, this.#nowUs()]);
+    else if (position === known.length) known.push(this.#nowUs());
+  }
+
+  delivered(client: NodeId, room: RoomId, position: number, _message: Message): void {
+    if (this.#absences.size === 0) return;
+    const absence = this.#absences.get(client);
+    if (absence === undefined) return;
+    const gateway = this.#gateways.get(client);
+    if (gateway !== undefined && !this.#crashed.has(gateway)) absence.reconnectedUs ??= this.#nowUs();
+    const next = this.#appliedUs.get(room)?.[position + 1] ?? Number.POSITIVE_INFINITY;
+    if (absence.reconnectedUs === undefined || next <= absence.reconnectedUs) return;
+    this.#absences.delete(client);
+    this.count++;
+    this.durationsUs.add(this.#nowUs() - absence.sinceUs);
+  }
+
+  #startAbsence(client: NodeId): void {
+    if (!this.#absences.has(client)) this.#absences.set(client, { sinceUs: this.#nowUs(), reconnectedUs: undefined });
+  }
+}

@@ -1,0 +1,59 @@
+/** Turns the symptom of a stuck run into its reason, with the cause that the system's diagnosis finds. */
+import type { MessageFinding } from '../../checker/index.ts';
+import { nameOfReceiver } from '../../contract/guarantees.ts';
+import type { Guarantees } from '../../contract/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../../simulator/index.ts';
+import type { Stuck, StuckCause } from '../result.ts';
+import { printable } from '../trace/describe.ts';
+
+export type Symptom = AnySymptom<StuckCause>;
+
+/** Why the run cannot go on, and the check of a property that it therefore neither passes nor violates. */
+export interface StuckReason {
+  readonly reason: string;
+  readonly undecidedCheck: { readonly property: string; readonly check: string };
+  readonly details: Stuck;
+}
+
+interface StuckRun {
+  readonly simulator: Simulator;
+  readonly diagnosis: Diagnosis;
+}
+
+export function explainStuck({ simulator, diagnosis }: StuckRun, symptom: Symptom): StuckReason {
+  const { root, output } = diagnosis.explain(symptom);
+  const { cause, nodes } = root ?? symptom;
+  return {
+    reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
+    undecidedCheck: { property: cause === 'read-back-short' ? 'persisted' : 'liveness', check: cause },
+    details: { cause, nodes: nodes.map((id) => simulator.node(id).name), output: printableOutput(output) },
+  };
+}
+
+/**
+ * This message, or its confirmation, has not arrived for `waitedUs`, in which no fault happened and no new message
+ * was sent. The scenario's `heal.within` sets that time.
+ */
+export function explainStranded(
+  run: StuckRun,
+  { messageId, check, nodes }: MessageFinding,
+  guarantees: Guarantees,
+  waitedUs: number,
+): StuckReason {
+  const { events: event, nowUs: atUs } = run.simulator;
+  const { name } = run.simulator.node(nodes[0]!);
+  const missing =
+    check === 'unresolved'
+      ? `${messageId} was not confirmed to ${name}`
+      : `${messageId} did not reach ${nameOfReceiver(guarantees, name)}`;
+  const reason =
+    `${missing} in ${formatDuration(waitedUs)} without faults or new messages. ` +
+    'The wait ended only after a later message: a wake-up is missing, or a timeout is longer than heal.within';
+  const stuck = explainStuck(run, { cause: 'stranded', nodes, reason });
+  return { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } };
+}
+
+export function printableOutput(output: readonly NodeOutput[]): readonly NodeOutput[] {
+  return output.map(({ node, lines }) => ({ node, lines: lines.map(printable) }));
+}

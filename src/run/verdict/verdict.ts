@@ -1,0 +1,174 @@
+/** The verdict of a single run, and the expectations that it did not meet. */
+import type { Violation } from '../../contract/index.ts';
+import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
+import type { Expectation, Scenario } from '../../scenario/index.ts';
+import type { Nemesis } from '../nemesis/nemesis.ts';
+import type { RunResult, UnmetExpectation, Verdict } from '../result.ts';
+import { findingsOf, unexpectedFindings } from './expected-findings.ts';
+
+interface VerdictInput {
+  readonly violations: readonly Violation[];
+  /** Which limit ended the run, if one did. */
+  readonly limit?: string | undefined;
+  readonly stuck: string | undefined;
+  /** The rule that could not be checked because the run got stuck. Like a violation, it is compared with `expect`. */
+  readonly undecidedCheck?: RunResult['undecidedCheck'];
+  readonly unmet: readonly UnmetExpectation[];
+  readonly expect: Expectation;
+}
+
+/** The verdict, its reason, and whether the scenario expects it of a single seed. */
+export function decideVerdict(run: VerdictInput): Pick<RunResult, 'verdict' | 'reason' | 'asExpected'> {
+  const unmet = unmetByOneRun(run.unmet);
+  const verdict = verdictOf(run, unmet);
+  const reason =
+    verdict === 'stuck' || verdict === 'cut-short'
+      ? (run.limit ?? run.stuck ?? null)
+      : verdict === 'vacuous'
+        ? unmet.map(describeUnmet).join('; ')
+        : null;
+  return { verdict, reason, asExpected: isExpected(verdict, run) };
+}
+
+function verdictOf({ violations, limit, stuck }: VerdictInput, unmet: readonly UnmetExpectation[]): Verdict {
+  if (violations.length > 0) return 'violated';
+  if (limit !== undefined) return 'cut-short';
+  if (stuck !== undefined) return 'stuck';
+  return unmet.length > 0 ? 'vacuous' : 'held';
+}
+
+/** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
+function isExpected(verdict: Verdict, run: VerdictInput): boolean {
+  const { expect } = run;
+  if (verdict === 'cut-short') return false;
+  return findingsOf(run).length > 0 ? unexpectedFindings(expect, run).length === 0 : verdict === expect.kind;
+}
+
+/** Every seed must meet the expectation. */
+const allSeedsPpm = 1_000_000;
+/** One seed is enough. */
+const anySeedPpm = 0;
+
+/** The counts of a run that are compared with the scenario's expectations. */
+export interface RunCounts {
+  readonly deliveries: number;
+  /** Whether any of them was no local echo. */
+  readonly hasDelivered: boolean;
+  /** The messages that clients were asked to send, and how many of them the system refused. */
+  readonly broadcasts: number;
+  readonly refused: number;
+  readonly isPersistenceUntestable?: boolean;
+  readonly faults: ReadonlyMap<string, number>;
+  readonly sometimes: ReadonlyMap<string, number>;
+  readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
+}
+
+/** A fault that the scenario configures, and that should therefore happen. */
+interface ConfiguredFault {
+  readonly kind: 'fault-rule' | 'fault-setting';
+  readonly name: string;
+  readonly found: number;
+  /** Whether the fault is random, so that a single run may not have it. */
+  readonly isRandom: boolean;
+}
+
+/** Everything that the scenario requires and this run did not show. */
+export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): readonly UnmetExpectation[] {
+  const { nemesis } = runCounts;
+  const { faultCounts, labels } = nemesis;
+  const unmet: UnmetExpectation[] = [];
+  const require = (kind: UnmetExpectation['kind'], name: string, found: number, wanted = 1, ofPpm = allSeedsPpm) => {
+    if (found < wanted) unmet.push({ kind, name, found, wanted, ofPpm });
+  };
+  if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
+  if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
+  const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
+  if (runCounts.refused > refusedAtMost) {
+    const counts = { found: runCounts.refused, wanted: refusedAtMost };
+    unmet.push({ kind: 'refused', name: 'refused', ...counts, ofPpm: allSeedsPpm });
+  }
+  // Each drawn run has only some faults and features.
+  const sometimesPpm = scenario.isDrawn ? anySeedPpm : allSeedsPpm;
+  for (const name of scenario.sometimes)
+    require('sometimes', name, runCounts.sometimes.get(name) ?? 0, 1, sometimesPpm);
+  const configured = configuredFaults(scenario, runCounts);
+  // A random fault may miss a run in which others happen. A run without any fault shows nothing about them.
+  const hasFaults = configured.some(({ found }) => found > 0);
+  for (const { kind, name, found, isRandom } of configured) {
+    require(kind, name, found, 1, isRandom && hasFaults ? anySeedPpm : allSeedsPpm);
+  }
+  for (const [rule, label] of labels.entries()) {
+    const isRequired = scenario.faults[rule]?.atLeast?.count !== 0;
+    if (isRequired && nemesis.neverTriggered(rule)) require('trigger', label, 0);
+  }
+  for (const [rule, { atLeast }] of scenario.faults.entries()) {
+    if (atLeast !== undefined) {
+      require('at-least', labels[rule] ?? '', faultCounts[rule] ?? 0, atLeast.count, atLeast.ofPpm);
+    }
+  }
+  for (const [name, { count, ofPpm }] of Object.entries(scenario.atLeast)) {
+    require('at-least', name, runCounts.faults.get(name) ?? 0, count, ofPpm);
+  }
+  return unmet;
+}
+
+/** Leaves out faults with `at-least: 0`. */
+function configuredFaults(scenario: Scenario, { faults, nemesis }: RunCounts): readonly ConfiguredFault[] {
+  const configured: ConfiguredFault[] = [];
+  for (const [rule, name] of nemesis.labels.entries()) {
+    const { atLeast, timing } = scenario.faults[rule] ?? {};
+    if (atLeast?.count === 0) continue;
+    const isRandom = timing?.kind === 'every';
+    configured.push({ kind: 'fault-rule', name, found: nemesis.faultCounts[rule] ?? 0, isRandom });
+  }
+  const addNamed = (name: string, found: number, isRandom: boolean) => {
+    if (scenario.atLeast[name]?.count !== 0) configured.push({ kind: 'fault-setting', name, found, isRandom });
+  };
+  if (scenario.heal.mode === 'quorum') {
+    // The mode `quorum` tests nothing unless a replica is retired or loses its disk.
+    addNamed('retire', (faults.get('retire') ?? 0) + (faults.get('wipe') ?? 0), false);
+  }
+  for (const [name, ppm] of randomFaultRates(scenario)) {
+    if (ppm > 0) addNamed(name, occurrencesOf(name, faults), true);
+  }
+  return configured;
+}
+
+/**
+ * How often a random fault happened, directly or through its consequences. For example, a link without a buffer drops
+ * the packets that it would queue.
+ */
+function occurrencesOf(randomFault: string, faults: RunCounts['faults']): number {
+  return catalogue
+    .filter(({ name, causes }) => name === randomFault || causes?.includes(randomFault))
+    .reduce((sum, { name }) => sum + (faults.get(name) ?? 0), 0);
+}
+
+/** The expectations that make a single run vacuous. Those for a fraction of the seeds do not. */
+export function unmetByOneRun(unmet: readonly UnmetExpectation[]): readonly UnmetExpectation[] {
+  return unmet.filter(({ ofPpm }) => ofPpm === allSeedsPpm);
+}
+
+/** Describes an unmet expectation, and how the scenario can waive it. */
+export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): string {
+  switch (kind) {
+    case 'deliveries':
+      return 'nothing was delivered';
+    case 'echoes':
+      return 'senders got only their own messages, which may be local echoes';
+    case 'persistence':
+      return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or write `guarantees: { persisted: false }`)';
+    case 'refused':
+      return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;
+    case 'sometimes':
+      return `"${name}" never happened (to allow this, remove it from \`sometimes\`)`;
+    case 'fault-rule':
+      return `fault "${name}" never happened (to allow this, add \`at-least: 0\` to the fault)`;
+    case 'fault-setting':
+      return `fault "${name}" never happened (to allow this, write \`at-least: { ${name}: 0 }\`)`;
+    case 'trigger':
+      return `the event that "${name}" waits for never happened (to allow this, add \`at-least: 0\` to the fault)`;
+    case 'at-least':
+      return `"${name}" happened ${found} times, at least ${wanted} required`;
+  }
+}

@@ -1,0 +1,94 @@
+/** Records the trace of an execution, and makes the timeline of any of its findings from that trace. */
+import type { Violation } from '../contract/index.ts';
+import type { Execution, RunOptions } from '../run/execution.ts';
+import type { RunResult, TimelineStep } from '../run/result.ts';
+import { copiesBeforeLossOf } from '../run/verdict/copies-before-loss.ts';
+import type { TraceEntry, Tracer } from '../simulator/index.ts';
+import type { TimelineFinding } from './story.ts';
+import { sliceOf } from './timeline.ts';
+
+/** The record of one execution, as plain data. */
+export interface Trace {
+  readonly entries: readonly TraceEntry[];
+  /** The entries of later events were not kept. */
+  readonly lastEvent: number;
+  /** By node id. */
+  readonly nodes: readonly ({ readonly name: string; readonly isClient: boolean } | undefined)[];
+}
+
+/** Keeping a longer trace takes more time than the run itself. */
+const maxEvents = 250_000;
+
+/** The trace holds these bytes twice: as writes, and as TCP segments. */
+const maxWrittenBytes = 256 * 2 ** 20;
+
+/** The `tracer` of an execution. It keeps the events until there are too many, or programs have written too much. */
+export class TraceRecorder implements Tracer {
+  lastEvent = maxEvents;
+  readonly #entries: TraceEntry[] = [];
+  #writtenBytes = 0;
+
+  record(entry: TraceEntry): void {
+    if (entry.event > this.lastEvent) return;
+    this.#entries.push(entry);
+    if (entry.what === 'socket' && entry.name === 'write') this.#writtenBytes += entry.detail.bytes.length;
+    if (this.#writtenBytes > maxWrittenBytes) this.lastEvent = entry.event;
+  }
+
+  traceOf({ simulator }: Pick<Execution, 'simulator'>): Trace {
+    const nodes = simulator.nodes.map((node) => node && { name: node.name, isClient: node.spec.role === 'client' });
+    return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
+  }
+}
+
+/**
+ * The timeline of one violation of the run, by default the first. Without a violation, the timeline of a stuck run.
+ * Empty if the run did not fail.
+ */
+export function timelineOf(
+  trace: Trace,
+  result: Pick<RunResult, 'violations' | 'stuck' | 'undecidedCheck' | 'events' | 'virtualUs'>,
+  violation: Violation | undefined = result.violations[0],
+): readonly TimelineStep[] {
+  const { nodes } = trace;
+  const finding: TimelineFinding = violation ?? {
+    kind: 'stuck',
+    nodes: result.stuck?.nodes.map((name) => nodes.findIndex((node) => node?.name === name)) ?? [],
+    event: result.events,
+    atUs: result.virtualUs,
+    // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
+    ...result.stuck?.stranded,
+  };
+  if (violation === undefined && result.undecidedCheck === null) return [];
+  if (finding.event > trace.lastEvent) {
+    const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
+    return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
+  }
+  return sliceOf({
+    finding,
+    entries: trace.entries.filter(({ event }) => event <= finding.event),
+    nameOf: (id) => nodes[id]?.name ?? 'the environment',
+    isClient: (id) => nodes[id]?.isClient === true,
+  });
+}
+
+type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;
+
+/** For a protocol with disk readers, `copiesBeforeLoss` takes one more execution. */
+export function causesIn(
+  trace: Trace,
+  { simulator, diskReaders }: Execution,
+  options: RunOptions,
+  result: RunResult,
+): Causes {
+  const [violation] = result.violations;
+  const timeline = timelineOf(trace, result);
+  if (
+    violation === undefined ||
+    violation.event > trace.lastEvent ||
+    diskReaders.every((reader) => reader === undefined)
+  )
+    return { timeline, copiesBeforeLoss: null };
+  const entries = trace.entries.filter(({ event }) => event <= violation.event);
+  return { timeline, copiesBeforeLoss: copiesBeforeLossOf(options, violation, entries, simulator.nodes) };
+}

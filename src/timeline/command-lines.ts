@@ -1,0 +1,337 @@
+/**
+ * Rule 3: the few commands next to the path, a fault, a reconnect or the violation. They show causes that lack the
+ * message's text, such as a wrong cursor, an early acknowledgement, or a subscription that is not renewed.
+ */
+import type { NodeId } from '../contract/index.ts';
+import { describeEvent } from '../run/trace/describe.ts';
+import type { TraceEntry } from '../simulator/index.ts';
+import type { FaultLine } from './fault-lines.ts';
+import { isWitness, type Path, pathOf } from './path-lines.ts';
+import { deliveredId, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { isHttp, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
+import { isBetween, type Transfer } from './transfers.ts';
+
+type Hop = readonly [from: NodeId, to: NodeId];
+
+/**
+ * The two hops on which the story most likely went wrong: those that the message took twice or did not complete, then
+ * the last ones that it took. Another message that reached the victim shows which hops there are.
+ */
+export function suspectHops(story: Story, path: Path | undefined): readonly Hop[] {
+  const { entries, transfers, finding, victim, isMissing, isClient } = story;
+  const lastDelivery = entries.findLast((entry) => entry.node === victim && deliveredId(entry) !== undefined);
+  const example = finding.related ?? (lastDelivery && deliveredId(lastDelivery));
+  const usual =
+    isMissing && example !== undefined ? pathOf(story, example).main.filter(({ from }) => !isClient(from)) : [];
+  const taken = path?.main.filter((each) => !isWitness(story, path, each)) ?? [];
+  const carriers = path?.carriers ?? [];
+  const isBroken = ({ from, to }: Transfer) => {
+    const attempts = carriers.filter((each) => each.from === from && each.to === to);
+    if (!isMissing) return attempts.length > 1;
+    const hasMessage = attempts.length > 0 || carriers.some((each) => each.to === from && each.readAt !== undefined);
+    return hasMessage && attempts.every(({ readAt }) => readAt === undefined);
+  };
+  const known = [...taken, ...usual];
+  // The final reader only shows a loss.
+  const isReader =
+    finding.kind === 'lost' &&
+    lastDelivery === undefined &&
+    entries.some(({ name, node }) => name === 'readReturned' && node === victim);
+  const toVictim = isReader ? [] : [...transfers, ...known].filter(({ to }) => to === victim).slice(-1);
+  const hasArrived = carriers.some(({ to }) => isClient(to) && to !== path?.sender);
+  const rest = hasArrived ? [...toVictim, ...taken.toReversed()] : [...taken.toReversed().slice(0, 1), ...toVictim];
+  const ordered = [...known.filter(isBroken), ...rest].map(({ from, to }): Hop => [from, to]);
+  return groupBy(ordered, (hop) => hop.toSorted().join())
+    .map(([hop]) => hop!)
+    .slice(0, 2);
+}
+
+/** The last input that a program has read, if it exits by itself at once. */
+export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): readonly Line[] {
+  const { entries, transfers } = story;
+  const exits = faults.filter(({ isOwnExit, rank }) => isOwnExit && rank === Rank.essential).map(({ at }) => at);
+  const violations = indicesOf(story, ({ what }) => what === 'violation').slice(-1);
+  return [...exits, ...violations].flatMap((exitAt) => {
+    const { node, atUs } = entries[exitAt]!;
+    const isJustBefore = (at: number) => at < exitAt && entries[at]!.atUs === atUs;
+    const input = transfers.findLast(
+      ({ to, reads, connection }) => to === node && connection !== undefined && reads.some(isJustBefore),
+    );
+    return input === undefined ? [] : transferLine(story, input, Rank.important);
+  });
+}
+
+/** The request whose reply a client still waits for when an outage hits it, such as a blocking read of a queue. */
+export function pendingRequests(story: Story, faults: readonly FaultLine[]): readonly Line[] {
+  const { entries, transfers, isMissing, isClient } = story;
+  const outages = faults.filter(({ kind, rank }) => isMissing && kind === 'outage' && rank === Rank.essential);
+  return outages.flatMap(({ at: faultAt }) => {
+    const { node } = entries[faultAt]!;
+    const own = transfers.filter(
+      ({ at, from, to, connection }) => at < faultAt && connection && [from, to].includes(node),
+    );
+    const request = groupBy(own, ({ connection }) => connection)
+      .map((ofConnection) => ofConnection.at(-1)!)
+      .filter((last) => last.from === node && last.isRequest && !heartbeat.test(textOf(story, last)))
+      .sort((a, b) => b.at - a.at)[0];
+    return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
+  });
+}
+
+/** Bare acknowledgements are short, and repeat on their connection. */
+const routine = { maxCharacters: 24, minCount: 3 };
+
+/** Engine.IO writes its heartbeats and its upgrade as one digit. */
+const heartbeat = /^(?=.{0,30}$)(.*(p[io]ng|probe|heartbeat)|[235]?$)/i;
+
+/** A handshake, with the subscriptions after it, has at most this many commands. */
+const maxHandshakeCommands = 16;
+
+/** Everything that the two nodes of a hop have said to each other, on all their connections. */
+export class Conversation {
+  readonly hop: Hop;
+  readonly #story: Story;
+  readonly #transfers: readonly Transfer[];
+  /** The transfers that carry no message and are not routine. */
+  readonly #commands: readonly Transfer[];
+  /** The transfers that carry messages along the hop. */
+  readonly #messages: readonly Transfer[];
+
+  constructor(story: Story, hop: Hop) {
+    this.hop = hop;
+    this.#story = story;
+    this.#transfers = story.transfers.filter((each) => isBetween(each, hop));
+    this.#messages = this.#transfers.filter(({ from, ids }) => from === hop[0] && ids.length > 0);
+    const bare = this.#transfers.filter(({ ids }) => ids.length === 0);
+    const isRoutine = (same: readonly Transfer[]) => {
+      const text = textOf(story, same[0]!);
+      return heartbeat.test(text) || (text.length <= routine.maxCharacters && same.length >= routine.minCount);
+    };
+    const routines = new Set(
+      groupBy(bare, (each) => `${each.connection} ${textOf(story, each)}`)
+        .filter(isRoutine)
+        .flat(),
+    );
+    this.#commands = bare.filter((each) => !routines.has(each));
+  }
+
+  lines(path: Path | undefined, faults: readonly FaultLine[]): readonly Line[] {
+    const outages = faults.filter(({ kind, rank }) => kind === 'outage' && rank === Rank.essential);
+    return [
+      ...(this.#story.isMissing || !path?.main.length ? this.#nextToViolation() : []),
+      ...(path === undefined ? [] : this.#nextToPath(path)),
+      ...this.#reconnects(path, outages).flatMap((start, nth) => this.#handshakeLines(start, Rank.important + nth)),
+    ];
+  }
+
+  /** If a client is stuck: the last write of each side, the last message, and how the connection of that message ended. */
+  lastWords(): readonly Line[] {
+    const story = this.#story;
+    const { entries, finding, victim, isClient, nameOf } = story;
+    if (finding.kind !== 'stuck' || !isClient(victim)) return [];
+    const lastWrites = this.hop.flatMap((node) => {
+      const own = this.#transfers.filter(({ from }) => from === node);
+      const last = own.at(-1);
+      if (last === undefined) return [];
+      const keyOf = (each: Transfer) => `${shapeOf(story, each)} ${each.ids}`;
+      const start = own.findLastIndex((each) => keyOf(each) !== keyOf(last)) + 1;
+      const repeats =
+        own[start] === last
+          ? 'its last write'
+          : `${own.length - start} times, until ${formatTime(entries[last.at]!.atUs)}; nothing else`;
+      return transferLine(story, own[start]!, Rank.essential, `${repeats} to ${nameOf(last.to)}`);
+    });
+    const lastMessage = this.#messages.at(-1);
+    const isEnd = ({ what, name, detail }: TraceEntry) =>
+      what === 'socket' && detail.connection === lastMessage?.connection && ['close', 'eof', 'error'].includes(name);
+    const ends = groupBy(indicesOf(story, isEnd), (at) => entries[at]!.node);
+    return [
+      ...lastWrites,
+      ...this.#droppedRequests()
+        .slice(-1)
+        .map((each) => transferLine(story, each, Rank.essential, 'not repeated after the reconnect')),
+      ...(lastMessage === undefined
+        ? []
+        : [transferLine(story, lastMessage, Rank.important, `its last message to ${nameOf(lastMessage.to)}`)]),
+      ...ends.map(([at]) => ({ at: at!, rank: Rank.important, text: describeEvent(entries[at!]!, nameOf) })),
+    ];
+  }
+
+  /** The transfer that exposes a skip, and the message before it. Or the transfer that the violating event has read. */
+  #nextToViolation(): readonly Line[] {
+    const { finding, entries, isMissing, isClient } = this.#story;
+    const { related, event } = finding;
+    const nth = this.#messages.findIndex(({ ids, readAt = -1 }) =>
+      isMissing ? ids.includes(related ?? '') : entries[readAt]?.event === event,
+    );
+    const exposing = this.#messages[nth];
+    if (exposing === undefined || (isMissing && isClient(exposing.from))) return [];
+    const previous = isMissing
+      ? this.#messages
+          .slice(0, nth)
+          .filter(({ readAt }) => readAt !== undefined)
+          .slice(-1)
+      : [];
+    return [
+      ...this.#lines([exposing, ...previous], Rank.important),
+      ...this.#lines(this.#exchangeOf(exposing), Rank.useful),
+    ];
+  }
+
+  /** The commands around each transfer of the message. If it did not take this hop, the requests of that time. */
+  #nextToPath({ main, carriers, sentAt }: Path): readonly Line[] {
+    const [from, to] = this.hop;
+    const taken = main.filter((each) => isBetween(each, this.hop));
+    // The commands around a message that arrives once do not explain its order.
+    const rank = this.#story.followed.length > 1 ? Rank.useful : Rank.important;
+    const lines = taken.flatMap((each) =>
+      this.#exchangeOf(each).map((command, nth) => transferLine(this.#story, command, rank + (nth >> 1))),
+    );
+    if (!this.#story.isMissing || taken.some((each) => each.from === from)) return lines;
+    const dueAt = carriers.find((each) => each.to === from)?.readAt ?? sentAt;
+    const next = this.hop.map((node) => this.#commands.find((each) => each.from === node && each.at > dueAt));
+    const previous = this.#commands.findLast((each) => each.from === to && each.at < dueAt);
+    return [...lines, ...this.#lines([next[1]], Rank.important), ...this.#lines([previous, next[0]], Rank.useful)];
+  }
+
+  /**
+   * The commands that belong to a transfer, the closest first. The decoders write the id of a request as `#7`. Without
+   * one, a request has its reply and the next exchange, such as a commit. A reply has its request and the reaction.
+   */
+  #exchangeOf(transfer: Transfer): readonly Transfer[] {
+    const { entries } = this.#story;
+    const { at, readAt = Number.POSITIVE_INFINITY, from, connection, isRequest } = transfer;
+    const tagsOf = (each: Transfer): readonly string[] => textOf(this.#story, each).match(/ #\d+\b/g) ?? [];
+    const [tag] = tagsOf(transfer);
+    if (tag !== undefined)
+      return this.#transfers.filter((each) => each.at > at && tagsOf(each).includes(tag)).slice(0, 3);
+    const bare = this.#transfers.filter(
+      (each) => each.connection === connection && each.ids.length === 0 && !heartbeat.test(textOf(this.#story, each)),
+    );
+    const answerTo = (writer: NodeId, afterAt = Number.POSITIVE_INFINITY) =>
+      bare.find((each) => each.from !== writer && each.at > afterAt);
+    const reactionTo = (writer: NodeId, afterAt?: number) => {
+      const next = answerTo(writer, afterAt);
+      return next && entries[next.at]!.atUs - entries[afterAt!]!.atUs < promptUs ? next : undefined;
+    };
+    if (!isRequest) {
+      const request = bare.findLast((each) => each.from !== from && each.at < at);
+      // In a stream of messages, the subscription is no request for this one.
+      const isAnswered = this.#transfers.some(
+        (each) =>
+          each.connection === connection &&
+          each.from === from &&
+          each.ids.length > 0 &&
+          each.at > (request?.at ?? 0) &&
+          entries[each.at]!.event < entries[at]!.event,
+      );
+      return [isAnswered ? undefined : request, reactionTo(from, readAt)].flatMap((each) => each ?? []);
+    }
+    const reply = answerTo(from, readAt);
+    const next = reply && reactionTo(reply.from, reply.readAt);
+    return [reply, next, next && answerTo(from, next.readAt)].flatMap((each) => each ?? []);
+  }
+
+  /**
+   * The first transfers of the two reconnects that matter most: those that bring the message, or follow an outage or
+   * the message. A protocol has no connections, so it reconnects when an outage ends.
+   */
+  #reconnects(path: Path | undefined, outages: readonly FaultLine[]): readonly Transfer[] {
+    const { finding, isMissing } = this.#story;
+    if (this.#transfers.every(({ connection }) => connection === undefined))
+      return outages.flatMap(
+        ({ endAt = Number.POSITIVE_INFINITY }) => this.#commands.find(({ at }) => at > endAt) ?? [],
+      );
+    const starts = this.#connectionStarts();
+    const after = (earlierAt: number) => starts.find(({ at }) => at > earlierAt);
+    const sentAt = path?.sentAt ?? 0;
+    const bringing = starts.filter(
+      ({ at, connection }) => at > sentAt && path?.main.some((each) => each.connection === connection),
+    );
+    const chosen = [
+      ...bringing.toReversed(),
+      isMissing ? after(sentAt) : undefined,
+      ...outages.toReversed().map(({ at }) => after(at)),
+    ];
+    const nearest = [...new Set(chosen.flatMap((each) => each ?? []))];
+    return finding.kind === 'stuck' ? [...new Set([...nearest.slice(0, 1), ...starts.slice(-1)])] : nearest.slice(0, 2);
+  }
+
+  /**
+   * The last and the longest request of a handshake usually have the subscription and the cursor. Also shows the reply,
+   * and the server's own requests.
+   */
+  #handshakeLines(start: Transfer, rank: number): readonly Line[] {
+    const story = this.#story;
+    const requests = this.#requestsFrom(start, maxHandshakeCommands);
+    const last = requests.at(-1);
+    if (last === undefined) return this.#lines([start], rank);
+    const { connection, readAt } = last;
+    const longest = requests.toSorted((a, b) => textOf(story, b).length - textOf(story, a).length)[0];
+    const reply = this.#transfers.find(
+      (each) => each.to === last.from && each.connection === connection && each.at > last.at,
+    );
+    // In a race with the message, it matters when the request takes effect.
+    const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(story.entries[at]!.atUs));
+    return [
+      transferLine(story, last, rank, story.isMissing && read !== sent ? `read at ${read}` : undefined),
+      ...this.#lines([longest, ...backendRequests(story, last)], rank),
+      ...this.#lines(reply && !heartbeat.test(textOf(story, reply)) ? [reply] : [], rank + Number(!story.isMissing)),
+      ...this.#lines(requests.slice(-3), rank + 2),
+    ];
+  }
+
+  /** The distinct requests from `start` until a message comes back. A handshake may use several connections. */
+  #requestsFrom(start: Transfer, maxCommands: number): readonly Transfer[] {
+    const end = this.#transfers.find(({ at, ids, isRequest }) => at > start.at && ids.length > 0 && !isRequest);
+    const commands = this.#commands.filter(({ at }) => at > start.at && at < (end?.at ?? at + 1));
+    const requests = [start, ...commands].slice(0, maxCommands).filter(({ isRequest }) => isRequest);
+    return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first!);
+  }
+
+  /** The requests of the first handshake that no intact connection has had since the last message arrived. */
+  #droppedRequests(): readonly Transfer[] {
+    const story = this.#story;
+    const progressAt = this.#messages.findLast(({ readAt }) => readAt !== undefined)?.at ?? 0;
+    const reconnect = this.#connectionStarts()
+      .slice(1)
+      .find(({ at }) => at > progressAt);
+    if (reconnect === undefined) return [];
+    const broken = new Set(
+      story.entries.map(({ what, name, detail }) => what === 'socket' && name === 'error' && detail.connection),
+    );
+    // The decoders join the commands of one write with semicolons.
+    const shapesOf = (each: Transfer) => shapeOf(story, each).split('; ');
+    const later = this.#transfers.filter(
+      ({ at, isRequest, connection = '' }) => isRequest && at >= reconnect.at && !broken.has(connection),
+    );
+    const shapes = new Set(later.flatMap(shapesOf));
+    const first = this.#requestsFrom(this.#transfers[0]!, Number.POSITIVE_INFINITY).filter(
+      ({ at }) => at < reconnect.at,
+    );
+    return later.length === 0 ? [] : first.filter((each) => shapesOf(each).some((shape) => !shapes.has(shape)));
+  }
+
+  /** The first transfer of each connection. A connection that begins with an HTTP upload is no subscription. */
+  #connectionStarts(): readonly Transfer[] {
+    const starts = groupBy(this.#transfers, ({ connection }) => connection).map(([first]) => first!);
+    return starts.filter((each) => each.ids.length === 0 || !isHttp(each));
+  }
+
+  #lines(transfers: readonly (Transfer | undefined)[], rank: number): readonly Line[] {
+    return transfers.flatMap((each) => (each === undefined ? [] : transferLine(this.#story, each, rank)));
+  }
+}
+
+/** The first commands that a server sends to a database or a broker when it has read a request. */
+function backendRequests(story: Story, { to, readAt }: Transfer): readonly Transfer[] {
+  const { transfers, entries } = story;
+  if (readAt === undefined) return [];
+  const isSoon = (at: number) => at > readAt && entries[at]!.atUs < entries[readAt]!.atUs + promptUs;
+  const caused = transfers.filter(
+    ({ at, from, isRequest, ids }) => from === to && isRequest && ids.length === 0 && isSoon(at),
+  );
+  return groupBy(caused, (each) => shapeOf(story, each))
+    .map(([first]) => first!)
+    .slice(0, 3);
+}

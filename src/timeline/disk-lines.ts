@@ -1,0 +1,132 @@
+/**
+ * Rule 1, on disks: the writes of the finding's message, their syncs, and the operations and power losses that take the
+ * message away. A compressed or encrypted copy is not recognized.
+ */
+import type { MessageId } from '../contract/index.ts';
+import { indexOfId } from '../run/trace/mentions.ts';
+import { type EntryOf, eventKinds } from '../simulator/index.ts';
+import { faultLine, loses } from './fault-lines.ts';
+import type { Path } from './path-lines.ts';
+import { firstAndLast, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
+
+/** The first and the last copy on each node. What happens to a copy matters if the finding is about storage. */
+export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Line[] {
+  const { entries, finding, followed } = story;
+  const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentAt));
+  const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
+  return groupBy(writes, (at) => entries[at]!.node).flatMap((ofNode) => {
+    const { node } = entries[ofNode[0]!]!;
+    const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
+    const copies = firstAndLast(ofNode).map((at) => copyLines(story, id, at));
+    const isHarmed = story.isMissing && copies.at(-1)!.some(({ rank }) => rank === Rank.essential);
+    // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
+    const decisive = copies.at(isHarmed ? -1 : 0);
+    return copies.flatMap((copy) => {
+      const isReplaced = story.isMissing && !isHarmed;
+      const [write, ...fate] = copy.filter(({ rank }) => !isReplaced || rank !== Rank.essential);
+      const fateRank =
+        isHarmed && copy === decisive
+          ? Rank.essential
+          : isAboutStorage
+            ? Rank.important + Number(copy !== decisive)
+            : Rank.background + 1;
+      const decides = finding.kind === 'duplicated' || followed.length > 1;
+      const writeRank = Math.min(fateRank, decides ? Rank.important : Rank.useful);
+      return [{ ...write!, rank: writeRank + offPath }, ...fate.map((line) => ({ ...line, rank: fateRank + offPath }))];
+    });
+  });
+}
+
+/** Follows one written copy through renames, until something destroys it. The lines that harm it are essential. */
+function copyLines(story: Story, id: MessageId, writtenAt: number): readonly Line[] {
+  const { entries, nameOf } = story;
+  const write = entries[writtenAt] as EntryOf<'disk'>;
+  const offset = offsetOfMessage(write, id)!;
+  const lines: Line[] = [];
+  let file = String(write.diskArguments[0]);
+  let state: 'unsynced' | 'synced' | 'abandoned' = 'unsynced';
+  for (const at of indicesOf(story, ({ node }) => node === write.node, writtenAt + 1)) {
+    const entry = entries[at]!;
+    if (state === 'unsynced' && eventKinds[entry.what].endsProcess) state = 'abandoned';
+    if (entry.what === 'data-loss' && entry.detail.file === file) {
+      const powerLossAt = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
+      lines.push(...weaknessLines(story, at), { ...faultLine(story, powerLossAt), rank: Rank.essential });
+      if (loses(entry.detail, id)) break;
+    }
+    if (entry.what !== 'disk') continue;
+    const [path, newPath] = entry.diskArguments.map(String);
+    // A sync covers only the writes that were complete when it was issued, in the event `cause`.
+    if (entry.name === 'sync' && path === file && state === 'unsynced' && entry.cause >= write.event) {
+      lines.push(operationLine(story, at));
+      state = 'synced';
+    } else if (entry.name === 'rename' && entry.detail === undefined && isWithin(file, path)) {
+      lines.push(operationLine(story, at));
+      file = newPath + file.slice(path!.length);
+    } else if (destroys(entry, file, offset, id)) {
+      lines.push({ at, rank: Rank.essential, text: `${operationLine(story, at).text}  (${file} had ${id})` });
+      break;
+    }
+  }
+  const remark =
+    write.detail !== undefined ? `, which fails (${write.detail})` : state === 'synced' ? '' : ', without a sync';
+  const text = `${nameOf(write.node)} writes ${id} to ${write.diskArguments[0]}${remark}`;
+  return [{ at: writtenAt, rank: Rank.important, text, isFault: write.detail !== undefined }, ...lines];
+}
+
+/** The trace of a program lacks the size of a truncation, so each one counts. */
+function destroys(entry: EntryOf<'disk'>, file: string, offset: number, id: MessageId): boolean {
+  const [path, second, bytes] = entry.diskArguments;
+  if (entry.detail !== undefined || (entry.name === 'rename' ? second : path) !== file) return false;
+  if (entry.name === 'truncate') return Number(second ?? 0) <= offset;
+  if (!(bytes instanceof Uint8Array)) return entry.name === 'remove' || entry.name === 'rename';
+  return Number(second) <= offset && offset < Number(second) + bytes.length && indexOfId(bytes, id) < 0;
+}
+
+/**
+ * Why a power loss could take the data. If it took the file's name: the last changes of the names on its path, each
+ * with the next sync of a directory. Otherwise the last failed operation on the file.
+ */
+function weaknessLines(story: Story, lossAt: number): readonly Line[] {
+  const { entries } = story;
+  const { node, detail: loss } = entries[lossAt] as EntryOf<'data-loss'>;
+  const earlier = (test: (entry: EntryOf<'disk'>) => boolean) =>
+    indicesOf(story, (entry) => entry.node === node && entry.what === 'disk' && test(entry)).filter(
+      (at) => at < lossAt,
+    );
+  const failures = earlier(({ detail, diskArguments: [file] }) => detail === 'io' && file === loss.file);
+  if (!loss.isNameLost) return failures.slice(-1).map((at) => operationLine(story, at));
+  const changes = earlier(
+    ({ name, diskArguments }) =>
+      (name === 'create' || name === 'rename') && isWithin(loss.file, String(diskArguments.at(-1))),
+  );
+  const latest = groupBy(changes, (at) => (entries[at] as EntryOf<'disk'>).diskArguments.at(-1)).map(
+    (each) => each.at(-1)!,
+  );
+  const syncs = earlier(({ name }) => name === 'syncDirectory');
+  return latest
+    .slice(-2)
+    .flatMap((at) => [at, ...syncs.filter((sync) => sync > at).slice(0, 1)])
+    .map((at) => operationLine(story, at));
+}
+
+function isWithin(file: string, path: string | undefined): boolean {
+  return `${file}/`.startsWith(`${path}/`);
+}
+
+const verbs: Partial<Record<EntryOf<'disk'>['name'], string>> = {
+  create: 'creates',
+  write: 'overwrites a part of',
+  sync: 'syncs',
+  syncDirectory: 'syncs the directory',
+  truncate: 'truncates',
+  rename: 'renames',
+  remove: 'deletes',
+};
+
+function operationLine({ entries, nameOf }: Story, at: number): Line {
+  const { node, name, detail: error, diskArguments } = entries[at] as EntryOf<'disk'>;
+  const files = diskArguments.filter((each) => typeof each === 'string').join(' to ');
+  const text =
+    `${nameOf(node)} ${verbs[name]} ${files}`.trimEnd() + (error === undefined ? '' : `, which fails (${error})`);
+  return { at, rank: Rank.important, text, isFault: error !== undefined };
+}

@@ -1,0 +1,188 @@
+/** Rule 2: the faults, and programs that exit by themselves. The nearer to the path a fault is, the higher its rank. */
+import type { MessageId, NodeId } from '../contract/index.ts';
+import { templateOf } from '../programs/routine-output.ts';
+import { describeEvent, describeLostData } from '../run/trace/describe.ts';
+import { indexOfId } from '../run/trace/mentions.ts';
+import {
+  eventKinds,
+  isFault,
+  isPacketEntry,
+  type LostData,
+  operationOf,
+  sidesOf,
+  type TraceEntry,
+} from '../simulator/index.ts';
+import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
+
+/** One line stands for a fault and its end. */
+export interface FaultLine extends Line {
+  readonly endAt: number | undefined;
+  readonly kind: keyof typeof ranksByKind;
+  /** Whether a program has exited without a signal. */
+  readonly isOwnExit?: boolean;
+}
+
+/** The ranks of the nearest faults of each kind. An outage ends a process or its connections. */
+const ranksByKind = {
+  outage: [Rank.essential, Rank.essential, Rank.useful],
+  damage: [Rank.important, Rank.useful],
+  other: [Rank.important, Rank.useful],
+};
+const unranked = Number.POSITIVE_INFINITY;
+
+/** Up to this many faults are all worth a line, as in a shrunk failure. */
+const fewFaults = 5;
+
+/** A fault of a server off the path counts as this much farther away. So far away, a mere delay loses one rank. */
+const farUs = 1_000_000;
+
+/** `moments` are the entries that the story cannot do without. `nodes` are the nodes on its path. */
+export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
+  const { entries, finding, isClient } = story;
+  const { exits, faults } = faultsOf(story);
+  const timesUs = [...moments, ...exits.map(({ at }) => at)].map((at) => entries[at]!.atUs);
+  if (timesUs.length === 0) timesUs.push(finding.atUs);
+  const hits = ({ at }: FaultLine, test: (node: NodeId) => boolean) =>
+    sidesOf(entries[at]!).every((side) => side.some(test));
+  const distanceOf = (fault: FaultLine) => {
+    const { at, endAt = at } = fault;
+    const gapsUs = timesUs.map((us) => Math.max(0, entries[at]!.atUs - us, us - entries[endAt]!.atUs));
+    return Math.min(...gapsUs) + (hits(fault, (node) => nodes.has(node)) ? 0 : farUs);
+  };
+  const nearest = faults
+    .filter((fault) => !isPacketEntry(entries[fault.at]!) && hits(fault, (node) => nodes.has(node) || !isClient(node)))
+    .map((fault) => ({ fault, distanceUs: distanceOf(fault) }))
+    .sort((a, b) => a.distanceUs - b.distanceUs);
+  const ranks = new Map(
+    groupBy(nearest, ({ fault }) => fault.kind).flatMap((ofKind) =>
+      ofKind.map(({ fault, distanceUs }, nth) => {
+        const rank = ranksByKind[fault.kind][nth] ?? unranked;
+        return [fault, fault.kind === 'other' && distanceUs >= farUs ? rank + 1 : rank];
+      }),
+    ),
+  );
+  const worst = faults.length <= fewFaults ? Rank.useful : unranked;
+  return [...exits, ...faults.map((fault) => ({ ...fault, rank: Math.min(worst, ranks.get(fault) ?? unranked) }))];
+}
+
+/** A run with many preemptions does not show which of them matter. Shrinking does. */
+export function preemptionLines(story: Story): readonly Line[] {
+  const all = indicesOf(story, ({ what }) => what === 'preemption');
+  if (all.length > fewFaults) return [];
+  return all.map((at) => ({ at, rank: Rank.important, text: describeEvent(story.entries[at]!, story.nameOf) }));
+}
+
+/** A program that exits again and again with the same error has one line. */
+function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonly faults: readonly FaultLine[] } {
+  const { entries } = story;
+  const reasons = new Map<NodeId, TraceEntry>();
+  const signalled = new Set<NodeId>();
+  const exits: { readonly line: FaultLine; readonly key: string }[] = [];
+  const faults: FaultLine[] = [];
+  for (const [at, entry] of entries.entries()) {
+    const { what, name, node } = entry;
+    if (what === 'exit-reason') reasons.set(node, entry);
+    if (what === 'signal') signalled.add(node);
+    if (what === 'boot') signalled.delete(node);
+    if (!isFault(entry) || isConsequence(entry) || isMirror(entry, entries[at - 1])) continue;
+    const reason = what === 'crash' && name === 'exit' ? reasons.get(node) : undefined;
+    const line = faultLine(story, at, reason ?? entry);
+    if (reason === undefined || signalled.has(node)) faults.push(line);
+    else exits.push({ line, key: `${node} ${templateOf(String(reason.detail))}` });
+  }
+  const distinct = groupBy(exits, ({ key }) => key).map((same, nth, all) => {
+    const { line } = same[0]!;
+    const repeats = same.length === 1 ? '' : ` (the first of ${same.length} such exits)`;
+    return {
+      ...line,
+      isOwnExit: true,
+      rank: nth === 0 || nth === all.length - 1 ? Rank.essential : Rank.useful,
+      text: line.text + repeats,
+    };
+  });
+  return { exits: distinct, faults };
+}
+
+/** The line of a partition stands for the packets that it drops. */
+function isConsequence({ what, name }: TraceEntry): boolean {
+  return what === 'lost' && (name === 'cut' || name === 'grey-drop');
+}
+
+/** A fault of links in both directions has two entries in a row. */
+function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
+  if (eventKinds[entry.what].fault !== 'link' || other?.what !== entry.what || other.atUs !== entry.atUs) return false;
+  return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
+}
+
+export function faultLine(story: Story, at: number, described = story.entries[at]!): FaultLine {
+  const { entries, nameOf } = story;
+  const entry = entries[at]!;
+  const operation = operationOf(entry);
+  const { endsProcess } = eventKinds[entry.what];
+  const endAt = endOf(story, at);
+  const start =
+    operation?.kind === 'disconnect'
+      ? `${nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`
+      : describeEvent(described, nameOf) + (isMirror(entry, entries[at + 1]) ? ' and back' : '');
+  const end =
+    endAt === undefined ? '' : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(entries[endAt]!.atUs)}`;
+  const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
+  const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
+  const kind = isOutage ? 'outage' : isDamage ? 'damage' : 'other';
+  return { at, endAt, kind, rank: unranked, text: start + end + describeLosses(story, at), isFault: true };
+}
+
+/** The data that a power loss has taken. A file that had the followed message comes first. */
+function describeLosses({ entries, followed: [id] }: Story, powerLossAt: number): string {
+  const losses: LostData[] = [];
+  for (
+    let next = entries[powerLossAt + 1];
+    next?.what === 'data-loss';
+    next = entries[powerLossAt + 1 + losses.length]
+  ) {
+    losses.push(next.detail);
+  }
+  const withMessage = losses.find((loss) => id !== undefined && loses(loss, id));
+  // Damage elsewhere in the message's file may make the program discard the message.
+  const hadMessage = ({ file }: LostData) =>
+    entries.some(
+      (entry) =>
+        entry.what === 'disk' && entry.diskArguments[0] === file && id && offsetOfMessage(entry, id) !== undefined,
+    );
+  const shown = withMessage ?? losses.find(hadMessage) ?? losses[0];
+  if (shown === undefined) return '';
+  const others = losses.length === 1 ? '' : `; ${losses.length} files are damaged`;
+  return `; it has lost ${describeLostData(shown)}${withMessage ? `, with ${id}` : ''}${others}`;
+}
+
+export function loses({ ranges }: LostData, id: MessageId): boolean {
+  return ranges.some(({ before, after }) => indexOfId(before, id) >= 0 && indexOfId(after, id) < 0);
+}
+
+function endOf({ entries }: Story, faultAt: number): number | undefined {
+  const isEnd = endTestOf(entries[faultAt]!);
+  for (let at = faultAt; isEnd !== undefined && at < entries.length; at++) if (isEnd(entries[at]!)) return at;
+  return undefined;
+}
+
+/** Undefined for a fault without a duration. */
+function endTestOf(fault: TraceEntry): ((entry: TraceEntry) => boolean) | undefined {
+  const { what, node, name, detail } = fault;
+  const isAtNode = (entry: TraceEntry, ...kinds: readonly string[]) =>
+    entry.node === node && kinds.includes(entry.what);
+  const orHealed = (test: (entry: TraceEntry) => boolean) => (entry: TraceEntry) =>
+    entry.what === 'heal' || test(entry);
+  if (eventKinds[what].endsProcess) return (entry) => isAtNode(entry, 'boot');
+  if (eventKinds[what].fault === 'link')
+    return orHealed(
+      (entry) => entry.what === 'link-restored' && JSON.stringify(entry.detail) === JSON.stringify(detail),
+    );
+  if (what === 'pause' || what === 'degrade')
+    return orHealed(
+      (entry) => isAtNode(entry, 'boot') || (isAtNode(entry, 'resume', 'slowdown-end') && entry.name === name),
+    );
+  if (what === 'disk-fault' && (name === 'stall' || name === 'full'))
+    return orHealed((entry) => entry.node === node && entry.name === `${name}-end`);
+  if (operationOf(fault)?.kind !== 'disconnect') return undefined;
+  return (entry) => isAtNode(entry, 'boot') || (entry.node === node && operationOf(entry)?.kind === 'connect');
+}

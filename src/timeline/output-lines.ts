@@ -1,0 +1,118 @@
+/** Rule 3, within a node: what its process prints and reports next to the story. */
+import type { NodeId } from '../contract/index.ts';
+import { isRoutine, templateOf } from '../programs/routine-output.ts';
+import { describeEvent, printable } from '../run/trace/describe.ts';
+import { isEvent } from '../run/trace/event-list.ts';
+import { isTcpPacket, mentions } from '../run/trace/mentions.ts';
+import { isObservation, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { broadcastOf, describeReport } from './path-lines.ts';
+import { deliveredId, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { shorten } from './transfer-text.ts';
+
+const alarming = /err|warn|fail|fatal|panic|exception|corrupt|truncat|invalid|drop|discard|refus|time.?out/i;
+
+const ranksOfOutput = [Rank.important, Rank.useful, Rank.background];
+
+/**
+ * Leaves out what a node has already printed before the first message. The best lines name a followed message or sound
+ * like a problem, and are near one of the `moments`.
+ */
+export function outputLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
+  const { entries, followed, nameOf } = story;
+  const workloadAt = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
+  const printed = entries.flatMap((entry, at) => {
+    if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
+    const { node, atUs } = entry;
+    const distanceUs = Math.min(...moments.map((moment) => Math.abs(entries[moment]!.atUs - atUs)));
+    return entry.detail[0].split('\n').flatMap((line) => {
+      const weight = followed.some((id) => mentions(`${line} `, id)) ? 0 : alarming.test(line) ? 1 : 2;
+      const isStackFrame = /^\s+(at|File) /.test(line);
+      return line.trim() === '' || isStackFrame || isRoutine(line) ? [] : { at, node, line, weight, distanceUs };
+    });
+  });
+  const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
+  const best = groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)
+    .filter(([first]) => first!.at > workloadAt)
+    .map((same) => same.sort(byRelevance)[0]!)
+    .sort(byRelevance);
+  return best.slice(0, ranksOfOutput.length).map(({ at, node, line, weight }, nth) => ({
+    at,
+    rank: weight < 2 ? ranksOfOutput[nth]! : Rank.background,
+    text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
+  }));
+}
+
+const stateReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed', 'resumed', 'truncated', 'restored'];
+
+/** The victim's last delivery, connection and membership, and the last leave, join, and change of a room or a leader. */
+export function stateLines(story: Story): readonly Line[] {
+  const { entries, finding, victim, nameOf } = story;
+  const last = (rank: number, test: (entry: TraceEntry) => boolean) =>
+    indicesOf(story, test)
+      .slice(-1)
+      .map((at) => {
+        const entry = entries[at]!;
+        const id = isObservation(entry, 'applied') ? entry.detail[2].id : deliveredId(entry);
+        return {
+          at,
+          rank,
+          text: id === undefined ? describeEvent(entry, nameOf) : `${nameOf(entry.node)} ${describeReport(entry, id)}`,
+        };
+      });
+  const room = finding.room ?? entries.map(broadcastOf).find((sent) => sent?.message.id === story.followed[0])?.room;
+  // Replicas log each change of members, so the changes of other clients rarely explain a finding.
+  const changes = entries.some((entry) => isObservation(entry, 'applied')) ? [] : ['leave', 'join'];
+  const isMembership = (entry: TraceEntry) => {
+    const operation = operationOf(entry);
+    return (operation?.kind === 'join' || operation?.kind === 'leave') && operation.room === room;
+  };
+  const isProgress = (entry: TraceEntry) => entry.node === victim && deliveredId(entry) !== undefined;
+  const takesPosition = (entry: TraceEntry) =>
+    isObservation(entry, 'applied') &&
+    entry.event === finding.event &&
+    entry.detail[0] === finding.room &&
+    entry.detail[1] === finding.position;
+  return [
+    ...last(
+      Rank.essential,
+      (entry) =>
+        isProgress(entry) &&
+        entry.event === finding.event &&
+        deliveredId(entry) === (finding.related ?? deliveredId(entry)),
+    ),
+    ...last(Rank.essential, takesPosition),
+    ...last(Rank.important, (entry) => isProgress(entry) && finding.kind === 'stuck'),
+    ...last(Rank.important, (entry) => entry.node === victim && isMembership(entry) && finding.room !== undefined),
+    ...changes.flatMap((kind) =>
+      last(Rank.important, (entry) => isMembership(entry) && operationOf(entry)?.kind === kind),
+    ),
+    ...last(Rank.important, (entry) => isObservation(entry, 'custom') && entry.detail[1] === finding.room),
+    ...last(
+      Rank.useful,
+      ({ what, node, name }) => what === 'observe' && node === victim && stateReports.includes(name),
+    ),
+    ...last(Rank.useful, ({ name }) => name === 'becameLeader'),
+  ];
+}
+
+const maxCauses = 8;
+
+/** For a finding that is not about delivery, such as an exception: the violating event, and the events that caused it. */
+export function causeLines(story: Story): readonly Line[] {
+  const { entries, finding, nameOf } = story;
+  const chain: number[] = [];
+  for (let at = entries.length - 1, wanted = finding.event; at >= 0 && chain.length < maxCauses; at--) {
+    const entry = entries[at]!;
+    if (!isEvent(entry) || entry.event !== wanted) continue;
+    wanted = entry.cause;
+    // The causes of a TCP segment are mostly acknowledgements. Rule 3 shows its content.
+    if (isPacketEntry(entry) && isTcpPacket(entry.detail)) break;
+    if (entry.what !== 'timer' || chain.length === 0) chain.push(at);
+  }
+  const isViolation = ({ what, event }: TraceEntry) => what === 'violation' && event === finding.event;
+  return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((at, nth) => ({
+    at,
+    rank: nth < 2 ? Rank.essential : Rank.important,
+    text: describeEvent(entries[at]!, nameOf),
+  }));
+}

@@ -1,0 +1,219 @@
+/** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
+import type { MessageId, NodeId, Outcome } from '../contract/index.ts';
+import { firstReadNumber } from '../run/recovery/final-read.ts';
+import { countBytes, describeEvent } from '../run/trace/describe.ts';
+import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
+import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { promptUs, transferLine } from './transfer-text.ts';
+import { chainTo, type Transfer } from './transfers.ts';
+
+export interface Path {
+  readonly id: MessageId;
+  /** The entry in which its sender is asked to send it. */
+  readonly sentAt: number;
+  readonly sender: NodeId | undefined;
+  /** The clients that have delivered it. */
+  readonly receivers: ReadonlySet<NodeId>;
+  /** All transfers with the message. */
+  readonly carriers: readonly Transfer[];
+  /** Those that lead to the victim, or as far as the message came. */
+  readonly main: readonly Transfer[];
+}
+
+export function pathOf(story: Story, id: MessageId): Path {
+  const { entries, transfers, finding, victim, isClient } = story;
+  const sentAt = entries.findIndex((entry) => broadcastOf(entry)?.message.id === id);
+  const sender = entries[sentAt]?.node;
+  const carriers = transfers.filter(({ ids }) => ids.includes(id));
+  const toVictim = carriers.filter(({ to }) => to === victim);
+  const toOthers = carriers.filter(({ to }) => isClient(to) && to !== sender);
+  const receivers = new Set(entries.filter((entry) => deliveredId(entry) === id).map(({ node }) => node));
+  const farthest =
+    toOthers.find(({ to, readAt }) => readAt !== undefined && receivers.has(to)) ??
+    toOthers.at(-1) ??
+    carriers.findLast(({ to }) => to !== sender);
+  // In a work queue, the clients that get a job twice may differ.
+  const toNamed =
+    finding.kind === 'duplicated' ? toOthers.filter(({ to }) => to !== victim && finding.nodes.includes(to)) : [];
+  const ends =
+    toVictim.length > 0
+      ? [...toVictim.slice(0, 2), toVictim.at(-1)!, ...toNamed.slice(0, 1)]
+      : farthest
+        ? [farthest]
+        : [];
+  const main = [...new Set(ends.flatMap((end) => withoutDetours(chainTo(end, carriers), sender)))];
+  return { id, sentAt, sender, receivers, carriers, main: main.sort((a, b) => a.at - b.at) };
+}
+
+/** A sender may get its own message back before it retries, and a replica may get it back from its followers. */
+function withoutDetours(chain: readonly Transfer[], sender: NodeId | undefined): readonly Transfer[] {
+  const own = chain.slice(
+    Math.max(
+      0,
+      chain.findLastIndex(({ from }) => from === sender),
+    ),
+  );
+  return own.length <= maxHops ? own : [...own.slice(0, maxHops / 2), ...own.slice(-maxHops / 2)];
+}
+
+const maxHops = 6;
+
+export function pathLines(story: Story, path: Path): readonly Line[] {
+  const { finding, isClient } = story;
+  const { main, carriers, sender } = path;
+  const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
+  const isInner = (node: NodeId) => !isClient(node);
+  const side = carriers.filter(({ from, to }) => isInner(to) && (isInner(from) || from === sender));
+  return [
+    ...reportLines(story, path),
+    ...main.flatMap((each) => hopLines(story, path, each, isWitness(story, path, each) ? Rank.useful : Rank.essential)),
+    ...groupBy(side, ({ from, to }) => `${from} ${to}`).flatMap((group) => {
+      const rank = group[0]!.from === sender ? Rank.important : isAboutStorage ? Rank.useful : Rank.background;
+      return firstAndLast(group).flatMap((each) => hopLines(story, path, each, rank));
+    }),
+    ...violatingRead(story, path.id),
+  ];
+}
+
+/** Whether the transfer only shows that another client got the missing message. */
+export function isWitness({ victim, isMissing }: Story, { receivers }: Path, { to }: Transfer): boolean {
+  return isMissing && to !== victim && receivers.has(to);
+}
+
+/** The read of a missing message matters only if it comes late, or is the last sign of the message. */
+function hopLines(
+  story: Story,
+  { carriers, receivers, sender }: Path,
+  transfer: Transfer,
+  rank: number,
+): readonly Line[] {
+  const { entries, finding, followed, isMissing, nameOf } = story;
+  const { at, from, to, readAt, reads, faults, connection } = transfer;
+  const faultLines = faults.map((each) => ({
+    at: each,
+    rank,
+    text: describeEvent(entries[each]!, nameOf),
+    isFault: true,
+  }));
+  const lines = [...faultLines, transferLine(story, transfer, rank)];
+  if (readAt === undefined) return lines;
+  const goesOn =
+    receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.at > readAt);
+  const isLate = entries[readAt]!.atUs - entries[at]!.atUs > promptUs;
+  // Many programs read a header and its body one after the other. That matters only if they alter the content.
+  const pieces = new Set(reads.map((each) => (finding.kind === 'altered' ? each : entries[each]!.event))).size;
+  const matters = isLate || !isMissing;
+  const together = [...new Set(story.transfers.filter((each) => each.readAt === readAt).flatMap(({ ids }) => ids))];
+  const ids = together.filter((id) => followed.includes(id));
+  const others = together.length - ids.length;
+  const manner =
+    connection === undefined
+      ? ''
+      : pieces > 1
+        ? `, in ${pieces} pieces`
+        : others > 0
+          ? `, together with ${others} more`
+          : '';
+  const text = `${nameOf(to)} receives ${ids.join(', then ')} from ${nameOf(from)}${manner}`;
+  const read = { at: readAt, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text };
+  return [...lines, read, ...(goesOn ? [] : failedCalls(story, readAt))];
+}
+
+/** A write that fails is no transfer, but its error may be the reason why a message goes no further. */
+function failedCalls(story: Story, readAt: number): readonly Line[] {
+  const { entries, nameOf } = story;
+  const { node, atUs } = entries[readAt]!;
+  const isFailure = (entry: TraceEntry) =>
+    entry.node === node &&
+    entry.what === 'socket' &&
+    (entry.name === 'error' || entry.name === 'eof') &&
+    entry.atUs < atUs + promptUs;
+  return indicesOf(story, isFailure, readAt)
+    .slice(0, 1)
+    .map((at) => ({ at, rank: Rank.important, text: describeEvent(entries[at]!, nameOf) }));
+}
+
+/** The request, its outcome, and the deliveries: all at the nodes that show the finding, and the first one elsewhere. */
+function reportLines(story: Story, { id, sentAt }: Path): readonly Line[] {
+  const { entries, finding, victim, isMissing, nameOf } = story;
+  const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentAt));
+  const isNamed = ({ node }: TraceEntry) => (isMissing ? node === victim : finding.nodes.includes(node));
+  const rankOf = (entry: TraceEntry) => {
+    if (entry.what === 'operation' || (entry.name === 'applied' && finding.kind === 'lost')) return Rank.essential;
+    if (entry.name === 'outcome')
+      return finding.kind === 'lost'
+        ? Rank.essential
+        : finding.kind === 'out-of-order'
+          ? Rank.background
+          : Rank.important;
+    return isNamed(entry) ? Rank.essential : isMissing ? Rank.important : Rank.background;
+  };
+  return groupBy(reports, (at) => `${entries[at]!.name} ${isNamed(entries[at]!) && entries[at]!.node}`).flatMap(
+    (group) =>
+      (isNamed(entries[group[0]!]!) ? firstAndLast(group) : group.slice(0, 1)).map((at) => {
+        const entry = entries[at]!;
+        return {
+          at,
+          rank: rankOf(entry),
+          text: `${nameOf(entry.node)} ${describeReport(entry, id)}${at === group[0] ? '' : ' again'}`,
+        };
+      }),
+  );
+}
+
+const outcomeWords: Readonly<Record<Outcome, string>> = {
+  accepted: 'confirmed',
+  refused: 'refused',
+  unknown: 'neither confirmed nor refused',
+};
+
+/** From this size on, a message may exceed a segment, a buffer or a limit of a server. */
+const largeMessageBytes = 1_000;
+
+export function describeReport(entry: TraceEntry, id: MessageId): string | undefined {
+  const { what, name, detail } = entry;
+  const broadcast = broadcastOf(entry);
+  if (broadcast?.message.id === id) {
+    const { length } = broadcast.message.bytes;
+    const purpose = broadcast.isProbe ? ', which tests whether the system still works' : '';
+    return `is asked to send ${id}${length < largeMessageBytes ? '' : ` (${countBytes(length)})`}${purpose}`;
+  }
+  if (what !== 'observe') return undefined;
+  if (name === 'outcome' && detail[1] === id)
+    return `reports ${id} as ${outcomeWords[detail[2]]}${detail[3] ? `: ${detail[3]}` : ''}`;
+  if (name === 'applied' && detail[2].id === id) return `applies ${id} at ${detail[0]}#${detail[1]}`;
+  if (name !== 'delivered' || detail[2].id !== id) return undefined;
+  return `delivers ${id} to its user${detail[1] === 0 ? '' : `, at position ${detail[1]}`}`;
+}
+
+export function broadcastOf(entry: TraceEntry) {
+  const operation = operationOf(entry);
+  return operation?.kind === 'broadcast' ? operation : undefined;
+}
+
+/** The read of a room in the violating event, or the final read, with all its pages. */
+function violatingRead(story: Story, id: MessageId): readonly Line[] {
+  const { entries, finding, victim, followed, nameOf } = story;
+  const reads = new Set(
+    entries.map(operationOf).map((each) => each?.kind === 'read' && each.room === finding.room && each.read),
+  );
+  const pages = entries.flatMap((entry, at) => {
+    if (!isObservation(entry, 'readReturned') || !reads.has(entry.detail[0])) return [];
+    const isFinal = entry.detail[0] >= firstReadNumber;
+    const counts = isFinal ? finding.kind === 'lost' || entry.node === victim : entry.event === finding.event;
+    return counts ? { at, isFinal, node: entry.node, ids: entry.detail[2].map((message) => message.id) } : [];
+  });
+  const last = pages.at(-1);
+  if (last === undefined || id !== finding.messageId) return [];
+  const ids = pages.flatMap((page) => (page.node === last.node ? page.ids : []));
+  const found = ids.filter((each) => followed.includes(each));
+  const read = last.isFinal ? `the final read, by ${nameOf(last.node)},` : `a read of ${nameOf(last.node)}`;
+  const content =
+    found.length === 0
+      ? `without ${id}`
+      : followed.length === 1 && found.length > 1
+        ? `with ${found.length} copies of ${id}`
+        : `with ${found.slice(0, 2).join(' before ')}`;
+  const text = `${read} returns ${ids.length} message${ids.length === 1 ? '' : 's'}, ${content}`;
+  return [{ at: last.at, rank: Rank.essential, text }];
+}

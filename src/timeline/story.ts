@@ -1,0 +1,70 @@
+/** The input of the three rules, and the lines that they propose. */
+
+import { getOrCreate } from '../base/maps.ts';
+import type { Message, MessageId, NodeId, Violation } from '../contract/index.ts';
+import type { NameOf } from '../run/trace/describe.ts';
+import { indexOfId } from '../run/trace/mentions.ts';
+import type { TraceEntry } from '../simulator/index.ts';
+import type { Transfer } from './transfers.ts';
+
+/** A violation without its text and the names of the broken rule, or the end of a stuck run. */
+export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'description'>;
+
+export interface Story {
+  readonly finding: TimelineFinding;
+  /** The trace up to the finding. Every `at` is an index into it. */
+  readonly entries: readonly TraceEntry[];
+  readonly transfers: readonly Transfer[];
+  readonly messages: ReadonlyMap<MessageId, Message>;
+  /** The messages whose paths are shown: one, or two for a finding about order. Empty if the finding has none. */
+  readonly followed: readonly MessageId[];
+  /** The node at which the finding shows. */
+  readonly victim: NodeId;
+  /** Whether the finding is that something never came. */
+  readonly isMissing: boolean;
+  readonly nameOf: NameOf;
+  isClient(node: NodeId): boolean;
+}
+
+/** A timeline has room for all essential lines, and for fewer of each later rank. */
+export const Rank = { essential: 0, important: 1, useful: 2, background: 3 } as const;
+
+export interface Line {
+  readonly at: number;
+  readonly rank: number;
+  readonly text: string;
+  readonly isFault?: boolean;
+}
+
+/** The indices of the entries that pass the test, from the index `from` on. */
+export function indicesOf({ entries }: Story, test: (entry: TraceEntry) => boolean, from = 0): number[] {
+  const found: number[] = [];
+  for (let at = from; at < entries.length; at++) if (test(entries[at]!)) found.push(at);
+  return found;
+}
+
+export function deliveredId({ what, name, detail }: TraceEntry): MessageId | undefined {
+  return what === 'observe' && name === 'delivered' ? detail[2].id : undefined;
+}
+
+/** The offset in the file, if the entry is a write of the message. */
+export function offsetOfMessage(entry: TraceEntry, id: MessageId): number | undefined {
+  const [, offset, bytes] = entry.what === 'disk' && entry.name === 'write' ? entry.diskArguments : [];
+  const index = bytes instanceof Uint8Array ? indexOfId(bytes, id) : -1;
+  return index < 0 ? undefined : Number(offset) + index;
+}
+
+export function firstAndLast<Item>(items: readonly Item[]): readonly Item[] {
+  return items.length <= 2 ? items : [items[0]!, items.at(-1)!];
+}
+
+export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[][] {
+  const groups = new Map<unknown, Item[]>();
+  for (const item of items) getOrCreate(groups, keyOf(item), () => []).push(item);
+  return [...groups.values()];
+}
+
+/** In the format of the timeline's first column. */
+export function formatTime(atUs: number): string {
+  return `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
+}

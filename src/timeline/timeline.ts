@@ -1,0 +1,217 @@
+/**
+ * The timeline of a finding: a slice of the trace. Three rules propose lines, each with a rank, and the best ones are
+ * shown in the order of the trace.
+ *
+ * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`.
+ * 2. The faults and preemptions: `fault-lines.ts`.
+ * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
+ */
+import type { MessageId, NodeId } from '../contract/index.ts';
+import type { TimelineStep } from '../run/result.ts';
+import { describeEvent } from '../run/trace/describe.ts';
+import { isObservation, type TraceEntry } from '../simulator/index.ts';
+import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
+import { diskLines } from './disk-lines.ts';
+import { type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
+import { causeLines, outputLines, stateLines } from './output-lines.ts';
+import { broadcastOf, pathLines, pathOf } from './path-lines.ts';
+import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
+import { transfersOf } from './transfers.ts';
+
+/** By rank: a line is added while the timeline has fewer lines than this. */
+const roomByRank = [22, 18, 14, 10];
+
+export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>): readonly TimelineStep[] {
+  const story = storyOf(given);
+  const { entries, finding } = story;
+  const paths = story.followed.map((id) => pathOf(story, id));
+  const ofDisks = paths.flatMap((path) => diskLines(story, path));
+  const ofFinding = [
+    ...paths.flatMap((path) => pathLines(story, path)),
+    ...ofDisks,
+    ...stateLines(story),
+    ...(!isOverdue(story) && (finding.kind === undefined || paths.length === 0) ? causeLines(story) : []),
+  ];
+  const conversations = suspectHops(story, paths[0]).map((hop) => new Conversation(story, hop));
+  const ofStall = conversations.slice(0, 1).flatMap((each) => each.lastWords());
+  const moments = essentialsOf([...ofFinding, ...ofStall]);
+  const nodes = new Set([
+    story.victim,
+    ...conversations.flatMap(({ hop }) => hop),
+    ...moments.map((at) => entries[at]!.node),
+  ]);
+  // In a work queue, any consumer could have got the message.
+  if (paths[0]?.receivers.size === 0)
+    for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
+  const faults = faultLines(story, moments, nodes);
+  // If a disk has lost the message, the network explains little.
+  const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;
+  const lines = select([
+    ...ofStall,
+    ...ofFinding,
+    ...faults,
+    ...preemptionLines(story),
+    ...inputsBeforeExits(story, faults),
+    ...pendingRequests(story, faults),
+    ...conversations.flatMap((each, nth) =>
+      each.lines(paths[0], faults).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
+    ),
+    ...outputLines(story, [...moments, ...essentialsOf(faults)], nodes),
+  ]);
+  return stepsOf(story, lines, faults);
+}
+
+function essentialsOf(lines: readonly Line[]): readonly number[] {
+  return lines.filter(({ rank }) => rank === Rank.essential).map(({ at }) => at);
+}
+
+function storyOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>): Story {
+  const { entries, finding, isClient } = given;
+  const {
+    kind,
+    related,
+    nodes: [victim = 0],
+  } = finding;
+  const messages = new Map(
+    entries.flatMap((entry) => broadcastOf(entry) ?? []).map(({ message }) => [message.id, message]),
+  );
+  const messageId =
+    finding.messageId ?? (kind === 'stuck' ? firstStalledMessage(untilExit(entries, victim), victim) : undefined);
+  return {
+    ...given,
+    messages,
+    transfers: transfersOf(entries, messages, isClient),
+    followed: [messageId ?? [], kind === 'out-of-order' ? (related ?? []) : []].flat(),
+    victim,
+    isMissing: kind === 'lost' || kind === 'not-delivered' || kind === 'stuck',
+  };
+}
+
+/** The cause of a crash loop comes before its first exit. */
+function untilExit(entries: readonly TraceEntry[], victim: NodeId): readonly TraceEntry[] {
+  const hasDelivered = entries.some((entry) => entry.node === victim && deliveredId(entry) !== undefined);
+  const exitAt = entries.findIndex(({ what, node }) => what === 'exit-reason' && node === victim);
+  return hasDelivered || exitAt < 0 ? entries : entries.slice(0, exitAt);
+}
+
+/**
+ * A stuck run names no message. This is the first one that was sent after the last one that reached the victim. If
+ * possible, it is none that the victim has sent successfully.
+ */
+function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): MessageId | undefined {
+  const ofVictim = entries.filter(({ node }) => node === victim);
+  const deliveries = (ofVictim.some(deliveredId) ? ofVictim : entries).filter((entry) =>
+    isObservation(entry, 'delivered'),
+  );
+  const rooms = new Set(deliveries.map(({ detail }) => detail[0]));
+  const delivered = new Set(deliveries.map(deliveredId));
+  const sent = entries
+    .flatMap((entry) => broadcastOf(entry) ?? [])
+    .filter(({ room }) => rooms.size === 0 || rooms.has(room));
+  const stalled = sent.slice(sent.findLastIndex(({ message }) => delivered.has(message.id)) + 1);
+  const own = ofVictim.flatMap((entry) => broadcastOf(entry) ?? []);
+  // The victim may receive everything, and be unable to send.
+  const unsent = own[own.findLastIndex(({ message }) => delivered.has(message.id)) + 1];
+  const confirmed = new Set(
+    ofVictim.map((entry) => isObservation(entry, 'outcome') && entry.detail[2] === 'accepted' && entry.detail[1]),
+  );
+  return (stalled.find(({ message }) => !confirmed.has(message.id)) ?? stalled[0] ?? unsent)?.message.id;
+}
+
+/** An entry has one line: the first that was proposed, with the best rank of all. */
+function select(proposed: readonly Line[]): readonly Line[] {
+  const lines = groupBy(proposed, ({ at }) => at).map((same) => {
+    const rank = Math.min(...same.map((line) => line.rank));
+    return { ...same.find((line) => line.rank === rank)!, rank };
+  });
+  const shown = lines.sort((a, b) => a.rank - b.rank).filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
+  return shown.sort((a, b) => a.at - b.at);
+}
+
+function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
+  const { entries, finding, nameOf } = story;
+  const isViolating = ({ at }: Line) => {
+    const { what, name, event } = entries[at]!;
+    if (name === 'readReturned') return true;
+    return event === finding.event && !isOverdue(story) && what !== 'send' && what !== 'socket' && name !== 'printed';
+  };
+  // One event may deliver many messages.
+  const exposingId = story.isMissing ? finding.related : finding.messageId;
+  const candidates = lines.filter(isViolating);
+  const violating =
+    candidates.findLast(({ at }) => exposingId !== undefined && deliveredId(entries[at]!) === exposingId) ??
+    candidates.findLast(({ at }) => deliveredId(entries[at]!) !== undefined) ??
+    candidates.at(-1);
+  const tags = connectionTags(story, lines);
+  const steps = lines
+    .filter(({ at }) => at <= (violating?.at ?? at))
+    .map((line): TimelineStep => {
+      const entry = entries[line.at]!;
+      const { atUs, event, node, other } = entry;
+      const skips =
+        line === violating &&
+        story.isMissing &&
+        finding.related !== undefined &&
+        deliveredId(entry) === finding.related;
+      const text = `${line.text}${skips ? `, without ${finding.messageId} before it` : ''}${tags.get(line) ?? ''}`;
+      const mark = line === violating ? 'violation' : line.isFault ? 'fault' : undefined;
+      return {
+        atUs,
+        event,
+        text,
+        mark,
+        detail: describeEvent(entry, nameOf),
+        nodes: [node, other].filter((id) => id !== 0),
+      };
+    });
+  const shown = new Set(lines.map(({ at }) => at));
+  const omitted = faults.filter(({ at }) => !shown.has(at)).map(({ at }) => entries[at]!);
+  if (omitted.length > 0) {
+    const { atUs, event } = omitted[0]!;
+    const later = steps.findIndex((step) => step.event > event);
+    const count =
+      omitted.length === 1
+        ? '1 fault is'
+        : `${omitted.length} faults from here to ${formatTime(omitted.at(-1)!.atUs)} are`;
+    steps.splice(later < 0 ? steps.length : later, 0, { atUs, event, text: `(${count} not shown)`, mark: undefined });
+  }
+  if (violating !== undefined) return steps;
+  return [...steps, { atUs: finding.atUs, event: finding.event, text: describeEnd(story), mark: 'violation' }];
+}
+
+/** If the lines show several connections between two nodes, each gets its number. */
+function connectionTags({ entries }: Story, lines: readonly Line[]): ReadonlyMap<Line, string> {
+  const pairOf = ({ node, other }: TraceEntry) => [node, other].sort().join();
+  const connectionOf = ({ what, detail }: TraceEntry) => (what === 'socket' ? detail.connection : undefined);
+  const onSockets = lines.filter(({ at }) => entries[at]!.what === 'socket');
+  const tags = groupBy(onSockets, ({ at }) => pairOf(entries[at]!)).flatMap((ofPair) => {
+    const connections = [...new Set(ofPair.map(({ at }) => connectionOf(entries[at]!)))];
+    if (connections.length === 1) return [];
+    return ofPair.map(
+      (line) => [line, `  [connection ${connections.indexOf(connectionOf(entries[line.at]!)) + 1}]`] as const,
+    );
+  });
+  return new Map(tags);
+}
+
+/** Whether the finding is that something did not happen in time. It then arises after the last event, not in it. */
+function isOverdue({ entries, finding }: Story): boolean {
+  return finding.kind === 'stuck' || (entries.at(-1)?.atUs ?? 0) < finding.atUs;
+}
+
+function describeEnd({
+  finding: { kind },
+  entries,
+  followed: [id],
+  victim,
+  isMissing,
+  nameOf,
+  isClient,
+}: Story): string {
+  const receivers = entries.filter((entry) => id !== undefined && deliveredId(entry) === id).map(({ node }) => node);
+  if (id === undefined || !isMissing)
+    return kind === 'stuck' || kind === 'late' ? 'tutti stops waiting' : 'the check fails';
+  if (receivers.length === 0) return `no client has got ${id}`;
+  if (isClient(victim) && !receivers.includes(victim)) return `${nameOf(victim)} still has not got ${id}`;
+  return kind === 'stuck' ? 'tutti stops waiting' : `${id} is missing`;
+}

@@ -1,0 +1,127 @@
+/** The content of a transfer, short enough for one line. The text of each message is replaced by its id. */
+
+import { getOrCreate } from '../base/maps.ts';
+import type { MessageId } from '../contract/index.ts';
+import { describeBytes } from '../programs/machine/network/traffic/describe-bytes.ts';
+import { describePacket, printable } from '../run/trace/describe.ts';
+import type { Line, Story } from './story.ts';
+import type { Transfer } from './transfers.ts';
+
+const maxDecodedCharacters = 4_096;
+
+/** A long text keeps both ends: a command begins with its name, and often ends with a cursor. */
+const headCharacters = 56;
+const tailCharacters = 40;
+
+const maxListedIds = 3;
+
+/** A UUID, a hash or a session id. */
+const randomId = /(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
+
+const texts = new WeakMap<Transfer, string>();
+
+/** A read that takes longer has met a fault or backpressure. */
+export const promptUs = 200_000;
+
+/** `c1 sends c1-2 to server: PUBLISH general c1-2` */
+export function transferLine(story: Story, transfer: Transfer, rank: number, remark?: string): Line {
+  const { entries, finding, followed, nameOf } = story;
+  const { at, from, to, ids, connection, reads, readAt } = transfer;
+  const text = textOf(story, transfer);
+  const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
+  const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
+  const isUnread = readAt === undefined && connection !== undefined && entries[at]!.atUs + promptUs < finding.atUs;
+  const unread = isUnread && `${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'}`;
+  const remarks = [unread, remark].filter(Boolean).join('; ');
+  return {
+    at,
+    rank,
+    text: `${nameOf(from)} sends ${listIds(story, ids)}to ${nameOf(to)}${content}${remarks && `  (${remarks})`}`,
+  };
+}
+
+/** The followed messages, or else the first ones. Empty, or with a space at its end. */
+function listIds({ followed }: Story, ids: readonly MessageId[]): string {
+  const distinct = [...new Set(ids)];
+  if (distinct.length <= maxListedIds) return distinct.length === 0 ? '' : `${distinct.join(', ')} `;
+  const named = distinct.filter((id) => followed.includes(id));
+  const list = named.length > 0 ? `with ${named.join(' before ')}` : `${distinct[0]} to ${distinct.at(-1)}`;
+  return `${distinct.length} messages (${list}) `;
+}
+
+export function textOf(story: Story, transfer: Transfer): string {
+  const { content, ids } = transfer;
+  return getOrCreate(texts, transfer, () => {
+    if (!(content instanceof Uint8Array)) return describePacket(content);
+    const text = describeHttp(content) ?? describeBytes(withoutChunkSize(content), maxDecodedCharacters);
+    const withIds = [...new Set(ids)].reduce((rest, id) => withoutBody(rest, id, story), text);
+    // The decoders read only the start of a long write, and may cut a character.
+    return withIds
+      .replace(/\ufffd(\.{3}|$)/g, '…')
+      .replace(randomId, (token) => (ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`));
+  });
+}
+
+/** Equal for transfers that differ only in numbers, random ids and messages. */
+export function shapeOf(story: Story, transfer: Transfer): string {
+  const { content } = transfer;
+  const text = content instanceof Uint8Array ? textOf(story, transfer) : content.kind;
+  return text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#');
+}
+
+const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r]*)|([A-Z]+ \S+) HTTP\/1\.[01])(.*?)\r\n\r\n(.*)/s;
+
+export function isHttp({ content }: Transfer): boolean {
+  return content instanceof Uint8Array && describeHttp(content) !== undefined;
+}
+
+/** Headers that say nothing about messages, and credentials. */
+const routineHeader =
+  /^(host|connection|keep-alive|upgrade|origin|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key)):/i;
+
+/** Unlike the decoder of segments, shows the headers of a request, because one may hold the cursor. */
+function describeHttp(bytes: Uint8Array): string | undefined {
+  const text = Buffer.from(bytes.subarray(0, maxDecodedCharacters)).toString();
+  const [, status, request, headers = '', body = ''] = httpMessage.exec(text) ?? [];
+  if (status?.startsWith('101') || (request ?? status) === undefined) return undefined;
+  const own = request === undefined ? [] : headers.split('\r\n').filter((each) => each && !routineHeader.test(each));
+  const isChunked = /^transfer-encoding: *chunked/im.test(headers);
+  const content = body.includes('\ufffd') ? '(binary)' : isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
+  const parts = [request ?? `HTTP ${status}`, own.length === 0 ? '' : `(${own.join(', ')})`, content];
+  return printable(parts.join(' ')).replace(/ +/g, ' ').trim();
+}
+
+/** A later chunk of an HTTP body begins with its size. */
+function withoutChunkSize(bytes: Uint8Array): Uint8Array {
+  const [line = ''] = /^[\da-f]+\r\n(?=.)/s.exec(Buffer.from(bytes.subarray(0, 12)).toString('latin1')) ?? [];
+  return bytes.subarray(line.length);
+}
+
+/** Removes as much of the message's text as follows its id, also if it is cut or escaped as in JSON. */
+function withoutBody(text: string, id: MessageId, { messages }: Story): string {
+  const body = Buffer.from(messages.get(id)!.bytes.subarray(id.length, maxDecodedCharacters)).toString();
+  const forms = [body, JSON.stringify(body).slice(1, -1)].map((form) => printable(form).replace(/ +/g, ' '));
+  const [before, ...rests] = text.split(`${id} `);
+  const cut = (rest: string) => rest.slice(Math.max(...forms.map((form) => commonPrefixLength(form, rest))));
+  return [before, ...rests.map((rest) => cut(` ${rest}`))].join(id);
+}
+
+function commonPrefixLength(one: string, other: string): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length++;
+  return length > 1 ? length : 0;
+}
+
+/** With a `focus`, the second part is the text around it. */
+export function shorten(text: string, focus?: string): string {
+  if (text.length <= headCharacters + tailCharacters + 1) return text;
+  const focusAt = focus === undefined ? -1 : text.indexOf(focus, headCharacters);
+  const tailAt = Math.min(
+    text.length - tailCharacters,
+    focusAt < 0 ? text.length : Math.max(headCharacters, focusAt - 10),
+  );
+  const tail = text.slice(tailAt, tailAt + tailCharacters);
+  const short = `${text.slice(0, headCharacters)}…${tail}${tailAt + tailCharacters < text.length ? '…' : ''}`;
+  // A cut may split a surrogate pair.
+  return short.replace(/\p{Cs}/gu, '');
+}

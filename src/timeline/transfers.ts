@@ -1,0 +1,142 @@
+/**
+ * What nodes have said to each other: the packets of a protocol, and the writes of programs to their sockets. TCP
+ * segments are left out, because no program sees their order, loss or retransmission.
+ */
+
+import { getOrCreate } from '../base/maps.ts';
+import type { AnyPacket, Message, MessageId, NodeId } from '../contract/index.ts';
+import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
+import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '../simulator/index.ts';
+
+export interface Transfer {
+  /** The entry of the write. */
+  readonly at: number;
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** A packet, or the bytes of a write. */
+  content: AnyPacket | Uint8Array;
+  /** The messages that the content names, in order. */
+  ids: readonly MessageId[];
+  /** Only for TCP. */
+  readonly connection: string | undefined;
+  /** Whether the writer has opened the connection. For a packet, whether a client sends it. */
+  readonly isRequest: boolean;
+  /** The entries in which the receiver reads a part of it. */
+  readonly reads: number[];
+  /** The entry of the read that completes it. */
+  readAt: number | undefined;
+  /** The entries of the network's faults that have hit a packet. */
+  readonly faults: number[];
+}
+
+/** One direction of a connection. */
+interface Stream {
+  /** Each with the offset of its end. */
+  readonly writes: { readonly transfer: Transfer; end: number }[];
+  readBytes: number;
+  /** The index of the first write that is not read completely. */
+  firstUnread: number;
+}
+
+export function transfersOf(
+  entries: readonly TraceEntry[],
+  messages: ReadonlyMap<MessageId, Message>,
+  isClient: (node: NodeId) => boolean,
+): readonly Transfer[] {
+  const idsIn = idFinder(messages.keys());
+  const transfers: Transfer[] = [];
+  const openers = new Map<string, NodeId>();
+  const streams = new Map<string, Stream>();
+  const packets = new Map<string, Transfer[]>();
+  let previousStream: Stream | undefined;
+
+  const add = (at: number, content: Transfer['content'], connection?: string): Transfer => {
+    const { node: from, other: to } = entries[at]!;
+    const isRequest = connection === undefined ? isClient(from) : openers.get(connection) === from;
+    const ids = idsIn(content);
+    transfers.push({ at, from, to, content, ids, connection, isRequest, reads: [], readAt: undefined, faults: [] });
+    return transfers.at(-1)!;
+  };
+
+  const onPacket = (at: number, { what, node, other, cause, detail }: PacketEntry) => {
+    const isArrival = what === 'receive' || what === 'corrupt';
+    const sent = getOrCreate(packets, isArrival ? `${cause} ${other} ${node}` : `${cause} ${node} ${other}`, () => []);
+    const known = what === 'send' ? undefined : sent.findLast(({ content }) => content === detail);
+    if (isArrival && known === undefined) return;
+    // A packet that is lost at once has no `send`.
+    const transfer = known ?? add(at, detail);
+    if (known === undefined) sent.push(transfer);
+    if (what !== 'send' && what !== 'receive') transfer.faults.push(at);
+    if (what === 'receive') transfer.readAt ??= at;
+    if (what === 'receive') transfer.reads.push(at);
+  };
+
+  /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
+  const continues = ({ at, ids, content }: Transfer, bytes: Uint8Array, event: number, isInRow: boolean) => {
+    const written = content as Uint8Array;
+    if (ids.length === 0 && isInRow && entries[at]!.event === event) return true;
+    const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
+    if (written.length > largeWriteBytes && written.length < messageBytes) return true;
+    const edges = [written.subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
+    return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
+  };
+
+  const onSocketCall = (at: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
+    const { connection } = detail;
+    if (name === 'connect') openers.set(connection, node);
+    if (name !== 'read' && name !== 'write') return;
+    const key = `${connection} ${name === 'write' ? node : other}`;
+    const stream = getOrCreate(streams, key, () => ({ writes: [], readBytes: 0, firstUnread: 0 }));
+    const isInRow = stream === previousStream;
+    previousStream = stream;
+    if (name === 'read') return read(stream, at, detail.length);
+    const last = stream.writes.at(-1);
+    const end = (last?.end ?? 0) + detail.bytes.length;
+    if (last === undefined || !continues(last.transfer, detail.bytes, event, isInRow)) {
+      stream.writes.push({ transfer: add(at, detail.bytes, connection), end });
+      return;
+    }
+    const { transfer } = last;
+    transfer.content = Buffer.concat([transfer.content as Uint8Array, detail.bytes]);
+    transfer.ids = idsIn(transfer.content);
+    transfer.readAt = undefined;
+    stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
+    last.end = end;
+  };
+
+  for (const [at, entry] of entries.entries()) {
+    if (entry.what === 'socket') onSocketCall(at, entry);
+    else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(at, entry);
+  }
+  return transfers;
+}
+
+/** A smaller write that names a message is complete, even if the message is longer: it may be an acknowledgement. */
+const largeWriteBytes = 4_000;
+const maxIdBytes = 40;
+
+function read(stream: Stream, at: number, length: number): void {
+  stream.readBytes += length;
+  for (let start = 0; start < stream.readBytes && stream.firstUnread < stream.writes.length; stream.firstUnread++) {
+    const { transfer, end } = stream.writes[stream.firstUnread]!;
+    transfer.reads.push(at);
+    if (end > stream.readBytes) return;
+    transfer.readAt = at;
+    start = end;
+  }
+}
+
+/** The transfers that have brought a message to the writer of `last`, from the first, and then `last` itself. */
+export function chainTo(last: Transfer, carriers: readonly Transfer[]): readonly Transfer[] {
+  const chain = [last];
+  for (;;) {
+    const { from, at } = chain[0]!;
+    const previous = carriers.findLast(({ to, readAt = at }) => to === from && readAt < at);
+    if (previous === undefined) return chain;
+    chain.unshift(previous);
+  }
+}
+
+export function isBetween({ from, to }: Transfer, [one, other]: readonly NodeId[]): boolean {
+  return (from === one && to === other) || (from === other && to === one);
+}

@@ -1,0 +1,550 @@
+/**
+ * `tutti/user`: how a program talks to the simulator. A client program plays a user: tutti asks it to send messages,
+ * and it reports what the application shows. Outside tutti, every function does nothing.
+ * This folder also has `defineClient` for Python and Go; keep the three alike.
+ */
+
+/** The requests that `user.on` can handle, each with the argument of its listener. */
+export interface UserRequests {
+  /** Send this text unchanged. It begins with the id by which tutti recognizes the message. */
+  readonly broadcast: { readonly room: string; readonly text: string };
+  readonly join: { readonly room: string };
+  readonly leave: { readonly room: string };
+  readonly connect: object;
+  readonly disconnect: object;
+  /**
+   * Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`,
+   * and pass it the request's id, `read`.
+   */
+  readonly read: { readonly read: number; readonly room: string; readonly from: number; readonly limit: number };
+  /** An operator's command from the scenario. The program defines its meaning. */
+  readonly command: { readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
+}
+
+export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
+
+/** The connection to the simulator, if the program runs in one. */
+interface Simulation {
+  listen(kind: string, listener: (request: never) => unknown): void;
+  report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
+  assert(condition: unknown, description: string): void;
+  misused(description: string): void;
+}
+
+const simulationKey = Symbol.for('tutti.simulation');
+const devicePath = '/dev/tutti';
+
+/**
+ * For a Node program (`run:` in the scenario), the simulator has set the global. All copies of this module share it.
+ */
+function simulation(): Simulation | undefined {
+  if (!(simulationKey in globalThis)) Reflect.set(globalThis, simulationKey, openDevice());
+  return Reflect.get(globalThis, simulationKey);
+}
+
+/**
+ * For a Linux binary (`exec:` in the scenario), requests and reports are lines of JSON on a device file. This module
+ * has no imports, so that browsers can load it.
+ */
+function openDevice(): Simulation | undefined {
+  const fs = globalThis.process?.getBuiltinModule?.('node:fs');
+  if (!fs?.existsSync(devicePath)) return undefined;
+  const output = fs.openSync(devicePath, 'w');
+  const withoutBigints = (_key: string, value: unknown) => (typeof value === 'bigint' ? String(value) : value);
+  const report = (event: object) => fs.writeFileSync(output, `${JSON.stringify(event, withoutBigints)}\n`);
+  let lines: NodeJS.EventEmitter | undefined;
+  return {
+    report,
+    listen(kind, listener) {
+      lines ??= readLines(fs.openSync(devicePath, 'r'));
+      lines.on('line', (line: string) => {
+        const { kind: requested, ...request } = JSON.parse(line);
+        if (requested === kind) listener(request as never);
+      });
+      report({ type: 'listens', kind });
+    },
+    assert(condition, description) {
+      if (!condition) report({ type: 'unreachable', description });
+    },
+    misused: (description) => report({ type: 'misused', description }),
+  };
+}
+
+function readLines(fd: number): NodeJS.EventEmitter {
+  const { Socket } = process.getBuiltinModule('node:net');
+  return process.getBuiltinModule('node:readline').createInterface(new Socket({ fd, writable: false }));
+}
+
+export const user = {
+  /**
+   * Calls the listener for each request of this kind.
+   *
+   * @example
+   * user.on('broadcast', ({ room, text }) => socket.emit('say', room, text));
+   */
+  on<Kind extends keyof UserRequests>(kind: Kind, listener: UserListener<Kind>): void {
+    simulation()?.listen(kind, listener);
+  },
+
+  /**
+   * The application shows a message. Report the user's own messages too. Only `accepted` confirms them.
+   * `position` is the service's id for the message, if ids are ascending integers from 1. Gaps are allowed.
+   *
+   * @example
+   * socket.on('message', ({ room, text, id }) => user.delivered(room, text, id));
+   */
+  delivered(room: string, text: string, position?: number | bigint | string): void {
+    simulation()?.report({ type: 'delivered', room, text, position });
+  },
+
+  /**
+   * The service has confirmed the message. From now on, it must not lose it.
+   *
+   * @example
+   * if (response.ok) user.accepted(text);
+   */
+  accepted(text: string): void {
+    simulation()?.report({ type: 'accepted', text });
+  },
+
+  /**
+   * The service has refused the message permanently. Nobody may ever see it.
+   *
+   * @example
+   * if (response.status === 429) user.refused(text, 'rate limit');
+   */
+  refused(text: string, reason?: string): void {
+    simulation()?.report({ type: 'refused', text, reason });
+  },
+
+  /**
+   * Sending has failed, and the client gives up. The message may still arrive, but then for everyone.
+   *
+   * @example
+   * await fetch(url, { method: 'POST', body: text }).catch(() => user.unknown(text));
+   */
+  unknown(text: string): void {
+    simulation()?.report({ type: 'unknown', text });
+  },
+
+  /**
+   * The service has confirmed that this client gets the room's messages from now on.
+   * Needed if the scenario's guarantees say `to: subscribed` or `to: connected`.
+   *
+   * @example
+   * await redis.subscribe(room);
+   * user.subscribed(room);
+   */
+  subscribed(room: string): void {
+    simulation()?.report({ type: 'subscribed', room });
+  },
+
+  /**
+   * The subscription has ended. Under `to: connected`, call this when its connection ends. Under `to: subscribed`, a
+   * subscription outlives its connection.
+   *
+   * @example
+   * redis.on('close', () => user.unsubscribed(room));
+   */
+  unsubscribed(room: string): void {
+    simulation()?.report({ type: 'unsubscribed', room });
+  },
+
+  /**
+   * Answers a `read` with the texts in their order. `length` is the number of messages in the room. Without it, a page
+   * with fewer than `limit` texts is the last one.
+   *
+   * @example
+   * user.on('read', async ({ read, room, from, limit }) => {
+   *   user.returned(read, await redis.lrange(room, from - 1, from + limit - 2));
+   * });
+   */
+  returned(read: number, texts: readonly string[], length?: number): void {
+    simulation()?.report({ type: 'returned', read, texts, length });
+  },
+};
+
+/**
+ * An assertion. If the condition is false, the run has a violation. It does not throw.
+ *
+ * @example
+ * always(next > cursor, 'the cursor only moves forward');
+ */
+export function always(condition: unknown, description: string): void {
+  simulation()?.assert(condition, description);
+}
+
+/**
+ * Marks a rare event that runs should reach. Reports say how often they did.
+ *
+ * @example
+ * if (missed.length > 0) sometimes('caught-up');
+ */
+export function sometimes(name: string): void {
+  simulation()?.report({ type: 'sometimes', name });
+}
+
+/**
+ * If the program gets here, the run has a violation. It does not throw.
+ *
+ * @example
+ * if (session === undefined) unreachable('a message arrived without a session');
+ */
+export function unreachable(description: string): void {
+  simulation()?.assert(false, description);
+}
+
+/** Thrown by a client's `send` if the service has refused the message permanently. Nobody may ever see the message. */
+export class Refused extends Error {
+  override readonly name = 'Refused';
+}
+
+export interface Login {
+  /** The client's name, such as `c1`. */
+  readonly name: string;
+  /** The client's rooms. After a join or a leave, the client connects again. */
+  readonly rooms: readonly string[];
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+  /** Reports that the connection has failed: `socket.on('error', lost).on('close', lost)`. */
+  lost(reason?: unknown): void;
+}
+
+export interface OutgoingMessage {
+  readonly room: string;
+  /** The first word of `text`. It is unique, and the same in each retry. */
+  readonly id: string;
+  readonly text: string;
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+}
+
+export type OperatorCommand = UserRequests['command'] & Pick<OutgoingMessage, 'signal'>;
+
+export interface IncomingMessage<Cursor> {
+  readonly text: string;
+  /** The next connection gets the latest cursor as `after`. */
+  readonly cursor?: Cursor | undefined;
+  /** As in `user.delivered`. */
+  readonly position?: number | bigint | string | undefined;
+}
+
+export interface Subscription<Cursor> {
+  readonly room: string;
+  /** The cursor of the latest delivery. If undefined, begin with the room's oldest message. */
+  readonly after: Cursor | undefined;
+  /** Aborts when the connection is closed. */
+  readonly signal: AbortSignal;
+  /** Resolves when the connection is closed. */
+  readonly closed: Promise<void>;
+  /** Reports that the service has confirmed the subscription. */
+  subscribed(): void;
+  /** `yield` for callbacks. Await it before you acknowledge: it never resolves if the connection is abandoned. */
+  deliver(message: IncomingMessage<Cursor>): Promise<void>;
+}
+
+export interface ClientDefinition<Connection, Cursor> {
+  /** Logs in, and returns the connection. It is called again after each failure. */
+  connect?: ((login: Login) => Connection | Promise<Connection>) | undefined;
+  /** Resolving confirms the message, and `Refused` refuses it. Any other error leaves its outcome unknown. */
+  send?: ((connection: Connection, message: OutgoingMessage) => PromiseLike<unknown>) | undefined;
+  /** Runs once per room and connection. Its end counts as the loss of the connection. */
+  receive?:
+    | ((
+        connection: Connection,
+        subscription: Subscription<Cursor>,
+      ) => AsyncIterable<IncomingMessage<Cursor>> | PromiseLike<unknown>)
+    | undefined;
+  /** Performs an operator's command, between two sends. After an error it is not tried again. */
+  command?: ((connection: Connection, command: OperatorCommand) => PromiseLike<unknown>) | undefined;
+  /** Default: `connection.close()`. */
+  close?: ((connection: Connection) => unknown) | undefined;
+  /** Whether to send a message again until it is confirmed or refused. Default: false. */
+  retry?: boolean | undefined;
+  /** The time limit of each `connect`, `send`, `command` and `close`. Default: 5000. */
+  timeoutMs?: number | undefined;
+}
+
+/**
+ * Runs a client. It sends one message at a time, and reports outcomes and deliveries. After an error or a timeout it
+ * closes the connection, and connects again. A producer needs no `receive`, and a consumer no `send`.
+ *
+ * @example
+ * defineClient({
+ *   connect: () => Chat.connect('server:3000'),
+ *   send: (chat, { room, text }) => chat.say(room, text),
+ *   async *receive(chat, { room, after }) {
+ *     for await (const { id, text } of chat.follow(room, after)) yield { text, cursor: id };
+ *   },
+ * });
+ */
+export function defineClient<Connection = undefined, Cursor = unknown>(
+  definition: ClientDefinition<Connection, Cursor>,
+): void {
+  if (simulation() === undefined) return;
+  const assignment = process.env.TUTTI_CLIENT;
+  const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(definition);
+  if (mistake === undefined) void new Client(definition, JSON.parse(assignment!)).run();
+  else misused(`calls defineClient ${mistake}`);
+}
+
+const defaultTimeoutMs = 5000;
+const reconnectDelayMs = 200;
+
+const definitionTypes = new Map([
+  ['connect', 'function'],
+  ['send', 'function'],
+  ['receive', 'function'],
+  ['command', 'function'],
+  ['close', 'function'],
+  ['retry', 'boolean'],
+  ['timeoutMs', 'number'],
+]);
+
+function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, Cursor> = {}): string | undefined {
+  for (const [key, value] of Object.entries(definition)) {
+    const type = definitionTypes.get(key);
+    if (type === undefined) return `with the unknown key \`${key}\`; use ${[...definitionTypes.keys()].join(', ')}`;
+    if (value !== undefined && typeof value !== type) return `with a ${typeof value} as \`${key}\`; pass a ${type}`;
+  }
+  const { connect, send, receive } = definition;
+  if (send?.length === 1 || (receive?.length === 1 && connect === undefined))
+    return 'with a `send` or `receive` of one parameter; the first is the connection, as in `send(_, { text })`';
+  return send || receive ? undefined : 'without `send` and `receive`; define at least one';
+}
+
+function misused(description: string): void {
+  simulation()?.misused(description);
+}
+
+/** The report of a stuck run quotes these lines. */
+function logFailure(step: string, reason: unknown): void {
+  const { message, code, cause } = Object(reason);
+  const text = [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
+  console.log(`${step} failed${text && `: ${text}`}`);
+  if (step !== 'close') simulation()?.report({ type: 'failed', step, reason: text });
+}
+
+function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {
+  return typeof Object(value)[name] === 'function';
+}
+
+/** The value of `TUTTI_CLIENT`. */
+interface Assignment {
+  readonly name: string;
+  readonly rooms: readonly string[];
+  /** Subscriptions outlive their connections. */
+  readonly durable: boolean;
+}
+
+/**
+ * One connection. An `ending` session starts no send, but reports deliveries until it is `abandoned`, because the
+ * service may count them as done. Invariant: a session is abandoned before the next one reads the cursors.
+ */
+interface Session {
+  state: 'open' | 'ending' | 'abandoned';
+  readonly subscribedRooms: Set<string>;
+  readonly signal: AbortSignal;
+}
+
+class Client<Connection, Cursor> {
+  readonly #definition: ClientDefinition<Connection, Cursor>;
+  readonly #assignment: Assignment;
+  readonly #rooms: Set<string>;
+  readonly #cursors = new Map<string, Cursor>();
+  /** `wasTried`: an earlier attempt may have reached the service. */
+  readonly #outbox: { readonly room: string; readonly text: string; wasTried: boolean }[] = [];
+  readonly #commands: UserRequests['command'][] = [];
+  #session: Session | undefined;
+  #isOnline = true;
+  #isListening = false;
+  #wake = () => {};
+
+  constructor(definition: ClientDefinition<Connection, Cursor>, assignment: Assignment) {
+    this.#definition = definition;
+    this.#assignment = assignment;
+    this.#rooms = new Set(assignment.rooms);
+  }
+
+  async run(): Promise<never> {
+    for (;;) {
+      while (!this.#isOnline) await this.#change();
+      const closing = new AbortController();
+      const session: Session = { state: 'open', subscribedRooms: new Set(), signal: closing.signal };
+      this.#session = session;
+      await this.#serve(session).catch((error) => this.#fail(session, 'connect', error));
+      closing.abort();
+      await new Promise((resolve) => setTimeout(resolve, reconnectDelayMs));
+      session.state = 'abandoned';
+    }
+  }
+
+  /** Connects, sends until the session ends, and closes. A send in progress may finish. */
+  async #serve(session: Session): Promise<void> {
+    const connection = await this.#connect(session);
+    this.#listen();
+    if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
+    while (session.state === 'open') {
+      if (this.#commands.length > 0) await this.#command(session, connection);
+      else await (this.#outbox.length > 0 ? this.#send(session, connection) : this.#change());
+    }
+    await this.#close(connection);
+  }
+
+  async #connect(session: Session): Promise<Connection> {
+    const lost = (reason?: unknown) => this.#fail(session, 'the connection', reason);
+    const login = { name: this.#assignment.name, rooms: [...this.#rooms], signal: session.signal, lost };
+    const connecting = Promise.resolve(this.#definition.connect?.(login) as Connection);
+    const connection = await this.#inTime(connecting).catch((error) => {
+      connecting.then((late) => this.#close(late)).catch(() => {});
+      throw error;
+    });
+    if (connection !== undefined && !this.#definition.close && !hasMethod(connection, 'close'))
+      misused('has a connection without a method `close`; add `close(connection)` to defineClient');
+    return connection;
+  }
+
+  /** The first listener shows tutti that the client has logged in. */
+  #listen(): void {
+    if (this.#isListening) return;
+    this.#isListening = true;
+    user.on('join', ({ room }) => {
+      this.#rooms.add(room);
+      this.#end(this.#session!);
+    });
+    user.on('leave', ({ room }) => {
+      this.#rooms.delete(room);
+      this.#end(this.#session!);
+    });
+    if (this.#definition.send !== undefined) {
+      user.on('broadcast', ({ room, text }) => {
+        this.#outbox.push({ room, text, wasTried: false });
+        this.#wake();
+      });
+    }
+    if (this.#definition.command !== undefined) {
+      user.on('command', (command) => {
+        this.#commands.push(command);
+        this.#wake();
+      });
+    }
+    // A client without a connection cannot log out, so its machine loses the network instead.
+    if (this.#definition.connect === undefined) return;
+    user.on('disconnect', () => {
+      this.#isOnline = false;
+      this.#end(this.#session!);
+    });
+    user.on('connect', () => {
+      this.#isOnline = true;
+      this.#wake();
+    });
+  }
+
+  /** An answer after the time limit is ignored. */
+  async #send(session: Session, connection: Connection): Promise<void> {
+    const message = this.#outbox[0]!;
+    const { room, text } = message;
+    try {
+      const id = text.split(' ', 1)[0]!;
+      const sending = this.#definition.send!(connection, { room, id, text, signal: session.signal });
+      if (!hasMethod(sending, 'then'))
+        misused('has a `send` that returns no promise; make it async, and await the confirmation');
+      await this.#inTime(sending);
+      user.accepted(text);
+    } catch (error) {
+      if (!(error instanceof Refused)) {
+        this.#fail(session, 'send', error);
+        message.wasTried = true;
+        if (this.#definition.retry) return;
+      }
+      if (message.wasTried) user.unknown(text);
+      else user.refused(text, (error as Refused).message);
+    }
+    this.#outbox.shift();
+  }
+
+  async #command(session: Session, connection: Connection): Promise<void> {
+    const command = this.#commands.shift()!;
+    try {
+      await this.#inTime(this.#definition.command!(connection, { ...command, signal: session.signal }));
+    } catch (error) {
+      this.#fail(session, `command ${command.name}`, error);
+    }
+  }
+
+  async #receive(session: Session, connection: Connection, room: string): Promise<void> {
+    if (this.#definition.receive === undefined) return;
+    const { signal } = session;
+    try {
+      const receiving = this.#definition.receive(connection, {
+        room,
+        after: this.#cursors.get(room),
+        signal,
+        closed: new Promise((resolve) => signal.addEventListener('abort', () => resolve())),
+        subscribed: () => {
+          if (session.state !== 'open' || session.subscribedRooms.has(room)) return;
+          session.subscribedRooms.add(room);
+          user.subscribed(room);
+        },
+        deliver: (message) => (this.#deliver(session, room, message) ? Promise.resolve() : new Promise(() => {})),
+      });
+      if (hasMethod(receiving, Symbol.asyncIterator)) {
+        for await (const message of receiving as AsyncIterable<IncomingMessage<Cursor>>)
+          if (!this.#deliver(session, room, message)) return;
+      } else if (hasMethod(receiving, 'then')) await receiving;
+      else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
+      this.#fail(session, 'receive', 'it has returned before the connection was closed');
+    } catch (error) {
+      this.#fail(session, 'receive', error);
+    }
+  }
+
+  /** Returns whether the message was reported, and so may be acknowledged. */
+  #deliver(session: Session, room: string, message: IncomingMessage<Cursor>): boolean {
+    if (session.state === 'abandoned') return false;
+    if (typeof message?.text !== 'string') {
+      misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
+      return false;
+    }
+    if (message.cursor !== undefined) this.#cursors.set(room, message.cursor);
+    user.delivered(room, message.text, message.position);
+    return true;
+  }
+
+  async #close(connection: Connection): Promise<void> {
+    try {
+      if (this.#definition.close) await this.#inTime(this.#definition.close(connection));
+      else if (hasMethod(connection, 'close')) await this.#inTime(connection.close());
+    } catch (error) {
+      logFailure('close', error);
+    }
+  }
+
+  #fail(session: Session, step: string, reason: unknown): void {
+    if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
+    if (session.state === 'open') logFailure(step, reason);
+    this.#end(session);
+  }
+
+  #end(session: Session): void {
+    if (session.state !== 'open') return;
+    session.state = 'ending';
+    if (!this.#assignment.durable) for (const room of session.subscribedRooms) user.unsubscribed(room);
+    this.#wake();
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  #inTime<Result>(work: Result | PromiseLike<Result>): Promise<Result> {
+    const { timeoutMs = defaultTimeoutMs } = this.#definition;
+    let timer: ReturnType<typeof setTimeout>;
+    const timeout = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
+    });
+    return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
+  }
+}

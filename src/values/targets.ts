@@ -1,0 +1,286 @@
+/**
+ * Schemas for the parts of a fault: targets, cuts and trigger events. Node names are checked later, against the nodes
+ * of the system under test.
+ */
+import { z } from 'zod';
+import { observationNames } from '../contract/index.ts';
+import { count, keyword, list, mapping, oneOf, scalar, text } from './fields.ts';
+import { didYouMean, quoteValue } from './wording.ts';
+
+/**
+ * The nodes that a fault hits. One node: a name, `leader`, or a random one of a role (`replica`, `gateway`, `client`,
+ * `server` (any non-client), `node`). Several: `replicas`, `gateways`, `clients`, `servers`, `nodes` (all of them),
+ * `minority`, `majority` (of a shard's replicas), or a list of names. After an event: `it`, the node where the event
+ * happened. `gateway-of`: the gateway that a client is connected to, or any gateway if that one cannot be hit. `copy`:
+ * a random one of a program's nodes.
+ */
+export type Target =
+  | { readonly kind: 'it' }
+  | { readonly kind: 'named'; readonly names: readonly string[] }
+  | { readonly kind: 'copy'; readonly program: string; readonly names: readonly string[] }
+  | { readonly kind: 'leader'; readonly shard: number | undefined }
+  | { readonly kind: 'one'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
+  | { readonly kind: 'all'; readonly role: 'replica' | 'gateway' | 'client' | 'server' | 'node' }
+  | { readonly kind: 'minority' | 'majority'; readonly shard: number | undefined }
+  | { readonly kind: 'gateway-of'; readonly client: ClientTarget };
+
+export type ClientTarget =
+  | { readonly kind: 'it' }
+  | { readonly kind: 'named'; readonly names: readonly [string] }
+  | { readonly kind: 'one'; readonly role: 'client' };
+
+/**
+ * `isolate`: the target on one side, all others on the other. `one-way`: packets from the first group do not
+ * reach the second. `bridge`: all others form two halves, and only the target reaches both. `ring`: each node of the
+ * target reaches a different majority of it. `zone`: one region and the rest; undefined means a random region.
+ * `split`: each node of the target is on a random side. `between`: `a` and `b` do not reach each other.
+ */
+export type CutShape =
+  | { readonly kind: 'bridge' | 'ring' | 'split'; readonly target: Target }
+  | { readonly kind: 'zone'; readonly zone: string | undefined }
+  | { readonly kind: 'isolate'; readonly target: Target }
+  | { readonly kind: 'between'; readonly a: Target; readonly b: Target }
+  | { readonly kind: 'one-way'; readonly from: Target; readonly to: Target };
+
+/** Describes events of a run by kind and nodes. */
+export type EventPattern =
+  | { readonly kind: 'observed' | 'sometimes'; readonly name: string; readonly of: Target | undefined }
+  | {
+      readonly kind: 'sent' | 'received';
+      readonly packet: string;
+      readonly from: Target | undefined;
+      readonly to: Target | undefined;
+    }
+  | { readonly kind: 'wrote' | 'synced' | 'renamed'; readonly of: Target };
+
+const targetsByWord: ReadonlyMap<string, Target> = new Map<string, Target>([
+  ['it', { kind: 'it' }],
+  ['leader', { kind: 'leader', shard: undefined }],
+  ['minority', { kind: 'minority', shard: undefined }],
+  ['majority', { kind: 'majority', shard: undefined }],
+  ['replica', { kind: 'one', role: 'replica' }],
+  ['gateway', { kind: 'one', role: 'gateway' }],
+  ['client', { kind: 'one', role: 'client' }],
+  ['server', { kind: 'one', role: 'server' }],
+  ['node', { kind: 'one', role: 'node' }],
+  ['replicas', { kind: 'all', role: 'replica' }],
+  ['gateways', { kind: 'all', role: 'gateway' }],
+  ['clients', { kind: 'all', role: 'client' }],
+  ['servers', { kind: 'all', role: 'server' }],
+  ['nodes', { kind: 'all', role: 'node' }],
+]);
+
+export const targetKeywords: readonly string[] = [...targetsByWord.keys()];
+
+const namePattern = /^[A-Za-z][A-Za-z0-9._-]{0,62}$/;
+export const targetRemedy = `a target is a node's name, a list of names, or one of ${targetKeywords.join(', ')}`;
+
+export function nodeName() {
+  return scalar<string>(
+    (value) =>
+      typeof value === 'string' && namePattern.test(value)
+        ? { value }
+        : { problem: `expected a node's name, found ${quoteValue(value)}` },
+    { type: 'string', pattern: namePattern.source },
+  );
+}
+
+const targetWord: z.ZodType<Target> = scalar<Target>(
+  (value) => {
+    if (typeof value !== 'string' || !namePattern.test(value)) {
+      return { problem: `expected a target, found ${quoteValue(value)}`, remedy: targetRemedy };
+    }
+    return { value: targetsByWord.get(value) ?? { kind: 'named', names: [value] } };
+  },
+  { anyOf: [{ enum: targetKeywords }, { type: 'string', pattern: namePattern.source }] },
+);
+
+const nodeNames: z.ZodType<Target> = list("nodes' names", nodeName())
+  .refine((input) => input.length > 0, 'expected at least one node, found none')
+  .transform((input): Target => ({ kind: 'named', names: input }));
+
+const ofShard = mapping({ shard: count(1, 64).describe('Number of the shard, from 1.') });
+
+const shardLeader: z.ZodType<Target> = mapping({ leader: ofShard.describe('The node that leads a shard.') }).transform(
+  (input): Target => ({ kind: 'leader', shard: input.leader.shard }),
+);
+const shardMinority: z.ZodType<Target> = mapping({
+  minority: ofShard.describe('As many replicas of the shard as it can lose.'),
+}).transform((input): Target => ({ kind: 'minority', shard: input.minority.shard }));
+const shardMajority: z.ZodType<Target> = mapping({
+  majority: ofShard.describe('More than half of the replicas of the shard.'),
+}).transform((input): Target => ({ kind: 'majority', shard: input.majority.shard }));
+
+/** The clients of a protocol are `c1`, `c2` and so on. The protocol names the other nodes. */
+export const clientPattern = /^c[1-9]\d*$/;
+
+const oneClient = scalar<ClientTarget>(
+  (value) => {
+    if (value === 'it') return { value: { kind: 'it' } };
+    if (value === 'client') return { value: { kind: 'one', role: 'client' } };
+    if (typeof value === 'string' && clientPattern.test(value)) return { value: { kind: 'named', names: [value] } };
+    const remedy = 'write c1, c2, …; or client, for any connected client; or it';
+    return { problem: `expected a client, found ${quoteValue(value)}`, remedy };
+  },
+  { anyOf: [{ enum: ['client', 'it'] }, { type: 'string', pattern: clientPattern.source }] },
+);
+
+const clientGateway: z.ZodType<Target> = mapping({
+  'gateway-of': oneClient.describe('The gateway of this client; any gateway if it is not connected.'),
+}).transform((input): Target => ({ kind: 'gateway-of', client: input['gateway-of'] }));
+
+/** `leader`, node names such as `q1` or `[q1, q2]`, `{ leader: { shard: 1 } }`, `{ gateway-of: c3 }`. */
+export const targetSchema = oneOf<Target>(
+  [targetWord, nodeNames, shardLeader, shardMinority, shardMajority, clientGateway],
+  (value) => {
+    if (Array.isArray(value)) return nodeNames;
+    if (typeof value !== 'object' || value === null) return targetWord;
+    if ('minority' in value) return shardMinority;
+    if ('gateway-of' in value) return clientGateway;
+    return 'majority' in value ? shardMajority : shardLeader;
+  },
+).meta({ id: 'target' });
+
+const isolate: z.ZodType<CutShape> = mapping({
+  isolate: targetSchema.describe('These nodes on one side, all others on the other.'),
+}).transform((input): CutShape => ({ kind: 'isolate', target: input.isolate }));
+
+const between: z.ZodType<CutShape> = mapping({
+  between: z
+    .tuple([targetSchema, targetSchema], {
+      error: (issue) => `expected a list of two targets, found ${quoteValue(issue.input)}`,
+    })
+    .describe('No packet passes between these two groups.'),
+}).transform((input): CutShape => ({ kind: 'between', a: input.between[0], b: input.between[1] }));
+
+const oneWay: z.ZodType<CutShape> = mapping({
+  from: targetSchema.describe('Packets from these nodes do not reach the others.'),
+  to: targetSchema.describe('The receivers. The other direction works.'),
+}).transform((input): CutShape => ({ kind: 'one-way', from: input.from, to: input.to }));
+
+const bridge: z.ZodType<CutShape> = mapping({
+  bridge: targetSchema.describe('All other nodes form two halves. Only these nodes reach both.'),
+}).transform((input): CutShape => ({ kind: 'bridge', target: input.bridge }));
+
+const ring: z.ZodType<CutShape> = mapping({
+  ring: targetSchema
+    .refine(isGroup, 'expected at least 3 nodes')
+    .describe('Each of these nodes reaches a different majority of them.'),
+}).transform((input): CutShape => ({ kind: 'ring', target: input.ring }));
+
+const split: z.ZodType<CutShape> = mapping({
+  split: targetSchema.refine(isGroup, 'expected at least 3 nodes').describe('Each of these nodes is on a random side.'),
+}).transform((input): CutShape => ({ kind: 'split', target: input.split }));
+
+const zone: z.ZodType<CutShape> = mapping({
+  zone: scalar<string>(
+    (value) =>
+      typeof value === 'string' && value !== ''
+        ? { value }
+        : { problem: `expected a region's name, found ${quoteValue(value)}` },
+    { type: 'string' },
+  ).describe('A region of network.regions on one side, all others on the other; or any, for a random region.'),
+}).transform((input): CutShape => ({ kind: 'zone', zone: input.zone === 'any' ? undefined : input.zone }));
+
+const cutSchemas: ReadonlyMap<string, z.ZodType<CutShape>> = new Map([
+  ['isolate', isolate],
+  ['between', between],
+  ['from', oneWay],
+  ['to', oneWay],
+  ['bridge', bridge],
+  ['ring', ring],
+  ['split', split],
+  ['zone', zone],
+]);
+
+const examples =
+  '{ isolate: a }, { between: [a, b] }, { from: a, to: b }, { bridge: a }, { ring: several }, { split: several } or { zone: eu }';
+
+export const cutSchema = oneOf<CutShape>([isolate, between, oneWay, bridge, ring, split, zone], (value) => {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return {
+      problem: `expected a cut, found ${quoteValue(value)}`,
+      remedy: 'cuts are written { isolate: q1 }, { between: [clients, q1] } or { from: q1, to: clients }',
+    };
+  }
+  for (const [key, schema] of cutSchemas) if (key in value) return schema;
+  return between;
+})
+  .meta({ id: 'cut' })
+  .describe(`Where: ${examples}.`);
+
+export function isSingleNode({ kind }: Target): boolean {
+  return kind === 'one' || kind === 'copy' || kind === 'leader' || kind === 'it' || kind === 'gateway-of';
+}
+
+function isGroup(target: Target): boolean {
+  return target.kind === 'named' ? target.names.length >= 3 : !isSingleNode(target);
+}
+
+/** Coverage points have their own schema below. */
+const observations = observationNames.filter((name) => name !== 'sometimes' && name !== 'printed');
+
+const observed: z.ZodType<EventPattern> = mapping({
+  observed: keyword(observations).describe('An observation that a process reports.'),
+  of: targetSchema.optional().describe('The nodes that report it. Default: any.'),
+}).transform((input): EventPattern => ({ kind: 'observed', name: input.observed, of: input.of }));
+
+const sometimes: z.ZodType<EventPattern> = mapping({
+  sometimes: text().describe('A rare event that the protocol reports.'),
+  of: targetSchema.optional().describe('The nodes where it happens. Default: any.'),
+}).transform((input): EventPattern => ({ kind: 'sometimes', name: input.sometimes, of: input.of }));
+
+const sent: z.ZodType<EventPattern> = mapping({
+  sent: text().describe('A packet of this kind is sent and not lost.'),
+  from: targetSchema.optional().describe('Its senders. Default: any.'),
+  to: targetSchema.optional().describe('Its receivers. Default: any.'),
+}).transform((input): EventPattern => ({ kind: 'sent', packet: input.sent, from: input.from, to: input.to }));
+
+const received: z.ZodType<EventPattern> = mapping({
+  received: text().describe('A packet of this kind arrives. The fault comes before the process handles it.'),
+  from: targetSchema.optional().describe('Its senders. Default: any.'),
+  to: targetSchema.optional().describe('Its receivers. Default: any.'),
+}).transform((input): EventPattern => ({ kind: 'received', packet: input.received, from: input.from, to: input.to }));
+
+const wrote: z.ZodType<EventPattern> = mapping({
+  wrote: targetSchema.describe(
+    'A write of one of these nodes has succeeded. The fault comes before the process gets the result, and so before a sync.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'wrote', of: input.wrote }));
+
+const synced: z.ZodType<EventPattern> = mapping({
+  synced: targetSchema.describe(
+    'A sync of one of these nodes has succeeded. The fault comes before the process gets the result.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'synced', of: input.synced }));
+
+const renamed: z.ZodType<EventPattern> = mapping({
+  renamed: targetSchema.describe(
+    'One of these nodes has renamed a file. The fault comes before the process gets the result.',
+  ),
+}).transform((input): EventPattern => ({ kind: 'renamed', of: input.renamed }));
+
+const eventSchemas = new Map<string, z.ZodType<EventPattern>>([
+  ['observed', observed],
+  ['sometimes', sometimes],
+  ['sent', sent],
+  ['received', received],
+  ['wrote', wrote],
+  ['synced', synced],
+  ['renamed', renamed],
+]);
+
+/** `{ observed: becameLeader }`, `{ sent: append, from: leader }`, `{ synced: leader }`. */
+export const eventSchema = oneOf<EventPattern>([...eventSchemas.values()], (value) => {
+  const remedy =
+    'events are written { observed: becameLeader }, { sometimes: NAME }, { sent: KIND }, { received: KIND }, { wrote: leader }, { synced: leader } or { renamed: leader }';
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    return { problem: `expected an event, found ${quoteValue(value)}`, remedy };
+  }
+  for (const [key, schema] of eventSchemas) if (key in value) return schema;
+  const hint = Object.keys(value)
+    .sort()
+    .map((key) => didYouMean(key, [...eventSchemas.keys()]))
+    .find((text) => text !== '');
+  return { problem: `this pattern does not say which kind of event it waits for${hint ?? ''}`, remedy };
+}).meta({ id: 'event' });

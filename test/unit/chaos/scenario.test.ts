@@ -1,0 +1,118 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { InvalidTopologyError, type Protocol } from '../../../src/contract/index.ts';
+import { scenarioForSchedule } from '../../../src/harness/prepare.ts';
+import { chatServer } from '../../../src/protocols/chat-server/index.ts';
+import { rooms } from '../../../src/protocols/rooms/index.ts';
+import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
+import type { Scenario } from '../../../src/scenario/index.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+
+const firstMixedSeed = 8;
+
+function drawn(count: number, stated: object = {}, protocol: Protocol = rooms): Scenario[] {
+  const prepared = prepareScenario({ protocol: protocol.name, chaos: 'everything', ...stated }, { protocol });
+  return Array.from(
+    { length: count },
+    (_, seed) => scenarioForSchedule(prepared, scheduleOfSeed(String(firstMixedSeed + seed))).scenario,
+  );
+}
+
+describe('drawn scenarios', () => {
+  const scenarios = drawn(93);
+
+  it('depend only on the seed', () => {
+    expect(drawn(3)).toEqual(scenarios.slice(0, 3));
+    expect(scenarios[0]).not.toEqual(scenarios[1]);
+  });
+
+  it('often inject faults after events', () => {
+    const aimed = scenarios.filter(({ faults }) => faults.some(({ timing }) => timing.kind === 'after'));
+    expect(aimed.length / scenarios.length).toBeGreaterThan(1 / 3);
+  });
+
+  it('draw related things together', () => {
+    const failing = scenarios.filter(({ disk }) => disk.failSyncPpm + disk.failWritePpm + disk.failReadPpm > 0);
+    expect(failing.length).toBeGreaterThan(3);
+    for (const { faults } of failing) {
+      expect(faults.filter(({ verb }) => verb === 'crash' || verb === 'power-loss')).not.toEqual([]);
+    }
+  });
+
+  it('hit nodes in elections, slow links down, and heal only a quorum', () => {
+    const rules = scenarios.flatMap(({ faults }) => faults);
+    const events = rules.flatMap(({ timing }) => (timing.kind === 'after' ? [timing.event] : []));
+    expect(
+      events.filter((event) => 'packet' in event && event.packet.startsWith('requestVote')).length,
+    ).toBeGreaterThan(3);
+    expect(rules.some(({ verb, timing }) => verb === 'grey' && timing.kind === 'at')).toBe(true);
+    expect(scenarios.some(({ heal }) => heal.mode === 'quorum')).toBe(true);
+  });
+
+  it('give every declared command', () => {
+    const operations = scenarios.flatMap(({ operations }) => operations);
+    const names = operations.flatMap(({ operation }) => (operation.kind === 'command' ? operation.name : []));
+    expect(new Set(names)).toEqual(new Set(['drain', 'serve', 'move', 'delete', 'create', 'voters', 'lead']));
+  });
+
+  it('keep settings within the bounds for chaos, and reach the minimum', () => {
+    const timeouts = scenarios.flatMap(({ settings }) => settings.electionUs ?? []);
+    expect(Math.min(...timeouts)).toBe(250_000);
+    expect(Math.max(...timeouts)).toBeLessThanOrEqual(600_000);
+  });
+
+  it('keep stated values, and the nodes that they name', () => {
+    const stated = { settings: { page: 7 }, network: { loss: '0%' }, faults: [{ at: '1s', crash: ['gw2', 'c9'] }] };
+    for (const { settings, network, topology, faults, operations } of drawn(4, { ...stated, operations: [] })) {
+      expect([settings.page, network['client-server'].lossPpm, operations]).toEqual([7, 0, []]);
+      expect(topology.clients).toBeGreaterThanOrEqual(9);
+      expect(faults[0]).toMatchObject({ verb: 'crash', timing: { atUs: 1_000_000 } });
+      expect(faults.length).toBeGreaterThan(1);
+    }
+  });
+
+  it('fit a stated time limit, or raise the default one', () => {
+    expect(drawn(10, { limits: { virtual: '1s' } })).toHaveLength(10);
+    const [slow] = drawn(1, { workload: { broadcasts: 100, every: '30s' } });
+    expect(slow?.limits.virtualUs).toBeGreaterThan(3_000_000_000);
+  });
+
+  it('have slower faults for a slower protocol', () => {
+    const gapsUs = (electionUs: number) =>
+      drawn(4, { topology: { replicas: 3 }, settings: { electionUs } })
+        .flatMap(({ faults }) => faults)
+        .reduce((sum, { timing }) => sum + (timing.kind === 'every' ? timing.everyUs.min : 0), 0);
+    expect(gapsUs(3_000_000)).toBeGreaterThan(3 * gapsUs(300_000));
+  });
+
+  it('have only clusters that the protocol accepts, and no damage without a fault budget', () => {
+    const layout: Protocol['layout'] = (topology) => {
+      if (topology.clients % 2 === 1) throw new InvalidTopologyError('clients come in pairs');
+      return chatServer.layout(topology);
+    };
+    for (const { topology, faults } of drawn(20, {}, { ...chatServer, layout })) {
+      expect(topology.clients % 2).toBe(0);
+      expect(faults.map(({ verb }) => verb)).not.toContain('rot');
+    }
+  });
+});
+
+it('the first seeds have no faults and then one class each, and later seeds mix classes', () => {
+  const prepared = prepareScenario({ protocol: 'rooms', chaos: ['network', 'deploys', 'crashes', 'clocks'] }, {});
+  const classesOf = (seed: number) => {
+    const { faults } = scenarioForSchedule(prepared, scheduleOfSeed(String(seed))).scenario;
+    return [...new Set(faults.map(({ verb }) => classOfFault(verb)))];
+  };
+  expect([1, 2, 3, 4].map(classesOf)).toEqual([[], ['network'], ['crashes'], ['clocks']]);
+  expect([5, 6, 7, 8].some((seed) => classesOf(seed).length > 1)).toBe(true);
+});
+
+it('the generator names no setting, rare event or mutant of a protocol', () => {
+  const files = readdirSync('src/chaos', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
+  const code = files.map((name) => readFileSync(`src/chaos/${name}`, 'utf8')).join('');
+  const names = [...Object.keys({ ...rooms.settings, ...rooms.mutants }), ...(rooms.sometimes ?? [])];
+  expect(names.filter((name) => code.includes(`'${name}'`))).toEqual([]);
+  // `rooms` is also a key of scenarios.
+  expect(code).not.toMatch(/\.\.\/protocols\/|protocol\.name/);
+});

@@ -1,0 +1,47 @@
+import { describe, expect, it } from 'vitest';
+import { execute } from '../../../../src/run/execution.ts';
+import { firstReadNumber } from '../../../../src/run/recovery/final-read.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+/** The ids of the probes of a run, and the pages of its final read. */
+function requestsOf(scenario: string) {
+  const options = { ...inlineScenario(`protocol: chat-server, ${scenario}`), schedule: scheduleOfSeed('1') };
+  const operations = execute(options, {}).phases.performedOperations.map(({ operation }) => operation);
+  return {
+    probes: operations.flatMap((each) => (each.kind === 'broadcast' && each.isProbe ? [each.message.id] : [])),
+    pages: operations.flatMap((each) =>
+      each.kind === 'read' && each.read >= firstReadNumber ? [`${each.room} from ${each.from}`] : [],
+    ),
+  };
+}
+
+const sending = (clients: number, senders: string) =>
+  `topology: { clients: ${clients}, rooms: [general] }, workload: { broadcasts: 20, senders: [${senders}] }`;
+
+describe('probes', () => {
+  it('come from each member that has sent a message', () => {
+    expect(requestsOf(sending(50, 'c1, c3')).probes).toEqual(['probe-general-c1', 'probe-general-c3']);
+  });
+
+  it('come from one sender in a large room', () => {
+    expect(requestsOf(sending(51, 'c2, c3')).probes).toEqual(['probe-general-c2']);
+  });
+
+  it('come from one member if nobody has sent a message', () => {
+    const { probes } = requestsOf('topology: { clients: 3, rooms: [general] }, workload: { broadcasts: 0 }');
+    expect(probes).toEqual(['probe-general-c1']);
+  });
+
+  it('do not come from a sender that has left', () => {
+    const { probes } = requestsOf(`${sending(3, 'c1, c2')}, operations: [{ at: 5s, client: c1, leave: general }]`);
+    expect(probes).toEqual(['probe-general-c2']);
+  });
+});
+
+describe('the final read', () => {
+  it('reads each room from its first message, page by page', () => {
+    const { pages } = requestsOf('topology: { clients: 2, rooms: [general] }, workload: { broadcasts: 150 }');
+    expect(pages).toEqual(['general from 1', 'general from 101']);
+  });
+});

@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import type { AnyPacket, Host, NodeSpec, Protocol } from '../../../../src/contract/index.ts';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+/** Starts some work at boot, and may return a handler for packets. */
+type Work = (host: Host<AnyPacket>) => (() => void) | undefined;
+
+/** The violations of a chat server beside which one more node does some work. */
+function violationsWith(work: Work, declared: Partial<Protocol> = {}): string {
+  const { scenario, protocol } = inlineScenario(
+    'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 5, every: 10ms }, heal: { within: 2s }',
+  );
+  const worker: NodeSpec = { name: 'worker', role: 'gateway', boot: (host) => ({ receive: work(host) ?? (() => {}) }) };
+  const { codec: _, ...plain } = protocol;
+  const busy: Protocol = { ...plain, ...declared, layout: (topology) => [...protocol.layout(topology), worker] };
+  const { violations, reason } = run({ scenario, system: protocolSystem(busy), schedule: scheduleOfSeed('1') });
+  return reason ?? violations.map(({ check, description }) => `${check}: ${description}`).join('\n');
+}
+
+function every(gapUs: number, act: (host: Host<AnyPacket>, nth: number) => void): Work {
+  return (host) => {
+    const tick = (nth: number): undefined => {
+      act(host, nth);
+      host.setTimer('tick', gapUs, () => tick(nth + 1));
+    };
+    return tick(0);
+  };
+}
+
+const write = (host: Host<AnyPacket>, offset: number) => host.disk.write('notes', offset, Uint8Array.of(1), () => {});
+const ping = (host: Host<AnyPacket>) => host.send(host.id, { kind: 'ping' });
+const echo: Work = (host) => {
+  ping(host);
+  return () => host.disk.list(() => ping(host));
+};
+
+describe.each([1_000, 500_000])('work every %d µs', (gapUs) => {
+  it('is not quiescent if a file grows without end', () => {
+    expect(violationsWith(every(gapUs, write))).toMatch(/^not-quiescent: worker still adds data to its disk/);
+  });
+
+  it('is rest if the file stops growing', () => {
+    expect(violationsWith(every(gapUs, (host, nth) => write(host, Math.min(nth, 2))))).toBe('');
+  });
+
+  it('may send heartbeats, and no other packets', () => {
+    expect(violationsWith(every(gapUs, ping))).toBe('');
+    expect(violationsWith(every(gapUs, ping), { heartbeats: [] })).toMatch(
+      /^not-quiescent: .* none of the `heartbeats`/,
+    );
+  });
+});
+
+it('packets that answer each other for ever are not quiescent, unless the protocol says neverQuiescent', () => {
+  expect(violationsWith(echo)).toMatch(/^not-quiescent: worker still sends worker ping, although no timer fires/);
+  expect(violationsWith(echo, { neverQuiescent: true })).toBe('');
+});
+
+it('a client of rooms stops asking for the messages of a deleted room', () => {
+  const { scenario, protocol } =
+    inlineScenario(`protocol: rooms, topology: { clients: 2, rooms: 1 }, settings: { page: 1, window: 1 },
+    network: { latency: wan }, workload: { broadcasts: 60, every: 5ms, refused: 100% },
+    operations: [{ at: 2s, node: gw1, command: delete, arguments: { room: general } }]`);
+  expect(run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') }).violations).toEqual([]);
+});

@@ -1,0 +1,182 @@
+import { describe, expect, it } from 'vitest';
+import type { AnyPacket, DiskReader, DurableMessage, Protocol } from '../../../../src/contract/index.ts';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+const { scenario: few, protocol: sound } = inlineScenario(
+  'protocol: chat-server, topology: { clients: 2 }, workload: { broadcasts: 8 }',
+);
+const crash = inlineScenario('protocol: chat-server, faults: [{ at: 50ms, crash: chat1, restart: never }]').scenario
+  .faults;
+
+/** The violations of a run in which the server's disk readers give some other answers. */
+function violationsWith(
+  otherwise: (reader: DiskReader) => Partial<DiskReader>,
+  handlerMs = 10_000,
+  faults: typeof crash = [],
+): readonly string[] {
+  const protocol: Protocol<AnyPacket> = {
+    ...sound,
+    diskReader: (node) => {
+      const reader = sound.diskReader?.(node);
+      return reader === undefined ? undefined : spoiled(reader, otherwise(reader));
+    },
+  };
+  const scenario = { ...few, faults, limits: { ...few.limits, handlerMs } };
+  const { violations } = run({
+    scenario,
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+    keepGoing: true,
+  });
+  return violations.map(({ property, check, description }) => `${property}/${check}: ${description}`);
+}
+
+function spoiled(reader: DiskReader, answers: Partial<DiskReader>): DiskReader {
+  return {
+    changed: (...change) => reader.changed(...change),
+    removed: (file) => reader.removed(file),
+    head: () => reader.head(),
+    holds: (slot) => reader.holds(slot),
+    votersAt: (slot) => reader.votersAt(slot),
+    slotOf: (room, messageId) => reader.slotOf(room, messageId),
+    contents: () => reader.contents(),
+    ...answers,
+  };
+}
+
+function* each(
+  contents: Iterable<DurableMessage>,
+  change: (durable: DurableMessage, nth: number) => DurableMessage,
+): Generator<DurableMessage> {
+  let nth = 0;
+  for (const durable of contents) yield change(durable, ++nth);
+}
+
+describe('a disk reader', () => {
+  it('is not reported if it is correct', () => {
+    expect(violationsWith(() => ({}))).toEqual([]);
+  });
+
+  it('may list the voters in any order, but must list the same ones', () => {
+    const withVoters = (first: number[], later: number[]) => {
+      let readers = 0;
+      return violationsWith(() => {
+        const voters = ++readers === 1 ? first : later;
+        return { votersAt: () => [voters] };
+      }).filter((violation) => violation.startsWith('contract/misread'));
+    };
+    expect(withVoters([1, 2], [2, 1])).toEqual([]);
+    expect(withVoters([1, 1], [1, 2])).toEqual([expect.stringContaining('who votes')]);
+  });
+
+  /** Says after some syncs that it has nothing. */
+  const forgetful = (reader: DiskReader): Partial<DiskReader> => {
+    let told = 0;
+    const changed: DiskReader['changed'] = (...change) => {
+      told++;
+      reader.changed(...change);
+    };
+    return { changed, head: () => (told > 3 ? undefined : reader.head()) };
+  };
+
+  it('must have the same head after each sync as after the whole disk', () => {
+    expect(violationsWith(forgetful)).toContainEqual(
+      expect.stringMatching(
+        /^contract\/misread: chat1 has a disk reader that says that its head is none after each sync one by one, but server .* after the whole disk at once$/,
+      ),
+    );
+  });
+
+  it('must have the same head, too, if its node never restarts', () => {
+    const [violation] = violationsWith(forgetful, 10_000, crash);
+    expect(violation).toMatch(/^contract\/misread: chat1 has a disk reader/);
+  });
+
+  it('must have the same messages after each sync as after the whole disk', () => {
+    let readers = 0;
+    const fickle = (reader: DiskReader): Partial<DiskReader> => {
+      const isFed = ++readers === 1;
+      return {
+        contents: () =>
+          each(reader.contents(), (durable, nth) => (isFed && nth === 2 ? { ...durable, digest: 7 } : durable)),
+      };
+    };
+    expect(violationsWith(fickle)).toContainEqual(
+      expect.stringMatching(
+        /^contract\/misread: chat1 has a disk reader that says that message 2 is .* with digest 7 after each sync one by one, but /,
+      ),
+    );
+  });
+
+  it('must hold the slots that it returns', () => {
+    const boastful = (reader: DiskReader): Partial<DiskReader> => ({
+      slotOf: (room, messageId) => reader.slotOf(room, messageId) ?? reader.head(),
+      contents: () => [],
+    });
+    expect(violationsWith(boastful)).toContainEqual(
+      expect.stringMatching(
+        /^contract\/misread: chat1 has a disk reader that has a slot for .*, but does not list it$/,
+      ),
+    );
+  });
+
+  it('must return a slot for each message that it lists', () => {
+    const violations = violationsWith(() => ({ slotOf: () => undefined }));
+    expect(violations).toContainEqual(
+      expect.stringMatching(/^contract\/misread: chat1 has a disk reader that lists .*, but has no slot for it$/),
+    );
+  });
+
+  it('must return the bytes that were applied', () => {
+    const garbled = (reader: DiskReader): Partial<DiskReader> => ({
+      contents: () => each(reader.contents(), (durable) => ({ ...durable, digest: durable.digest + 1 })),
+    });
+    expect(violationsWith(garbled)).toContainEqual(
+      expect.stringMatching(/^persisted\/stored-differs: chat1's disk holds .* with other bytes than were sent$/),
+    );
+  });
+
+  it('that throws on the whole disk breaks the contract, and does not end the run', () => {
+    let readers = 0;
+    const frail = (): Partial<DiskReader> => {
+      if (++readers === 1) return {};
+      return {
+        head: () => {
+          throw new Error('too much at once');
+        },
+      };
+    };
+    expect(violationsWith(frail)).toContainEqual(
+      expect.stringMatching(/^contract\/threw: chat1 throws Error: too much at once in its disk reader/),
+    );
+  });
+
+  it('that is endless is interrupted', () => {
+    let readers = 0;
+    const endless = (reader: DiskReader): Partial<DiskReader> => {
+      // Each execution makes one at its start and one at its end.
+      if (++readers % 2 === 1) return {};
+      return {
+        head: () => {
+          for (;;) reader.head();
+        },
+      };
+    };
+    expect(violationsWith(endless, 500)).toEqual([
+      'contract/misread: chat1 has a disk reader that fails at the end of the run: it did not end within 500 ms',
+    ]);
+  });
+
+  it('that is endless on initial files is a setup error', () => {
+    const stubborn = (reader: DiskReader): Partial<DiskReader> => ({
+      head: () => {
+        for (;;) reader.head();
+      },
+    });
+    expect(() => violationsWith(stubborn, 200)).toThrow(
+      'a disk reader of chat-server fails on the initial files: it did not end within 200 ms',
+    );
+  });
+});

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { makeMessage } from '../../../../src/contract/index.ts';
+import { Statistics } from '../../../../src/run/verdict/statistics.ts';
+
+it('counts the last outcome of each message, and no probes', () => {
+  const statistics = new Statistics(() => 0);
+  statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('a', '') });
+  statistics.requested(1, { kind: 'broadcast', room: 'general', message: makeMessage('b', ''), isProbe: true });
+  statistics.outcome(1, 'general', 'a', 'unknown');
+  statistics.outcome(1, 'general', 'a', 'accepted');
+  statistics.outcome(1, 'general', 'b', 'refused');
+  expect([statistics.broadcasts, statistics.outcomes]).toEqual([1, { accepted: 1, refused: 0, unknown: 0 }]);
+});

@@ -1,0 +1,122 @@
+import { describe, expect, it } from 'vitest';
+import type { AnyPacket, Host, Operation, Protocol } from '../../../../src/contract/index.ts';
+import { chatServer } from '../../../../src/protocols/chat-server/index.ts';
+import { rooms, roomsWith } from '../../../../src/protocols/rooms/index.ts';
+import { correctRules } from '../../../../src/protocols/rooms/state/rules.ts';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { type Packet, relay } from '../../../fixtures/protocols/relay.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+const few = 'topology: { gateways: 1, clients: 3 }, workload: { broadcasts: 20, every: 20ms }';
+
+const outcome = (keys: string, protocol = rooms) =>
+  run({
+    ...inlineScenario(`protocol: rooms, ${few}, ${keys}`),
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+  });
+
+const stuck = (...faults: readonly string[]) =>
+  outcome(`heal: { within: 2s }, expect: stuck, faults: [${faults.join(', ')}]`);
+
+describe('a run whose quorum never returns', () => {
+  it('ends stuck within a bound, as expected or not, and names nodes and room', () => {
+    const loss = '{ at: 200ms, power-loss: [s1r2, s1r3], restart: never }';
+    const { verdict, reason, asExpected, beyondBudget, virtualUs, undecidedCheck } = stuck(loss);
+    expect({ verdict, asExpected, beyondBudget, undecidedCheck }).toEqual({
+      verdict: 'stuck',
+      asExpected: true,
+      beyondBudget: [],
+      undecidedCheck: { property: 'liveness', check: 'probe-unaccepted' },
+    });
+    expect(reason).toMatch(
+      / got no message confirmed or delivered in general within 2s after heal; s1r2 and s1r3 are down since 200ms; /,
+    );
+    // The probes and the final read each wait for `heal.within`.
+    expect(virtualUs).toBeLessThan(5_000_000);
+    expect(outcome(`faults: [${loss}]`)).toMatchObject({ verdict: 'stuck', asExpected: false });
+  });
+
+  it('names replicas that went down one by one', () => {
+    const { reason } = stuck(
+      '{ at: 100ms, crash: s1r2, restart: never }',
+      '{ at: 200ms, crash: s1r3, restart: never }',
+    );
+    expect(reason).toContain('; s1r2 is down since 100ms; s1r3 is down since 200ms; ');
+  });
+
+  it('is stuck without its gateway, and names a message that is pending', () => {
+    const { reason } = stuck(
+      '{ at: 100ms, partition: { from: gw1, to: c2 }, for: 400ms }',
+      '{ at: 200ms, crash: gw1, restart: never }',
+    );
+    expect(reason).toMatch(/; gw1 is down since 200ms; c\d-\d+ has no outcome$/);
+  });
+});
+
+describe('a stuck run without any failure', () => {
+  /** Replaces what a client does for an operation. Returns false for the normal behaviour. */
+  type Instead<Kind extends AnyPacket> = (host: Host<Kind>, operation: Operation) => boolean;
+
+  function changed<Kind extends AnyPacket>(protocol: Protocol<Kind>, instead: Instead<Kind>): Protocol<Kind> {
+    const layout: Protocol<Kind>['layout'] = (topology) =>
+      protocol.layout(topology).map((node) => {
+        const boot: typeof node.boot = (host) => {
+          const process = node.boot(host);
+          return {
+            receive: (from, packet) => process.receive(from, packet),
+            perform: (operation) => void (instead(host, operation) || process.perform?.(operation)),
+          };
+        };
+        return { ...node, boot };
+      });
+    return { ...protocol, layout };
+  }
+
+  const resultOf = (protocol: Protocol) => {
+    const { scenario } = inlineScenario('protocol: chat-server, topology: { clients: 3 }, heal: { within: 2s }');
+    return run({ scenario, system: protocolSystem(protocol), schedule: scheduleOfSeed('1') });
+  };
+
+  it('is a violation if a probe is delivered and has no outcome', () => {
+    const silent = changed<Packet>(relay('silent'), (host, operation) => {
+      if (operation.kind !== 'broadcast' || !operation.message.id.startsWith('probe-')) return false;
+      host.observe.broadcast(operation.room, operation.message.id);
+      host.send(1, { ...operation, kind: 'say' });
+      return true;
+    });
+    expect(resultOf(silent as Protocol).violations).toMatchObject([
+      { check: 'unanswered', messageId: 'probe-general-c1', isAboutProbes: true },
+    ]);
+  });
+
+  it('names no message where a room cannot be read back', () => {
+    const mute = changed(chatServer as Protocol, (host, operation) => {
+      if (operation.kind !== 'read') return false;
+      host.observe.readStarted(operation.read, operation.room);
+      return true;
+    });
+    expect(resultOf(mute).reason).toBe(
+      'persisted is undecided: general cannot be read back within 2s after heal; chat1 runs',
+    );
+  });
+});
+
+describe('in quorum mode', () => {
+  const waitsForEveryone = roomsWith({ ...correctRules, isQuorum: (sets, agrees) => sets.flat().every(agrees) });
+  const named = (...faults: readonly string[]) =>
+    outcome(`heal: { mode: quorum, within: 2s }, faults: [${faults.join(', ')}]`, waitsForEveryone).reason;
+
+  it('excluded replicas stay as they are, and are named if the run gets stuck', () => {
+    // Each fault hits all replicas, so it does not matter which one the seed excludes.
+    const cut = (name: string) => `{ at: 200ms, partition: { isolate: ${name} }, for: 1s }`;
+    expect(named(cut('s1r1'), cut('s1r2'), cut('s1r3'))).toMatch(/; s1r\d is cut off since 200ms; /);
+    expect(named('{ at: 200ms, pause: [s1r1, s1r2, s1r3], for: 1s }')).toMatch(/; s1r\d is held up since 200ms; /);
+    expect(named('{ at: 200ms, crash: [s1r1, s1r2, s1r3], restart: 1s }')).toMatch(/; s1r\d is down since 200ms; /);
+  });
+
+  it('one that is well crashes, so that something is missing', () => {
+    expect(named()).toMatch(/; s1r\d is down since \d+(\.\d+)?(ms|s); /);
+  });
+});

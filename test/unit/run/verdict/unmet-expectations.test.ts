@@ -1,0 +1,126 @@
+import { describe, expect, it } from 'vitest';
+import { loadScenario } from '../../../../src/api/index.ts';
+import { describeUnmet, unmetByOneRun, unmetExpectations } from '../../../../src/run/verdict/verdict.ts';
+import { scenarioWith } from '../../../support/results.ts';
+
+describe('unmet expectations', () => {
+  const shown = {
+    deliveries: 9,
+    hasDelivered: true,
+    faults: new Map(),
+    sometimes: new Map(),
+    nemesis: { faultCounts: [], labels: [], isDisabled: () => false, neverTriggered: () => false },
+  };
+  const told = (broadcasts: number, refused: number) =>
+    unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts, refused }).map(describeUnmet);
+
+  it('are none if few messages are refused', () => {
+    expect(told(400, 0)).toEqual([]);
+    expect(told(400, 40)).toEqual([]);
+    expect(told(0, 0)).toEqual([]);
+  });
+
+  it('include too many refused messages', () => {
+    expect(told(400, 41)).toEqual(['refused messages: 41, at most 40 allowed (workload.refused)']);
+    expect(told(5, 1)).toEqual(['refused messages: 1, at most 0 allowed (workload.refused)']);
+  });
+
+  it('include random disk faults that never happened', () => {
+    const held = scenarioWith({ kind: 'held' });
+    const disk = { ...held.disk, failSyncPpm: 1, liePpm: 1, tearPpm: 1 };
+    const faults = new Map([['lying-sync', 1]]);
+    const lacks = unmetExpectations({ ...held, disk }, { ...shown, faults, broadcasts: 0, refused: 0 });
+    expect(lacks.map(describeUnmet)).toEqual([
+      'fault "failed-sync" never happened (to allow this, write `at-least: { failed-sync: 0 }`)',
+      'fault "torn-sector" never happened (to allow this, write `at-least: { torn-sector: 0 }`)',
+    ]);
+  });
+
+  it('include retired replicas in quorum mode, if every replica was in the quorum', () => {
+    const held = scenarioWith({ kind: 'held' });
+    const quorum = { ...held, heal: { ...held.heal, mode: 'quorum' } as const };
+    const told = (...faults: (readonly [string, number])[]) =>
+      unmetExpectations(quorum, { ...shown, faults: new Map(faults), broadcasts: 0, refused: 0 }).map(describeUnmet);
+    expect(told()).toEqual(['fault "retire" never happened (to allow this, write `at-least: { retire: 0 }`)']);
+    expect(told(['retire', 1])).toEqual([]);
+    expect(told(['wipe', 1])).toEqual([]);
+  });
+
+  it('make a run vacuous if too many messages are refused', () => {
+    const lacks = unmetExpectations(scenarioWith({ kind: 'held' }), { ...shown, broadcasts: 400, refused: 41 });
+    expect(unmetByOneRun(lacks)).toEqual(lacks);
+  });
+
+  it('do not include faults with `at-least: 0`', () => {
+    const held = scenarioWith({ kind: 'held' });
+    const crash = (atLeast: number) => ({ at: '1s', crash: 'server', 'at-least': atLeast });
+    const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: [crash(0), crash(1)] }).scenario;
+    const scenario = { ...held, faults, disk: { ...held.disk, failSyncPpm: 1, failReadPpm: 1 } };
+    const atLeast = { 'failed-sync': { count: 0, ofPpm: 1_000_000 } };
+    const nemesis = {
+      faultCounts: [0, 0],
+      labels: ['crash', 'crash/2'],
+      isDisabled: () => false,
+      neverTriggered: () => false,
+    };
+    const lacks = unmetExpectations({ ...scenario, atLeast }, { ...shown, nemesis, broadcasts: 0, refused: 0 });
+    expect(lacks.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
+      'fault-rule crash/2',
+      'fault-setting failed-read',
+      'at-least crash/2',
+    ]);
+  });
+
+  it('include every random fault that never happened', () => {
+    const scenario = scenarioWith({ kind: 'held' });
+    const link = { ...scenario.network['client-server'], stragglePpm: 1, corruptPpm: 1 };
+    const bandwidth = { bytesPerS: 1, bufferBytes: 1 };
+    const network = { ...scenario.network, 'client-server': link, 'server-server': { ...link, bandwidth } };
+    const lacks = unmetExpectations({ ...scenario, network }, { ...shown, broadcasts: 1, refused: 0 });
+    expect(lacks.map(({ name }) => name)).toEqual(['straggler', 'corrupt', 'queued']);
+    expect(unmetByOneRun(lacks)).toEqual(lacks);
+  });
+
+  it('make a run vacuous by random faults only if no fault happened at all', () => {
+    const held = scenarioWith({ kind: 'held' });
+    const scenario = { ...held, disk: { ...held.disk, failSyncPpm: 1, liePpm: 1 } };
+    const missingInOneRun = (faults: ReadonlyMap<string, number>) =>
+      unmetByOneRun(unmetExpectations(scenario, { ...shown, faults, broadcasts: 0, refused: 0 })).map(
+        ({ name }) => name,
+      );
+    expect(missingInOneRun(new Map())).toEqual(['failed-sync', 'lying-sync']);
+    expect(missingInOneRun(new Map([['lying-sync', 1]]))).toEqual([]);
+  });
+
+  it('make a run vacuous by a fault with a fixed time, but not by one that happens now and then', () => {
+    const rules = [
+      { at: '1s', crash: 'server' },
+      { every: '1s', pause: 'server' },
+      { every: '1s', crash: 'server' },
+    ];
+    const { faults } = loadScenario({ summary: 'x', protocol: 'chat-server', faults: rules }).scenario;
+    const nemesis = { ...shown.nemesis, faultCounts: [0, 0, 1], labels: ['first', 'second', 'third'] };
+    const scenario = { ...scenarioWith({ kind: 'held' }), faults };
+    const lacks = unmetExpectations(scenario, { ...shown, nemesis, broadcasts: 0, refused: 0 });
+    expect(lacks.map(({ name }) => name)).toEqual(['first', 'second']);
+    expect(unmetByOneRun(lacks).map(({ name }) => name)).toEqual(['first']);
+  });
+
+  it('do not include a fault with a visible consequence: without a buffer, queued packets are dropped', () => {
+    const scenario = scenarioWith({ kind: 'held' });
+    const bandwidth = { bytesPerS: 1, bufferBytes: 0 };
+    const link = { ...scenario.network['client-server'], bandwidth };
+    const narrow = { ...scenario, network: { ...scenario.network, 'client-server': link } };
+    const told = (atLeast: typeof scenario.atLeast) => {
+      const faults = new Map([['tail-drop', 1]]);
+      return unmetExpectations({ ...narrow, atLeast }, { ...shown, faults, broadcasts: 0, refused: 0 }).map(
+        describeUnmet,
+      );
+    };
+    expect(told({})).toEqual([]);
+    // An explicit count must be reached by the named fault itself.
+    expect(told({ queued: { count: 1, ofPpm: 1_000_000 } })).toEqual([
+      '"queued" happened 0 times, at least 1 required',
+    ]);
+  });
+});

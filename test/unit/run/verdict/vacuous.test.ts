@@ -1,0 +1,95 @@
+/** A fault that hits no node makes a run vacuous. */
+import { describe, expect, it } from 'vitest';
+import { protocolSystem, run } from '../../../../src/run/index.ts';
+import type { FaultAction, FaultRule, Target } from '../../../../src/scenario/types.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { inlineScenario } from '../../../support/inline-scenario.ts';
+
+const nobody: Target = { kind: 'one', role: 'gateway' };
+const replica: Target = { kind: 'one', role: 'replica' };
+const some = { min: 1_000, max: 1_000 };
+const timed = { cost: some, for: some };
+
+const acts: readonly FaultAction[] = [
+  { verb: 'slow', target: nobody, ...timed },
+  { verb: 'wipe', target: nobody },
+  { verb: 'storm', target: replica, fraction: 1_000_000, jitter: some, for: some },
+  { verb: 'storm', target: { kind: 'all', role: 'client' }, fraction: 0, jitter: some, for: some },
+  { verb: 'stop-reading', target: replica, for: some },
+  { verb: 'slow-reader', target: replica, ...timed },
+  { verb: 'clock-step', target: nobody, by: some, direction: 'back' },
+  { verb: 'clock-freeze', target: nobody, clock: 'wall', for: some },
+  { verb: 'clock-rate', target: nobody, by: some, direction: 'fast', for: some },
+];
+
+const outcome = (keys: string) =>
+  run({
+    ...inlineScenario(`topology: { clients: 3 }, workload: { broadcasts: 20 }, ${keys}`),
+    schedule: scheduleOfSeed('1'),
+  });
+
+function under(act: FaultAction) {
+  const { scenario, protocol } = inlineScenario(
+    'protocol: chat-server, topology: { clients: 3 }, workload: { broadcasts: 20 }',
+  );
+  const rule: FaultRule = { timing: { kind: 'at', atUs: 100_000 }, atLeast: undefined, ...act };
+  return run({
+    scenario: { ...scenario, faults: [rule] },
+    system: protocolSystem(protocol),
+    schedule: scheduleOfSeed('1'),
+  });
+}
+
+describe('a run whose fault hits no node is vacuous', () => {
+  it.each(acts)('$verb', (act) => {
+    expect(under(act)).toMatchObject({
+      verdict: 'vacuous',
+      reason: expect.stringMatching(/^fault ".*" never happened \(to allow this, add `at-least: 0` to the fault\)$/),
+    });
+  });
+});
+
+describe('packets that are held until something happens', () => {
+  const held = (releaseOn: string, more = '') =>
+    outcome(
+      `protocol: rooms, faults: [{ at: 100ms, hold: { from: s1r2, to: s1r1 }, release-on: ${releaseOn}${more} }]`,
+    );
+  const reason =
+    'the event that "hold-s1r2-to-s1r1" waits for never happened (to allow this, add `at-least: 0` to the fault)';
+
+  it.each(['{ received: appendd }', '{ synced: c1 }'])(
+    'make the run vacuous where only time lets them go: %s',
+    (releaseOn) => {
+      expect(held(releaseOn)).toMatchObject({ verdict: 'vacuous', reason });
+      expect(held(releaseOn, ', at-least: 0')).toMatchObject({ verdict: 'held' });
+    },
+  );
+
+  it('are fine if the event happens', () => {
+    expect(held('{ synced: s1r3 }')).toMatchObject({ verdict: 'held', reason: null });
+  });
+});
+
+it('a fault that waits for the leader hits the only replica, although the protocol reports no leaders', () => {
+  const faults = '[{ after: { synced: leader }, nth: 3, power-loss: it }]';
+  const { verdict, faults: counts } = outcome(`protocol: chat-server, faults: ${faults}`);
+  expect({ verdict, losses: counts.get('power-loss') }).toEqual({ verdict: 'held', losses: 1 });
+});
+
+describe('a retired node', () => {
+  it('exceeds the fault budget of a protocol with a single server, which is reported, and nothing is due', () => {
+    const { verdict, beyondBudget } = under({ verb: 'wipe', target: replica });
+    expect({ verdict, beyondBudget }).toEqual({ verdict: 'held', beyondBudget: ['wipe'] });
+  });
+
+  it('is within the fault budget if the protocol has spare nodes', () => {
+    const wiped = (nodes: string) => outcome(`protocol: rooms, faults: [{ at: 100ms, wipe: ${nodes} }]`).beyondBudget;
+    expect(wiped('s1r3')).toEqual([]);
+    expect(wiped('[s1r2, s1r3]')).toEqual(['wipe']);
+  });
+});
+
+it('a fault that takes no time happens even if it comes last', () => {
+  const { verdict, faults } = outcome('protocol: chat-server, faults: [{ at: 7s, clock-step: c3 }]');
+  expect([verdict, faults.get('clock-step')]).toEqual(['held', 1]);
+});
