@@ -4,6 +4,7 @@
  * Protocols get all classes at once: their runs are cheap, and their hard bugs need several classes.
  */
 
+import { itemAt } from '../base/lists.ts';
 import { type FaultClass, faultClasses } from '../scenario/index.ts';
 import { hashText } from '../simulator/random/index.ts';
 import { RandomStream } from './random-stream.ts';
@@ -57,8 +58,9 @@ function indexOf(seed: string): number {
 /** For programs, whatever the scenario allows. */
 export function classesOfSeed(seed: string): SeedClasses {
   const index = indexOf(seed);
-  const [roundIndex, slot] = [Math.floor(index / seedsPerRound), index % seedsPerRound];
-  const name = roundPlan[slot]!;
+  const roundIndex = Math.floor(index / seedsPerRound);
+  const slot = index % seedsPerRound;
+  const name = itemAt(roundPlan, slot);
   const countIn = (slots: typeof roundPlan) => slots.filter((each) => each.endsWith(name.replace('posix-', ''))).length;
   const seedsBefore = roundIndex * countIn(roundPlan) + countIn(roundPlan.slice(0, slot));
   const classes =
@@ -85,7 +87,8 @@ const seedsPerProtocolRound = 50;
 export function allowedClassesOfSeed(seed: string, allowed: readonly FaultClass[], hasPrograms: boolean): SeedClasses {
   if (!hasPrograms) {
     const index = indexOf(seed);
-    const [round, slot] = [Math.floor(index / seedsPerProtocolRound), index % seedsPerProtocolRound];
+    const round = Math.floor(index / seedsPerProtocolRound);
+    const slot = index % seedsPerProtocolRound;
     const classes = [[], ...allowed.map((name) => [name])][slot];
     return { classes: classes ?? allowed, round, slot, seedsBefore: classes ? round : index };
   }

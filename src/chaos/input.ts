@@ -21,7 +21,8 @@ export function isStated(data: ScenarioFragment, section: string, key: string): 
 export function withDrawn(stated: ScenarioFragment, drawn: ScenarioFragment): ScenarioFragment {
   const merged = { ...stated };
   for (const key of Object.keys(drawn).sort()) {
-    const [own, value] = [stated[key], drawn[key]];
+    const own = stated[key];
+    const value = drawn[key];
     if (typeof value !== 'object' || value === null) merged[key] = own ?? value;
     else if (Object.keys(value).length === 0) continue;
     else if (!Array.isArray(value)) merged[key] = { ...value, ...(own as ScenarioFragment) };

@@ -3,6 +3,7 @@
  * then to the protocol's own properties and any observers. A broken invariant ends the run. A finding of the message
  * checker does not, because only the rest of the run shows how many messages it affects.
  */
+import { defined } from '../base/assert.ts';
 import type {
   ContractViolation,
   EnvironmentEvents,
@@ -111,8 +112,8 @@ export class Checker implements Events {
     );
     const isProbe = (message: MessageId) => this.messages.messages.get(message)?.isProbe === true;
     const violations = this.#violations.findingsWith(ofMessages, isProbe).map((violation) => {
-      const { messageId, related = messageId } = violation;
-      return messageId !== undefined && isProbe(messageId) && isProbe(related!)
+      const { messageId, related } = violation;
+      return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId)
         ? { ...violation, isAboutProbes: true }
         : violation;
     });
@@ -130,7 +131,7 @@ export class Checker implements Events {
   }
 
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
-    for (const listener of this.#deliveryListeners) listener.delivered!(node, room, position, message);
+    for (const listener of this.#deliveryListeners) listener.delivered?.(node, room, position, message);
   }
 
   contractBroken(node: NodeId, violation: ContractViolation): void {
@@ -206,10 +207,10 @@ export class Checker implements Events {
     for (const [check, question, need] of needs) {
       if (need === 'disk reader' ? cluster.durability.hasReadableDisks : observes.has(need)) continue;
       const lack = need === 'disk reader' ? 'has no disk reader' : `does not report \`${need}\``;
-      this.skippedChecks.push(`${checks[check]!.property}: ${question}: the protocol ${lack}`);
+      this.skippedChecks.push(`${defined(checks[check], 'a check').property}: ${question}: the protocol ${lack}`);
     }
     const report = (check: string, finding: Finding) => {
-      const { property, kind, isSymptom } = checks[check]!;
+      const { property, kind, isSymptom } = defined(checks[check], 'a check');
       const isLiveness = kind === 'stuck' || kind === 'late';
       if (isLiveness && this.isBeyondBudget(finding)) return;
       const description = finding.description + (kind === 'stuck' ? this.#expiredDeadline : '');

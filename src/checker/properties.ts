@@ -1,4 +1,5 @@
 /** The built-in properties by name, each with its checks: those of the message checker and of the invariants. */
+import { itemAt } from '../base/lists.ts';
 import type { ContractViolation, PropertyFactory } from '../contract/index.ts';
 import { invariants } from './invariants/index.ts';
 import { type Check, messageChecks } from './messages/checks.ts';
@@ -39,7 +40,7 @@ export const builtInProperties: readonly PropertyDescription[] = [
     const own = checks
       .filter(([, { property }]) => property === name)
       .map(([check, { rule }]) => [check, rule] as const);
-    return { name, summary: summaries.get(name) ?? own[0]![1], checks: Object.fromEntries(own) };
+    return { name, summary: summaries.get(name) ?? itemAt(own, 0)[1], checks: Object.fromEntries(own) };
   }),
   { name: 'contract', summary: 'protocol code keeps the rules of the contract', checks: contractChecks },
 ];

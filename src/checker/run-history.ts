@@ -2,6 +2,8 @@
  * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
  * Where a protocol reports positions, the room's log turns them into messages.
  */
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import type {
   LinkOutage,
   Message,
@@ -92,7 +94,8 @@ export class RunHistory implements Property {
       ...options,
       guarantees,
       checksLatency: hasLatencyLimit || this.reportsConnections,
-      reachableSinceUs: this.reportsConnections ? (node, room) => cluster!.reachableSinceUs(node, room) : undefined,
+      reachableSinceUs:
+        cluster && this.reportsConnections ? (node, room) => cluster.reachableSinceUs(node, room) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
       lostPower: (node, { startAt, endAt }) =>
@@ -211,7 +214,7 @@ export class RunHistory implements Property {
   resumed(node: NodeId, room: RoomId, cursor: number): void {
     this.#durableClients.add(node);
     this.add({ type: 'resumed', node, room });
-    const { disk } = this.#facts.nodes[node]!;
+    const { disk } = itemAt(this.#facts.nodes, node);
     const deliveries = this.checker.rooms.get(room)?.receiverOf(node)?.deliveries;
     for (const message of this.#logOf(room)?.messagesBetween(1, cursor).toReversed() ?? []) {
       const record = this.checker.messages.get(message);
@@ -223,12 +226,12 @@ export class RunHistory implements Property {
   /** Counts only if retention may have removed the positions. */
   truncated(node: NodeId, room: RoomId, from: number, to: number): void {
     const log = this.#logOf(room);
-    if (log === undefined || to >= this.#cluster!.oldestRetained(log)) return;
+    if (log === undefined || to >= defined(this.#cluster, 'the cluster').oldestRetained(log)) return;
     for (const message of log.messagesBetween(from, to)) this.add({ type: 'exempt', node, message });
   }
 
   disconnected(node: NodeId): void {
-    if (!this.reportsConnections || !this.#cluster!.health.sessions.isConnected(node)) return;
+    if (!this.reportsConnections || !this.#cluster?.health.sessions.isConnected(node)) return;
     this.add({ type: 'disconnected', node });
   }
 
@@ -295,7 +298,7 @@ export class RunHistory implements Property {
     // Pages overlap if positions have holes, or the oldest messages are gone.
     const known = new Set(earlier?.items.map(({ message }) => message));
     const all = [...(earlier?.items ?? []), ...items.filter(({ message }) => !known.has(message))];
-    const kept = log === undefined ? 1 : this.#cluster!.oldestRetained(log);
+    const kept = log === undefined ? 1 : defined(this.#cluster, 'the cluster').oldestRetained(log);
     const baseline = kept > 1 ? log?.messagesBetween(kept, log.length) : undefined;
     const whole = {
       ...page,
@@ -314,7 +317,7 @@ export class RunHistory implements Property {
 
   /** A message that is still on a replica's disk is not lost, even if no client got it. */
   ended(): void {
-    const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster!.isRetired(node.id));
+    const replicas = this.#facts.nodes.filter((node) => node?.role === 'replica' && !this.#cluster?.isRetired(node.id));
     for (const { id: message, room, orderIndex, firstReceiver } of this.checker.messages.values()) {
       if (firstReceiver !== undefined || orderIndex < 0) continue;
       const holder = replicas.find((node) => node?.disk?.slotOf(room.name, message));

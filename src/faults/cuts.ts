@@ -72,12 +72,13 @@ function bridge(bridgeNodes: readonly FaultTarget[], draw: FaultDecisions): read
   for (const role of ['server', 'replica', 'gateway', 'client'] as const) {
     const nodes = rest.filter(({ spec }) => spec.role === role);
     const half = Math.ceil(nodes.length / 2);
-    const counts = [0, 0];
+    const counts: [number, number] = [0, 0];
     for (const { id, name } of nodes) {
       const drawn = draw.below(`side ${name}`, 2) === 0 ? 0 : 1;
-      const side = counts[drawn]! < half ? drawn : 1 - drawn;
-      counts[side]!++;
-      sides[side]!.push(id);
+      const other = drawn === 0 ? 1 : 0;
+      const side = counts[drawn] < half ? drawn : other;
+      counts[side]++;
+      sides[side].push(id);
     }
   }
   return bothWays(...sides);

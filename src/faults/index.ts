@@ -1,5 +1,7 @@
 /** Every fault that a rule under `faults:` can inject, and the schema and types that follow from the records. */
+
 import type { z } from 'zod';
+import { defined } from '../base/assert.ts';
 import { mapping, verbSchema } from '../values/fields.ts';
 import { cutSchema, targetSchema } from '../values/targets.ts';
 import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../values/timing.ts';
@@ -37,7 +39,8 @@ export type FaultRule = FaultAction & {
 export const faultKinds: readonly FaultKind<FaultAction>[] = records;
 
 export function kindOf({ verb }: FaultAction): FaultKind<FaultAction> {
-  return faultKinds.find((kind) => kind.verb === verb)!;
+  const kind = faultKinds.find((each) => each.verb === verb);
+  return defined(kind, 'the kind of a fault');
 }
 
 export function longestFaultUs(action: FaultAction, nodes: readonly PlannedNode[]): number {

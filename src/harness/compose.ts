@@ -1,8 +1,10 @@
 /** Has Docker Compose parse compose files, and translates the result. Compose needs no container engine for this. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { itemAt } from '../base/lists.ts';
 import { kindOf } from '../files/read.ts';
 import { isInProjectOf } from '../programs/index.ts';
 import type { Place } from '../scenario/compose/draft.ts';
@@ -37,7 +39,7 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
     const exists = existsSync(target);
     const real = exists ? realpathSync(target) : target;
     const kind = exists ? (kindOf(real) === 'folder' ? 'folder' : 'file') : undefined;
-    const isInProject = [dirname(files[0]!), folder].some((start) => isInProjectOf(start, real));
+    const isInProject = [dirname(itemAt(files, 0)), folder].some((start) => isInProjectOf(start, real));
     return { path: relative(realpathSync(folder), target) || '.', isInProject, kind };
   };
   const textOf = (path: string) => {
@@ -47,7 +49,7 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
       return undefined;
     }
   };
-  return translate(stated[0]!, { ...reading, placeOf, textOf, leftOut, composeFiles: files });
+  return translate(itemAt(stated, 0), { ...reading, placeOf, textOf, leftOut, composeFiles: files });
 }
 
 const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [
@@ -87,7 +89,7 @@ function read(files: readonly string[]): Reading | Issue {
     const remedy = `${action} until this passes: ${compose.join(' ')} config`;
     return { problem: `Compose cannot read the file: ${reason}`, remedy };
   }
-  const envFiles = [join(dirname(files[0]!), '.env'), ...envFilesOf(compose)];
+  const envFiles = [join(dirname(itemAt(files, 0)), '.env'), ...envFilesOf(compose)];
   return { project: parseProject(stdout), envFiles, unsetVariables };
 }
 

@@ -1,6 +1,8 @@
 /** Turns the text of a scenario and the name or file of a protocol into a `PreparedScenario`, which can run. */
+
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
+import { defined } from '../base/assert.ts';
 import { drawScenario } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
@@ -125,7 +127,7 @@ export function prepare(
   const { scenario } = parsed;
   const loaded =
     scenario.programs === undefined
-      ? loadedProtocol(protocols.get(scenario.protocol)!, chosen)
+      ? loadedProtocol(defined(protocols.get(scenario.protocol), 'the protocol'), chosen)
       : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
   if ('errors' in loaded) return loaded;
   const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
@@ -209,7 +211,7 @@ function programErrors(
 export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
   const { file, folder, mutant, handlerMs, leadingKind } = prepared;
   const input = { file, folder, text: JSON.stringify(data), mutant, isUntrusted: true };
-  const changed = prepare(input, prepared.chosen, () => prepared.services!);
+  const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
   return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
 }
 
@@ -228,7 +230,10 @@ export function scenarioForSchedule(
   if (scenario.chaos === undefined) return prepared;
   const seed = seedOf(schedule) ?? scenario.seed;
   const namesAllowedInScenario = knownNamesOf([...registry.values(), system]);
-  const options = { protocol: prepared.chosen?.protocol.name, readCompose: () => prepared.services! };
+  const options = {
+    protocol: prepared.chosen?.protocol.name,
+    readCompose: () => defined(prepared.services, 'the compose file'),
+  };
   const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
   const parse = (changed: unknown) => {
     const parsed = read(changed);

@@ -1,5 +1,7 @@
 /** Checks that the files and binaries of a program exist. */
+
 import { basename, dirname, resolve } from 'node:path';
+import { itemAt } from '../base/lists.ts';
 import { kindOf, readFolder } from '../files/read.ts';
 import { findBinary, hostDirectoryOf, installationRemedy, whyLinuxIsUnavailable } from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
@@ -33,7 +35,7 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
     missingAfterSetup('exec', exec[0]) ??
     (setup && missingBinary('setup', setup[0], directory)) ??
     (ready?.kind === 'command' ? missingAfterSetup('ready', ready.command[0]) : undefined) ??
-    commands.map(({ words }) => words && missingAfterSetup('commands', words[0]!)).find(Boolean)
+    commands.map(({ words }) => words && missingAfterSetup('commands', itemAt(words, 0))).find(Boolean)
   );
 }
 

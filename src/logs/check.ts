@@ -62,7 +62,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
     listsAllFaults: isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (at, other) => at === beforeLog || recording.isBefore(at, other),
-    nameOfNode: (node) => recording.nodes.texts[node]!,
+    nameOfNode: (node) => recording.nodes.textOf(node),
   });
   for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
   const whyUnfinished = [
@@ -101,7 +101,7 @@ function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantee
 function withEvidence(recording: Recording, finding: MessageFinding, isComplete: boolean): HistoryViolation {
   return {
     ...finding,
-    nodes: finding.nodes.map((node) => recording.nodes.texts[node]!),
+    nodes: finding.nodes.map((node) => recording.nodes.textOf(node)),
     remedy: isComplete ? null : (findRemedy(recording, finding) ?? null),
     at: finding.at === undefined ? null : evidenceLine(recording, finding.at),
     lines: findEvidence(recording, finding).map((event) => evidenceLine(recording, event)),

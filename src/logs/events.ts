@@ -45,7 +45,7 @@ function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<H
   for (const [number, message] of recording.messages.texts.entries()) {
     const isSentInLog = recording.sentAt(number) !== undefined;
     if (isSentInLog || (isComplete && recording.broadcastOf(number) === undefined)) continue;
-    const room = recording.rooms.texts[recording.roomOfMessage(number)]!;
+    const room = recording.rooms.textOf(recording.roomOfMessage(number));
     yield { type: 'sent', node: undefined, room, message, content: recording.originalBodyOf(number), at: beforeLog };
   }
 }
@@ -55,7 +55,8 @@ function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<His
   for (let at = 0; at < recording.length; at++) {
     const kind = recording.kindOf(at);
     if (!memberKinds.includes(kind)) continue;
-    const [node, room] = [recording.nodeOf(at), recording.roomOf(at)];
+    const node = recording.nodeOf(at);
+    const room = recording.roomOf(at);
     const key = room * recording.nodes.texts.length + node;
     if (seen.has(key)) continue;
     seen.add(key);
@@ -63,7 +64,7 @@ function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<His
     yield {
       type: 'joined',
       node,
-      room: recording.rooms.texts[room]!,
+      room: recording.rooms.textOf(room),
       at: coversStart && kind !== 'subscribed' ? beforeLog : at,
     };
   }
@@ -76,23 +77,33 @@ function* linesOf(recording: Recording, isWanted: (kind: EventKind) => boolean):
 function eventAt(recording: Recording, at: number): HistoryEvent {
   const type = recording.kindOf(at);
   const node = recording.nodeOf(at);
-  const room = recording.rooms.texts[recording.roomOf(at)]!;
-  const message = recording.messages.texts[recording.messageOf(at)]!;
+  // Only some kinds of line have a room or a message.
+  const room = () => recording.rooms.textOf(recording.roomOf(at));
+  const message = () => recording.messages.textOf(recording.messageOf(at));
   const content = recording.bodyOf(at);
   const atUs = recording.files.length === 1 ? recording.timeUsOf(at) : undefined;
   switch (type) {
     case 'broadcast':
-      return { type: 'sent', node, room, message, content, isProbe: recording.isProbe(at), at, atUs };
+      return {
+        type: 'sent',
+        node,
+        room: room(),
+        message: message(),
+        content,
+        isProbe: recording.isProbe(at),
+        at,
+        atUs,
+      };
     case 'applied':
-      return { type, node, room, message, content, at, atUs };
+      return { type, node, room: room(), message: message(), content, at, atUs };
     case 'disconnected':
       return { type, node, at, atUs };
     case 'delivered':
       return {
         type,
         node,
-        room,
-        message,
+        room: room(),
+        message: message(),
         content,
         position: recording.positionOf(at),
         at,
@@ -101,7 +112,7 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
     case 'accepted':
     case 'refused':
     case 'unknown':
-      return { type: 'outcome', message, outcome: type, at, atUs };
+      return { type: 'outcome', message: message(), outcome: type, at, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(at).durable, at, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
@@ -109,11 +120,11 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
       return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
-      return { type, node, message, at, atUs };
+      return { type, node, message: message(), at, atUs };
     case 'read':
-      return { type, node, room, ...readAt(recording, at), at, atUs };
+      return { type, node, room: room(), ...readAt(recording, at), at, atUs };
     default:
-      return { type, node, room, at, atUs };
+      return { type, node, room: room(), at, atUs };
   }
 }
 
@@ -125,7 +136,7 @@ function readAt(recording: Recording, at: number) {
   const { extent, baseline, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
   const items = recording
     .messagesReadAt(at)
-    .map(({ message, body }) => ({ message: recording.messages.texts[message]!, content: body }));
+    .map(({ message, body }) => ({ message: recording.messages.textOf(message), content: body }));
   let startedAt = at;
   if (recording.files.length > 1) startedAt = extent === 'final' ? recording.length : beforeLog;
   else while (startedAt > 0 && recording.locationOf(startedAt - 1).line >= startLine) startedAt--;

@@ -25,7 +25,8 @@ export function findEvidence(
   const events: number[] = [];
   const faults: number[] = [];
   for (let event = 0; event < recording.length; event++) {
-    const [kind, node] = [recording.kindOf(event), recording.nodeOf(event)];
+    const kind = recording.kindOf(event);
+    const node = recording.nodeOf(event);
     if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
       const hitsOneClient = recording.detailsOf<'fault'>(event).scope === 'client';
       if (!hitsOneClient || nodes.includes(node)) faults.push(event);

@@ -1,5 +1,6 @@
 /** Writes the history of a simulated run as a log for `tutti check`. */
 
+import { defined } from '../base/assert.ts';
 import type { HistoryEvent, MessageCopy } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -21,7 +22,8 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
   yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
-  for (const event of events) yield format({ ...lineOf(event, nameOf), time: event.atUs! / 1_000 });
+  for (const event of events)
+    yield format({ ...lineOf(event, nameOf), time: defined(event.atUs, 'the time of an event') / 1_000 });
 }
 
 function format(line: HistoryLine): string {
@@ -33,7 +35,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
     case 'sent':
       return {
         event: 'broadcast',
-        node: nameOf(event.node!),
+        node: nameOf(defined(event.node, 'the sender')),
         room: event.room,
         ...idAndBodyOf(event),
         probe: event.isProbe,

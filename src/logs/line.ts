@@ -2,7 +2,9 @@
  * The format of recorded histories: JSON lines, one event each. A log needs only the events `broadcast` and
  * `delivered`. Unknown fields are ignored, so that a line may also have a host or a log level.
  */
+
 import { z } from 'zod';
+import { itemAt } from '../base/lists.ts';
 import { guaranteeValues } from '../contract/index.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
@@ -132,7 +134,7 @@ export function parseLine(text: string): HistoryLine | LineMistake {
   }
   const parsed = lineSchema.safeParse(data);
   if (parsed.success) return parsed.data;
-  return { message: describeMistake(data, parsed.error.issues[0]!), remedy: example };
+  return { message: describeMistake(data, itemAt(parsed.error.issues, 0)), remedy: example };
 }
 
 function describeMistake(data: unknown, issue: z.core.$ZodIssue): string {

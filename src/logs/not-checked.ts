@@ -1,5 +1,6 @@
 /** The guarantees that a log cannot show, each with the reason. */
 
+import { getOrCreate } from '../base/maps.ts';
 import { nameOfMessage } from '../checker/index.ts';
 import type { Guarantees } from '../contract/index.ts';
 import type { Recording } from './recording.ts';
@@ -85,11 +86,12 @@ function analyzeSessions(recording: Recording) {
   for (let event = 0; event < recording.length; event++) {
     const kind = recording.kindOf(event);
     if (kind !== 'joined' && kind !== 'delivered') continue;
-    const [node, room] = [recording.nodeOf(event), recording.roomOf(event)];
+    const node = recording.nodeOf(event);
+    const room = recording.roomOf(event);
     const session = room * nodes.texts.length + node;
     if (kind === 'delivered') {
-      if (!firstDeliveries.has(room)) firstDeliveries.set(room, event);
-      hasTwoReceivers ||= recording.nodeOf(firstDeliveries.get(room)!) !== node;
+      const first = getOrCreate(firstDeliveries, room, () => event);
+      hasTwoReceivers ||= recording.nodeOf(first) !== node;
       if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(event)] = 1;
       else starts.add(recording.messageOf(event));
     }
@@ -100,12 +102,12 @@ function analyzeSessions(recording: Recording) {
     (message) => !hasPredecessor[message] && !firstDeliveries.delete(recording.roomOfMessage(message)),
   );
   const idleNodes = [...hasDelivered].flatMap(([session, has]) =>
-    has ? [] : nodes.texts[session % nodes.texts.length]!,
+    has ? [] : nodes.textOf(session % nodes.texts.length),
   );
   return {
     hasTwoReceivers,
     idleNodes: [...new Set(idleNodes)],
-    withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.texts[message]!)),
+    withoutPredecessor: withoutPredecessor.map((message) => nameOfMessage(messages.textOf(message))),
   };
 }
 

@@ -3,6 +3,8 @@
  * numbers. Nodes, rooms and messages are numbered from 0, in the order in which the files name them.
  */
 
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { doubles, integers, none } from '../checker/column.ts';
 import { findContradiction } from '../contract/index.ts';
 import { errorAt } from '../scenario/errors.ts';
@@ -43,6 +45,10 @@ class Names {
   /** The strings, by number. */
   readonly texts: string[] = [];
   readonly #numbers = new Map<string, number>();
+
+  textOf(number: number): string {
+    return itemAt(this.texts, number);
+  }
 
   numberOf(name: string | number): number {
     const text = String(name);
@@ -217,7 +223,8 @@ export class Recording {
   }
 
   #fileOf(event: number): RecordedFile {
-    return this.files.findLast(({ start }) => start <= event)!;
+    const file = this.files.findLast(({ start }) => start <= event);
+    return defined(file, 'the file of an event');
   }
 
   #add(parsed: HistoryLine, line: number): LineMistake | undefined {

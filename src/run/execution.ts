@@ -25,7 +25,7 @@ import type { Stuck } from './result.ts';
 import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './setup/create-checker.ts';
 import { checkDiskReaders } from './setup/disk-readers.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './setup/layout.ts';
-import { planRun, type RunPlan } from './setup/run-setup.ts';
+import { type RunSetup, setUpRun } from './setup/run-setup.ts';
 import { diskOf, networkOf } from './setup/simulator-config.ts';
 import { ReconnectTimes, Statistics } from './verdict/statistics.ts';
 import { printableOutput } from './verdict/stuck.ts';
@@ -164,11 +164,11 @@ function executeOnce(
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
   const clock = new RunClock();
-  const plan = planRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
-  const { system, scenario, layout, operations, chaosEndUs } = plan;
+  const setup = setUpRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
+  const { system, scenario, layout, operations, chaosEndUs } = setup;
   const { diagnosis, readBack } = layout;
   const statistics = new Statistics(clock.nowUs);
-  const checking = createChecker(plan, {
+  const checking = createChecker(setup, {
     clock,
     onLatency: (latencyUs) => statistics.latenciesUs.add(latencyUs),
     onEvent: executionOptions.onHistoryEvent,
@@ -184,7 +184,7 @@ function executeOnce(
   const faultsNeedEvents = needsEventNames || needsEvents(scenario.faults);
   const isTraced = tracer !== undefined || faultsNeedEvents;
   const simulator: Simulator = createSimulator(options, executionOptions, {
-    plan,
+    setup,
     checking,
     tracer: isTraced ? tracers : undefined,
     onProgress: () => progressOf(simulator, checker, diagnosis),
@@ -195,7 +195,7 @@ function executeOnce(
   executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);
-  const nemesis = createNemesis(schedule, { plan, replicas, simulator, needsEventNames });
+  const nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
   const phases = new RunPhases({
     simulator,
     checker,
@@ -221,7 +221,7 @@ function executeOnce(
   for (const { description, ...violation } of layout.contractViolations)
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
-  if (!isEarlyEnd(end)) finishChecks({ plan, checking, simulator, phases });
+  if (!isEarlyEnd(end)) finishChecks({ setup, checking, simulator, phases });
   if (phases.isFinished && finalReadToRepeat === undefined) {
     recordPersistence({ scenario, simulator, readBack, phases, messages: checker.history }, (faultFree) => {
       const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
@@ -257,15 +257,15 @@ function createSimulator(
   options: RunOptions,
   { checkpoints, hashesStates }: ExecutionOptions,
   parts: {
-    readonly plan: RunPlan;
+    readonly setup: RunSetup;
     readonly checking: CheckerWithReaders;
     readonly tracer: Tracer | undefined;
     readonly onProgress: () => Progress;
     readonly keepGoing: boolean;
   },
 ): Simulator {
-  const { plan, checking, tracer, keepGoing } = parts;
-  const { system, scenario, layout } = plan;
+  const { setup, checking, tracer, keepGoing } = parts;
+  const { system, scenario, layout } = setup;
   const { checker, diskReaders, replicas } = checking;
   const { onProgress } = options;
   const create = () =>
@@ -278,9 +278,9 @@ function createSimulator(
       positions: system.positions,
       observes: observationsOf(system),
       sometimes: system.sometimes,
-      decisions: plan.decisions,
+      decisions: setup.decisions,
       encodesPackets: scenario.network.wire === 'encoded',
-      network: networkOf(scenario, plan.nodesByRegion),
+      network: networkOf(scenario, setup.nodesByRegion),
       disk: diskOf(scenario),
       clocks: scenario.clocks,
       limits: scenario.limits,
@@ -309,40 +309,40 @@ function createSimulator(
 function createNemesis(
   { faults }: Schedule,
   parts: {
-    readonly plan: RunPlan;
+    readonly setup: RunSetup;
     readonly replicas: Replicas | undefined;
     readonly simulator: Simulator;
     /** A recorded fault refers to the event that it waits for by a name such as `c1 observes accepted #3`. */
     readonly needsEventNames: boolean;
   },
 ): Nemesis {
-  const { plan, replicas, simulator, needsEventNames } = parts;
-  const { scenario, system } = plan;
+  const { setup, replicas, simulator, needsEventNames } = parts;
+  const { scenario, system } = setup;
   const observes = observationsOf(system);
   return new Nemesis({
     simulator,
     rules: scenario.faults,
-    nodesByRegion: plan.nodesByRegion,
+    nodesByRegion: setup.nodesByRegion,
     leaderOf: replicas && observes.has('becameLeader') ? (shard) => replicas.status.leaderOf(shard) : undefined,
     gatewayOf: replicas && observes.has('connected') ? (client) => replicas.status.gatewayOf(client) : undefined,
     votersOf: replicas && ((shard) => replicas.status.voterSetsOf(shard)),
     badCopies: replicas?.budget,
-    chaosEndUs: plan.chaosEndUs,
+    chaosEndUs: setup.chaosEndUs,
     scheduledFaults: faults,
-    eventNames: needsEventNames ? new EventNames(plan.nameOf) : undefined,
-    translate: plan.translate,
+    eventNames: needsEventNames ? new EventNames(setup.nameOf) : undefined,
+    translate: setup.translate,
   });
 }
 
 /** The checks that need the whole run. Properties that read disks are skipped if a disk reader is wrong. */
 function finishChecks(parts: {
-  readonly plan: RunPlan;
+  readonly setup: RunSetup;
   readonly checking: CheckerWithReaders;
   readonly simulator: Simulator;
   readonly phases: RunPhases;
 }): void {
-  const { plan, checking, simulator, phases } = parts;
-  const { layout, scenario } = plan;
+  const { setup, checking, simulator, phases } = parts;
+  const { layout, scenario } = setup;
   const { checker, diskReaders } = checking;
   const sentMessages = phases.performedOperations.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [{ room: operation.room, messageId: operation.message.id }] : [],

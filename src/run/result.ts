@@ -1,4 +1,6 @@
 /** The result of a run as plain data. */
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { NodeOutput, ProgramUsage, RootCause } from '../simulator/index.ts';
@@ -121,7 +123,7 @@ export function kindOfFinding(violation: Violation | undefined): string {
 export function withEachKindFirst(result: RunResult): readonly RunResult[] {
   const { violations } = result;
   const kinds = violations.map(kindOfFinding);
-  const others = violations.filter((_, at) => at > 0 && kinds.indexOf(kinds[at]!) === at);
+  const others = violations.filter((_, at) => at > 0 && kinds.indexOf(itemAt(kinds, at)) === at);
   return [
     result,
     ...others.map((first) => ({ ...result, violations: [first, ...violations.filter((other) => other !== first)] })),
@@ -279,7 +281,8 @@ export class Histogram {
   #max = 0;
 
   add(value: number): void {
-    this.#buckets[bucketOf(value)]!++;
+    const bucket = bucketOf(value);
+    this.#buckets[bucket] = defined(this.#buckets[bucket], 'the bucket of a value') + 1;
     this.#total++;
     if (value > this.#max) this.#max = value;
   }

@@ -68,7 +68,8 @@ export function describeNonDeterminism(seed: string, { cause, firstDifference, l
 }
 
 function describeDifference({ event, first, second }: FirstDifference): string {
-  const [one, other] = [describeSide(first), describeSide(second)];
+  const one = describeSide(first);
+  const other = describeSide(second);
   return `at event ${event}, ${one === other ? `${one}, with other content` : `${one}; in the other run, ${other}`}`;
 }
 

@@ -1,4 +1,5 @@
 /** Cross-checks the sections of a scenario: every client, room, shard and time that they refer to must exist. */
+import { itemAt } from '../base/lists.ts';
 import { kindOf } from '../faults/index.ts';
 import { joinShortened } from '../values/fields.ts';
 import { targetKeywords, targetRemedy } from '../values/targets.ts';
@@ -84,7 +85,7 @@ class SectionChecker {
     if (typeof workload.senders === 'string') return;
     const clientPrograms = this.#scenario.programs?.filter(({ role }) => role === 'client');
     for (const [index, sender] of workload.senders.entries())
-      this.#checkClient(nodesOfProgram(sender, clientPrograms)[0]!, ['workload', 'senders', index]);
+      this.#checkClient(itemAt(nodesOfProgram(sender, clientPrograms), 0), ['workload', 'senders', index]);
   }
 
   /** `straggle-delay` without `straggle` is a mistake, but `straggle: 0%` may turn stragglers off for a while. */

@@ -2,6 +2,7 @@
  * The names and numbers of clients. A scenario file names them. Rooms and the workload number them from 1, so that
  * 100,000 clients need no names.
  */
+import { itemAt } from '../base/lists.ts';
 import { joinShortened, scalar } from '../values/fields.ts';
 import { clientPattern } from '../values/targets.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
@@ -22,7 +23,7 @@ export function clientSchema() {
 }
 
 export function clientName(number: number, programs: Programs): string {
-  return programs === undefined ? `c${number}` : namesOf(programs)[number - 1]!;
+  return programs === undefined ? `c${number}` : itemAt(namesOf(programs), number - 1);
 }
 
 /** Infinite if no client has this name. */

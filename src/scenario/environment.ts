@@ -186,13 +186,18 @@ const linkLatency = latencyOf(linkLatencies);
  * of `singleValueKeys` is a single value.
  */
 function perRolePair<Value>(single: z.ZodType<Value>, defaultValue: Value, singleValueKeys: readonly string[] = []) {
-  const forAll = single.transform((value) => new Map(rolePairs.map((link) => [link, value] as const)));
+  const forEachPair = (valueFor: (link: RolePair) => Value) => ({
+    'client-server': valueFor('client-server'),
+    'gateway-replica': valueFor('gateway-replica'),
+    'server-server': valueFor('server-server'),
+  });
+  const forAll = single.transform((value) => forEachPair(() => value));
   const byRolePair = mapping({
     'client-server': single.optional().describe('Links with a client at one end.'),
     'gateway-replica': single.optional().describe('Links between a gateway and a replica.'),
     'server-server': single.optional().describe('All other links: between replicas, or between server programs.'),
-  }).transform((input) => new Map(rolePairs.map((link) => [link, input[link] ?? defaultValue] as const)));
-  return oneOf<ReadonlyMap<RolePair, Value>>([forAll, byRolePair], (value) =>
+  }).transform((input) => forEachPair((link) => input[link] ?? defaultValue));
+  return oneOf<Record<RolePair, Value>>([forAll, byRolePair], (value) =>
     isMapping(value) && !sortedKeys(value).some((key) => singleValueKeys.includes(key)) ? byRolePair : forAll,
   );
 }
@@ -236,15 +241,15 @@ export const networkSchema = mapping({
   regions: regionsSchema(linkLatency).prefault({}).describe('Regions by name: { nodes, to }.'),
 }).transform((input, context) => {
   const plan = (link: RolePair) => ({
-    latency: input.latency.get(link)!,
-    lossPpm: input.loss.get(link)!,
-    duplicatePpm: input.duplicate.get(link)!,
-    reorderPpm: input.reorder.get(link)!,
-    stragglePpm: input.straggle.get(link)!,
-    corruptPpm: input.corrupt.get(link)!,
-    bandwidth: input.bandwidth?.get(link),
+    latency: input.latency[link],
+    lossPpm: input.loss[link],
+    duplicatePpm: input.duplicate[link],
+    reorderPpm: input.reorder[link],
+    stragglePpm: input.straggle[link],
+    corruptPpm: input.corrupt[link],
+    bandwidth: input.bandwidth?.[link],
   });
-  if (input.wire === 'plain' && [...input.corrupt.values()].some((ppm) => ppm > 0)) {
+  if (input.wire === 'plain' && rolePairs.some((link) => input.corrupt[link] > 0)) {
     addIssue(
       context,
       {

@@ -1,5 +1,7 @@
 /** Errors in the user's input. Imports nothing, so that every command can load it quickly. */
 
+import { itemAt } from '../base/lists.ts';
+
 /** A position in a file, counted from 1. With `line` 0, `file` names a whole file, a folder or an option. */
 export interface SourceLocation {
   readonly file: string;
@@ -42,7 +44,7 @@ export function sortErrors(errors: readonly ScenarioError[]): readonly ScenarioE
   const sorted = [...errors].sort((one, other) => one.line - other.line || one.column - other.column);
   const distinct = [...new Map(sorted.map((error) => [formatError(error), error])).values()];
   if (distinct.length <= maxErrors) return distinct;
-  const last = distinct[maxErrors - 1]!;
+  const last = itemAt(distinct, maxErrors - 1);
   return [...distinct.slice(0, maxErrors), errorAt(last, `and ${distinct.length - maxErrors} more`)];
 }
 

@@ -1,6 +1,8 @@
 /** `--set network.loss=5%`: changes values of the document before it is checked, so that the same rules apply. */
+
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, visit } from 'yaml';
-import { type JsonSchema, jsonSchemaOf, sortedKeys } from '../values/fields.ts';
+import { lastOf } from '../base/lists.ts';
+import { type JsonSchema, jsonSchemaOf, sortedEntries } from '../values/fields.ts';
 import { nearest, quoteValue } from '../values/wording.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
 import { fileSchema } from './schema.ts';
@@ -33,7 +35,7 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
       if (isEmpty(node)) {
         node = source.document.createNode({});
         source.setOrigin(node, origin);
-        setChild(parent, path.at(-1)!, node);
+        setChild(parent, lastOf(path), node);
       }
     }
     if (isSeq(node)) {
@@ -47,7 +49,7 @@ function applyOverride(source: SourceDocument, setting: string): ScenarioError |
     path.push(isSeq(node) ? Number(step) : step);
   }
   source.setOrigin(value, origin);
-  setChild(node, path.at(-1)!, value);
+  setChild(node, lastOf(path), value);
   return undefined;
 }
 
@@ -89,8 +91,8 @@ function knownPaths(schema: JsonSchema, before: string): readonly string[] {
   const paths: string[] = [];
   for (const variant of variants) {
     const properties = (variant.properties ?? {}) as Readonly<Record<string, JsonSchema>>;
-    for (const key of sortedKeys(properties)) {
-      paths.push(`${before}${key}`, ...knownPaths(properties[key]!, `${before}${key}.`));
+    for (const [key, property] of sortedEntries(properties)) {
+      paths.push(`${before}${key}`, ...knownPaths(property, `${before}${key}.`));
     }
     if (variant !== schema) paths.push(...knownPaths({ ...variant, properties: {} }, before));
   }

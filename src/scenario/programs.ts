@@ -16,6 +16,7 @@ import {
   oneOf,
   quantity,
   scalar,
+  sortedEntries,
   sortedKeys,
   text,
   textMatching,
@@ -197,14 +198,14 @@ export interface ProgramPlan
 
 export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs', programSchema)
   .refine(
-    (programs) => sortedKeys(programs).some((name) => programs[name]!.count !== 0),
+    (programs) => sortedEntries(programs).some(([, { count }]) => count !== 0),
     'expected at least one program, found none',
   )
   .transform((programs, context) => {
     const taken = new Set<string>();
-    const names = sortedKeys(programs).filter((name) => programs[name]!.count > 0);
-    return names.map((name): ProgramPlan => {
-      const { restart, env, files, role, count, reliable, ...program } = programs[name]!;
+    const present = sortedEntries(programs).filter(([, { count }]) => count > 0);
+    return present.map(([name, stated]): ProgramPlan => {
+      const { restart, env, files, role, count, reliable, ...program } = stated;
       const isClient = role === 'client';
       const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
       const nodes = count === 1 && !isClient ? [name] : Array.from({ length: count }, (_, nth) => nameOfCopy(nth + 1));

@@ -1,6 +1,6 @@
 /** Parses the keys that order the starts of programs: `ready` and `after`. */
 
-import { count, isMapping, keyword, list, mapOf, oneOf, scalar, sortedKeys, text } from '../values/fields.ts';
+import { count, isMapping, keyword, list, mapOf, oneOf, scalar, sortedEntries, text } from '../values/fields.ts';
 import { quoteValue } from '../values/wording.ts';
 import { type Command, command, withHostName } from './command.ts';
 
@@ -52,7 +52,7 @@ export function dependencies() {
     names.map((name): Dependency => ({ name, condition: 'ready' })),
   );
   const withConditions = mapOf('conditions', keyword(conditions)).transform((given) =>
-    sortedKeys(given).map((name): Dependency => ({ name, condition: given[name]! })),
+    sortedEntries(given).map(([name, condition]): Dependency => ({ name, condition })),
   );
   return oneOf<readonly Dependency[]>([names, withConditions], (value) => (isMapping(value) ? withConditions : names));
 }

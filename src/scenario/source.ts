@@ -2,6 +2,7 @@
  * A scenario file as a YAML document with source locations for errors. Aliases are followed. Merge keys, tags and
  * several documents in one file are rejected.
  */
+
 import {
   type Alias,
   Composer,
@@ -21,6 +22,7 @@ import {
   type YAMLParseError,
   type YAMLWarning,
 } from 'yaml';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { errorAt, type ScenarioError, type SourceLocation } from './errors.ts';
 
@@ -48,10 +50,10 @@ export class SourceDocument {
     // Binary search: a file may have very many errors.
     for (let end = this.#lines.length; line < end; ) {
       const middle = (line + end + 1) >>> 1;
-      if (this.#lines[middle - 1]! <= offset) line = middle;
+      if (itemAt(this.#lines, middle - 1) <= offset) line = middle;
       else end = middle - 1;
     }
-    return { file: this.file, line, column: offset - this.#lines[line - 1]! + 1 };
+    return { file: this.file, line, column: offset - itemAt(this.#lines, line - 1) + 1 };
   }
 
   /** Errors of aliases without an anchor, and of aliases inside their own anchor. */

@@ -1,5 +1,7 @@
 /** The `topology:` section: numbers of nodes, rooms and their initial members. */
+
 import { z } from 'zod';
+import { itemAt } from '../base/lists.ts';
 import type { RoomSpec } from '../contract/index.ts';
 import {
   addIssue,
@@ -70,7 +72,7 @@ const roomFields = mapping({
 const roomMapping: z.ZodType<readonly RoomInput[]> = mapOf('rooms', roomFields.nullable()).transform((rooms, context) =>
   sortedKeys(rooms).map((name) => {
     const checked = roomName().safeParse(name);
-    if (!checked.success) addIssue(context, { problem: checked.error.issues[0]!.message }, [name], true);
+    if (!checked.success) addIssue(context, { problem: itemAt(checked.error.issues, 0).message }, [name], true);
     return { name, members: rooms[name]?.members, path: [name] };
   }),
 );
@@ -179,7 +181,7 @@ function countMembers(members: MembersInput, clients: number, nth: number): numb
 function everyNth(nth: number, allClients: readonly number[]): readonly number[] {
   const first = (Math.imul(nth, 0x9e3779b1) >>> 0) % nth;
   const chosen: number[] = [];
-  for (let index = first; index < allClients.length; index += nth) chosen.push(allClients[index]!);
+  for (let index = first; index < allClients.length; index += nth) chosen.push(itemAt(allClients, index));
   return chosen;
 }
 

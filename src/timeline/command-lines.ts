@@ -2,6 +2,7 @@
  * Rule 3: the few commands next to the path, a fault, a reconnect or the violation. They show causes that lack the
  * message's text, such as a wrong cursor, an early acknowledgement, or a subscription that is not renewed.
  */
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { describeEvent } from '../run/trace/describe.ts';
 import type { TraceEntry } from '../simulator/index.ts';
@@ -42,7 +43,7 @@ export function suspectHops(story: Story, path: Path | undefined): readonly Hop[
   const rest = hasArrived ? [...toVictim, ...taken.toReversed()] : [...taken.toReversed().slice(0, 1), ...toVictim];
   const ordered = [...known.filter(isBroken), ...rest].map(({ from, to }): Hop => [from, to]);
   return groupBy(ordered, (hop) => hop.toSorted().join())
-    .map(([hop]) => hop!)
+    .map(([hop]) => hop)
     .slice(0, 2);
 }
 
@@ -52,8 +53,8 @@ export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): r
   const exits = faults.filter(({ isOwnExit, rank }) => isOwnExit && rank === Rank.essential).map(({ at }) => at);
   const violations = indicesOf(story, ({ what }) => what === 'violation').slice(-1);
   return [...exits, ...violations].flatMap((exitAt) => {
-    const { node, atUs } = entries[exitAt]!;
-    const isJustBefore = (at: number) => at < exitAt && entries[at]!.atUs === atUs;
+    const { node, atUs } = itemAt(entries, exitAt);
+    const isJustBefore = (at: number) => at < exitAt && itemAt(entries, at).atUs === atUs;
     const input = transfers.findLast(
       ({ to, reads, connection }) => to === node && connection !== undefined && reads.some(isJustBefore),
     );
@@ -66,12 +67,12 @@ export function pendingRequests(story: Story, faults: readonly FaultLine[]): rea
   const { entries, transfers, isMissing, isClient } = story;
   const outages = faults.filter(({ kind, rank }) => isMissing && kind === 'outage' && rank === Rank.essential);
   return outages.flatMap(({ at: faultAt }) => {
-    const { node } = entries[faultAt]!;
+    const { node } = itemAt(entries, faultAt);
     const own = transfers.filter(
       ({ at, from, to, connection }) => at < faultAt && connection && [from, to].includes(node),
     );
     const request = groupBy(own, ({ connection }) => connection)
-      .map((ofConnection) => ofConnection.at(-1)!)
+      .map((ofConnection) => lastOf(ofConnection))
       .filter((last) => last.from === node && last.isRequest && !heartbeat.test(textOf(story, last)))
       .sort((a, b) => b.at - a.at)[0];
     return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
@@ -104,7 +105,7 @@ export class Conversation {
     this.#messages = this.#transfers.filter(({ from, ids }) => from === hop[0] && ids.length > 0);
     const bare = this.#transfers.filter(({ ids }) => ids.length === 0);
     const isRoutine = (same: readonly Transfer[]) => {
-      const text = textOf(story, same[0]!);
+      const text = textOf(story, itemAt(same, 0));
       return heartbeat.test(text) || (text.length <= routine.maxCharacters && same.length >= routine.minCount);
     };
     const routines = new Set(
@@ -138,13 +139,13 @@ export class Conversation {
       const repeats =
         own[start] === last
           ? 'its last write'
-          : `${own.length - start} times, until ${formatTime(entries[last.at]!.atUs)}; nothing else`;
-      return transferLine(story, own[start]!, Rank.essential, `${repeats} to ${nameOf(last.to)}`);
+          : `${own.length - start} times, until ${formatTime(itemAt(entries, last.at).atUs)}; nothing else`;
+      return transferLine(story, itemAt(own, start), Rank.essential, `${repeats} to ${nameOf(last.to)}`);
     });
     const lastMessage = this.#messages.at(-1);
     const isEnd = ({ what, name, detail }: TraceEntry) =>
       what === 'socket' && detail.connection === lastMessage?.connection && ['close', 'eof', 'error'].includes(name);
-    const ends = groupBy(indicesOf(story, isEnd), (at) => entries[at]!.node);
+    const ends = groupBy(indicesOf(story, isEnd), (at) => itemAt(entries, at).node);
     return [
       ...lastWrites,
       ...this.#droppedRequests()
@@ -153,7 +154,7 @@ export class Conversation {
       ...(lastMessage === undefined
         ? []
         : [transferLine(story, lastMessage, Rank.important, `its last message to ${nameOf(lastMessage.to)}`)]),
-      ...ends.map(([at]) => ({ at: at!, rank: Rank.important, text: describeEvent(entries[at!]!, nameOf) })),
+      ...ends.map(([at]) => ({ at: at, rank: Rank.important, text: describeEvent(itemAt(entries, at), nameOf) })),
     ];
   }
 
@@ -211,8 +212,9 @@ export class Conversation {
     const answerTo = (writer: NodeId, afterAt = Number.POSITIVE_INFINITY) =>
       bare.find((each) => each.from !== writer && each.at > afterAt);
     const reactionTo = (writer: NodeId, afterAt?: number) => {
+      if (afterAt === undefined) return undefined;
       const next = answerTo(writer, afterAt);
-      return next && entries[next.at]!.atUs - entries[afterAt!]!.atUs < promptUs ? next : undefined;
+      return next && itemAt(entries, next.at).atUs - itemAt(entries, afterAt).atUs < promptUs ? next : undefined;
     };
     if (!isRequest) {
       const request = bare.findLast((each) => each.from !== from && each.at < at);
@@ -223,7 +225,7 @@ export class Conversation {
           each.from === from &&
           each.ids.length > 0 &&
           each.at > (request?.at ?? 0) &&
-          entries[each.at]!.event < entries[at]!.event,
+          itemAt(entries, each.at).event < itemAt(entries, at).event,
       );
       return [isAnswered ? undefined : request, reactionTo(from, readAt)].flatMap((each) => each ?? []);
     }
@@ -272,7 +274,7 @@ export class Conversation {
       (each) => each.to === last.from && each.connection === connection && each.at > last.at,
     );
     // In a race with the message, it matters when the request takes effect.
-    const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(story.entries[at]!.atUs));
+    const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(itemAt(story.entries, at).atUs));
     return [
       transferLine(story, last, rank, story.isMissing && read !== sent ? `read at ${read}` : undefined),
       ...this.#lines([longest, ...backendRequests(story, last)], rank),
@@ -286,7 +288,7 @@ export class Conversation {
     const end = this.#transfers.find(({ at, ids, isRequest }) => at > start.at && ids.length > 0 && !isRequest);
     const commands = this.#commands.filter(({ at }) => at > start.at && at < (end?.at ?? at + 1));
     const requests = [start, ...commands].slice(0, maxCommands).filter(({ isRequest }) => isRequest);
-    return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first!);
+    return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first);
   }
 
   /** The requests of the first handshake that no intact connection has had since the last message arrived. */
@@ -306,7 +308,7 @@ export class Conversation {
       ({ at, isRequest, connection = '' }) => isRequest && at >= reconnect.at && !broken.has(connection),
     );
     const shapes = new Set(later.flatMap(shapesOf));
-    const first = this.#requestsFrom(this.#transfers[0]!, Number.POSITIVE_INFINITY).filter(
+    const first = this.#requestsFrom(itemAt(this.#transfers, 0), Number.POSITIVE_INFINITY).filter(
       ({ at }) => at < reconnect.at,
     );
     return later.length === 0 ? [] : first.filter((each) => shapesOf(each).some((shape) => !shapes.has(shape)));
@@ -314,7 +316,7 @@ export class Conversation {
 
   /** The first transfer of each connection. A connection that begins with an HTTP upload is no subscription. */
   #connectionStarts(): readonly Transfer[] {
-    const starts = groupBy(this.#transfers, ({ connection }) => connection).map(([first]) => first!);
+    const starts = groupBy(this.#transfers, ({ connection }) => connection).map(([first]) => first);
     return starts.filter((each) => each.ids.length === 0 || !isHttp(each));
   }
 
@@ -327,11 +329,11 @@ export class Conversation {
 function backendRequests(story: Story, { to, readAt }: Transfer): readonly Transfer[] {
   const { transfers, entries } = story;
   if (readAt === undefined) return [];
-  const isSoon = (at: number) => at > readAt && entries[at]!.atUs < entries[readAt]!.atUs + promptUs;
+  const isSoon = (at: number) => at > readAt && itemAt(entries, at).atUs < itemAt(entries, readAt).atUs + promptUs;
   const caused = transfers.filter(
     ({ at, from, isRequest, ids }) => from === to && isRequest && ids.length === 0 && isSoon(at),
   );
   return groupBy(caused, (each) => shapeOf(story, each))
-    .map(([first]) => first!)
+    .map(([first]) => first)
     .slice(0, 3);
 }

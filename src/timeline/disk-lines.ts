@@ -2,6 +2,8 @@
  * Rule 1, on disks: the writes of the finding's message, their syncs, and the operations and power losses that take the
  * message away. A compressed or encrypted copy is not recognized.
  */
+import { defined } from '../base/assert.ts';
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
 import { type EntryOf, eventKinds } from '../simulator/index.ts';
@@ -14,11 +16,11 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
   const { entries, finding, followed } = story;
   const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentAt));
   const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
-  return groupBy(writes, (at) => entries[at]!.node).flatMap((ofNode) => {
-    const { node } = entries[ofNode[0]!]!;
+  return groupBy(writes, (at) => itemAt(entries, at).node).flatMap((ofNode) => {
+    const { node } = itemAt(entries, ofNode[0]);
     const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
     const copies = firstAndLast(ofNode).map((at) => copyLines(story, id, at));
-    const isHarmed = story.isMissing && copies.at(-1)!.some(({ rank }) => rank === Rank.essential);
+    const isHarmed = story.isMissing && lastOf(copies).some(({ rank }) => rank === Rank.essential);
     // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
     const decisive = copies.at(isHarmed ? -1 : 0);
     return copies.flatMap((copy) => {
@@ -32,7 +34,10 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
             : Rank.background + 1;
       const decides = finding.kind === 'duplicated' || followed.length > 1;
       const writeRank = Math.min(fateRank, decides ? Rank.important : Rank.useful);
-      return [{ ...write!, rank: writeRank + offPath }, ...fate.map((line) => ({ ...line, rank: fateRank + offPath }))];
+      return [
+        { ...defined(write, 'the line of a write'), rank: writeRank + offPath },
+        ...fate.map((line) => ({ ...line, rank: fateRank + offPath })),
+      ];
     });
   });
 }
@@ -41,12 +46,12 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
 function copyLines(story: Story, id: MessageId, writtenAt: number): readonly Line[] {
   const { entries, nameOf } = story;
   const write = entries[writtenAt] as EntryOf<'disk'>;
-  const offset = offsetOfMessage(write, id)!;
+  const offset = defined(offsetOfMessage(write, id), 'the offset of the message');
   const lines: Line[] = [];
   let file = String(write.diskArguments[0]);
   let state: 'unsynced' | 'synced' | 'abandoned' = 'unsynced';
   for (const at of indicesOf(story, ({ node }) => node === write.node, writtenAt + 1)) {
-    const entry = entries[at]!;
+    const entry = itemAt(entries, at);
     if (state === 'unsynced' && eventKinds[entry.what].endsProcess) state = 'abandoned';
     if (entry.what === 'data-loss' && entry.detail.file === file) {
       const powerLossAt = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
@@ -61,7 +66,7 @@ function copyLines(story: Story, id: MessageId, writtenAt: number): readonly Lin
       state = 'synced';
     } else if (entry.name === 'rename' && entry.detail === undefined && isWithin(file, path)) {
       lines.push(operationLine(story, at));
-      file = newPath + file.slice(path!.length);
+      file = newPath + file.slice(defined(path, 'the old path').length);
     } else if (destroys(entry, file, offset, id)) {
       lines.push({ at, rank: Rank.essential, text: `${operationLine(story, at).text}  (${file} had ${id})` });
       break;
@@ -99,8 +104,8 @@ function weaknessLines(story: Story, lossAt: number): readonly Line[] {
     ({ name, diskArguments }) =>
       (name === 'create' || name === 'rename') && isWithin(loss.file, String(diskArguments.at(-1))),
   );
-  const latest = groupBy(changes, (at) => (entries[at] as EntryOf<'disk'>).diskArguments.at(-1)).map(
-    (each) => each.at(-1)!,
+  const latest = groupBy(changes, (at) => (entries[at] as EntryOf<'disk'>).diskArguments.at(-1)).map((each) =>
+    lastOf(each),
   );
   const syncs = earlier(({ name }) => name === 'syncDirectory');
   return latest

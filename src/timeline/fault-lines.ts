@@ -1,4 +1,5 @@
 /** Rule 2: the faults, and programs that exit by themselves. The nearer to the path a fault is, the higher its rank. */
+import { itemAt } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { templateOf } from '../programs/routine-output.ts';
 import { describeEvent, describeLostData } from '../run/trace/describe.ts';
@@ -40,17 +41,19 @@ const farUs = 1_000_000;
 export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
   const { entries, finding, isClient } = story;
   const { exits, faults } = faultsOf(story);
-  const timesUs = [...moments, ...exits.map(({ at }) => at)].map((at) => entries[at]!.atUs);
+  const timesUs = [...moments, ...exits.map(({ at }) => at)].map((at) => itemAt(entries, at).atUs);
   if (timesUs.length === 0) timesUs.push(finding.atUs);
   const hits = ({ at }: FaultLine, test: (node: NodeId) => boolean) =>
-    sidesOf(entries[at]!).every((side) => side.some(test));
+    sidesOf(itemAt(entries, at)).every((side) => side.some(test));
   const distanceOf = (fault: FaultLine) => {
     const { at, endAt = at } = fault;
-    const gapsUs = timesUs.map((us) => Math.max(0, entries[at]!.atUs - us, us - entries[endAt]!.atUs));
+    const gapsUs = timesUs.map((us) => Math.max(0, itemAt(entries, at).atUs - us, us - itemAt(entries, endAt).atUs));
     return Math.min(...gapsUs) + (hits(fault, (node) => nodes.has(node)) ? 0 : farUs);
   };
   const nearest = faults
-    .filter((fault) => !isPacketEntry(entries[fault.at]!) && hits(fault, (node) => nodes.has(node) || !isClient(node)))
+    .filter(
+      (fault) => !isPacketEntry(itemAt(entries, fault.at)) && hits(fault, (node) => nodes.has(node) || !isClient(node)),
+    )
     .map((fault) => ({ fault, distanceUs: distanceOf(fault) }))
     .sort((a, b) => a.distanceUs - b.distanceUs);
   const ranks = new Map(
@@ -69,7 +72,7 @@ export function faultLines(story: Story, moments: readonly number[], nodes: Read
 export function preemptionLines(story: Story): readonly Line[] {
   const all = indicesOf(story, ({ what }) => what === 'preemption');
   if (all.length > fewFaults) return [];
-  return all.map((at) => ({ at, rank: Rank.important, text: describeEvent(story.entries[at]!, story.nameOf) }));
+  return all.map((at) => ({ at, rank: Rank.important, text: describeEvent(itemAt(story.entries, at), story.nameOf) }));
 }
 
 /** A program that exits again and again with the same error has one line. */
@@ -91,7 +94,7 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
     else exits.push({ line, key: `${node} ${templateOf(String(reason.detail))}` });
   }
   const distinct = groupBy(exits, ({ key }) => key).map((same, nth, all) => {
-    const { line } = same[0]!;
+    const { line } = same[0];
     const repeats = same.length === 1 ? '' : ` (the first of ${same.length} such exits)`;
     return {
       ...line,
@@ -114,9 +117,9 @@ function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
   return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
 }
 
-export function faultLine(story: Story, at: number, described = story.entries[at]!): FaultLine {
+export function faultLine(story: Story, at: number, described: TraceEntry = itemAt(story.entries, at)): FaultLine {
   const { entries, nameOf } = story;
-  const entry = entries[at]!;
+  const entry = itemAt(entries, at);
   const operation = operationOf(entry);
   const { endsProcess } = eventKinds[entry.what];
   const endAt = endOf(story, at);
@@ -125,7 +128,9 @@ export function faultLine(story: Story, at: number, described = story.entries[at
       ? `${nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`
       : describeEvent(described, nameOf) + (isMirror(entry, entries[at + 1]) ? ' and back' : '');
   const end =
-    endAt === undefined ? '' : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(entries[endAt]!.atUs)}`;
+    endAt === undefined
+      ? ''
+      : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endAt).atUs)}`;
   const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
   const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
   const kind = isOutage ? 'outage' : isDamage ? 'damage' : 'other';
@@ -160,8 +165,8 @@ export function loses({ ranges }: LostData, id: MessageId): boolean {
 }
 
 function endOf({ entries }: Story, faultAt: number): number | undefined {
-  const isEnd = endTestOf(entries[faultAt]!);
-  for (let at = faultAt; isEnd !== undefined && at < entries.length; at++) if (isEnd(entries[at]!)) return at;
+  const isEnd = endTestOf(itemAt(entries, faultAt));
+  for (let at = faultAt; isEnd !== undefined && at < entries.length; at++) if (isEnd(itemAt(entries, at))) return at;
   return undefined;
 }
 

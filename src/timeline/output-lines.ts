@@ -1,4 +1,5 @@
 /** Rule 3, within a node: what its process prints and reports next to the story. */
+import { itemAt } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
 import { isRoutine, templateOf } from '../programs/routine-output.ts';
 import { describeEvent, printable } from '../run/trace/describe.ts';
@@ -23,7 +24,7 @@ export function outputLines(story: Story, moments: readonly number[], nodes: Rea
   const printed = entries.flatMap((entry, at) => {
     if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
     const { node, atUs } = entry;
-    const distanceUs = Math.min(...moments.map((moment) => Math.abs(entries[moment]!.atUs - atUs)));
+    const distanceUs = Math.min(...moments.map((moment) => Math.abs(itemAt(entries, moment).atUs - atUs)));
     return entry.detail[0].split('\n').flatMap((line) => {
       const weight = followed.some((id) => mentions(`${line} `, id)) ? 0 : alarming.test(line) ? 1 : 2;
       const isStackFrame = /^\s+(at|File) /.test(line);
@@ -32,12 +33,12 @@ export function outputLines(story: Story, moments: readonly number[], nodes: Rea
   });
   const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
   const best = groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)
-    .filter(([first]) => first!.at > workloadAt)
-    .map((same) => same.sort(byRelevance)[0]!)
+    .filter(([first]) => first.at > workloadAt)
+    .map((same) => same.sort(byRelevance)[0])
     .sort(byRelevance);
   return best.slice(0, ranksOfOutput.length).map(({ at, node, line, weight }, nth) => ({
     at,
-    rank: weight < 2 ? ranksOfOutput[nth]! : Rank.background,
+    rank: weight < 2 ? itemAt(ranksOfOutput, nth) : Rank.background,
     text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
   }));
 }
@@ -51,7 +52,7 @@ export function stateLines(story: Story): readonly Line[] {
     indicesOf(story, test)
       .slice(-1)
       .map((at) => {
-        const entry = entries[at]!;
+        const entry = itemAt(entries, at);
         const id = isObservation(entry, 'applied') ? entry.detail[2].id : deliveredId(entry);
         return {
           at,
@@ -102,7 +103,7 @@ export function causeLines(story: Story): readonly Line[] {
   const { entries, finding, nameOf } = story;
   const chain: number[] = [];
   for (let at = entries.length - 1, wanted = finding.event; at >= 0 && chain.length < maxCauses; at--) {
-    const entry = entries[at]!;
+    const entry = itemAt(entries, at);
     if (!isEvent(entry) || entry.event !== wanted) continue;
     wanted = entry.cause;
     // The causes of a TCP segment are mostly acknowledgements. Rule 3 shows its content.
@@ -113,6 +114,6 @@ export function causeLines(story: Story): readonly Line[] {
   return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((at, nth) => ({
     at,
     rank: nth < 2 ? Rank.essential : Rank.important,
-    text: describeEvent(entries[at]!, nameOf),
+    text: describeEvent(itemAt(entries, at), nameOf),
   }));
 }

@@ -1,4 +1,5 @@
 /** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
 import { countBytes, describeEvent } from '../run/trace/describe.ts';
@@ -37,7 +38,7 @@ export function pathOf(story: Story, id: MessageId): Path {
     finding.kind === 'duplicated' ? toOthers.filter(({ to }) => to !== victim && finding.nodes.includes(to)) : [];
   const ends =
     toVictim.length > 0
-      ? [...toVictim.slice(0, 2), toVictim.at(-1)!, ...toNamed.slice(0, 1)]
+      ? [...toVictim.slice(0, 2), lastOf(toVictim), ...toNamed.slice(0, 1)]
       : farthest
         ? [farthest]
         : [];
@@ -68,7 +69,7 @@ export function pathLines(story: Story, path: Path): readonly Line[] {
     ...reportLines(story, path),
     ...main.flatMap((each) => hopLines(story, path, each, isWitness(story, path, each) ? Rank.useful : Rank.essential)),
     ...groupBy(side, ({ from, to }) => `${from} ${to}`).flatMap((group) => {
-      const rank = group[0]!.from === sender ? Rank.important : isAboutStorage ? Rank.useful : Rank.background;
+      const rank = group[0].from === sender ? Rank.important : isAboutStorage ? Rank.useful : Rank.background;
       return firstAndLast(group).flatMap((each) => hopLines(story, path, each, rank));
     }),
     ...violatingRead(story, path.id),
@@ -92,16 +93,16 @@ function hopLines(
   const faultLines = faults.map((each) => ({
     at: each,
     rank,
-    text: describeEvent(entries[each]!, nameOf),
+    text: describeEvent(itemAt(entries, each), nameOf),
     isFault: true,
   }));
   const lines = [...faultLines, transferLine(story, transfer, rank)];
   if (readAt === undefined) return lines;
   const goesOn =
     receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.at > readAt);
-  const isLate = entries[readAt]!.atUs - entries[at]!.atUs > promptUs;
+  const isLate = itemAt(entries, readAt).atUs - itemAt(entries, at).atUs > promptUs;
   // Many programs read a header and its body one after the other. That matters only if they alter the content.
-  const pieces = new Set(reads.map((each) => (finding.kind === 'altered' ? each : entries[each]!.event))).size;
+  const pieces = new Set(reads.map((each) => (finding.kind === 'altered' ? each : itemAt(entries, each).event))).size;
   const matters = isLate || !isMissing;
   const together = [...new Set(story.transfers.filter((each) => each.readAt === readAt).flatMap(({ ids }) => ids))];
   const ids = together.filter((id) => followed.includes(id));
@@ -122,7 +123,7 @@ function hopLines(
 /** A write that fails is no transfer, but its error may be the reason why a message goes no further. */
 function failedCalls(story: Story, readAt: number): readonly Line[] {
   const { entries, nameOf } = story;
-  const { node, atUs } = entries[readAt]!;
+  const { node, atUs } = itemAt(entries, readAt);
   const isFailure = (entry: TraceEntry) =>
     entry.node === node &&
     entry.what === 'socket' &&
@@ -130,7 +131,7 @@ function failedCalls(story: Story, readAt: number): readonly Line[] {
     entry.atUs < atUs + promptUs;
   return indicesOf(story, isFailure, readAt)
     .slice(0, 1)
-    .map((at) => ({ at, rank: Rank.important, text: describeEvent(entries[at]!, nameOf) }));
+    .map((at) => ({ at, rank: Rank.important, text: describeEvent(itemAt(entries, at), nameOf) }));
 }
 
 /** The request, its outcome, and the deliveries: all at the nodes that show the finding, and the first one elsewhere. */
@@ -148,16 +149,18 @@ function reportLines(story: Story, { id, sentAt }: Path): readonly Line[] {
           : Rank.important;
     return isNamed(entry) ? Rank.essential : isMissing ? Rank.important : Rank.background;
   };
-  return groupBy(reports, (at) => `${entries[at]!.name} ${isNamed(entries[at]!) && entries[at]!.node}`).flatMap(
-    (group) =>
-      (isNamed(entries[group[0]!]!) ? firstAndLast(group) : group.slice(0, 1)).map((at) => {
-        const entry = entries[at]!;
-        return {
-          at,
-          rank: rankOf(entry),
-          text: `${nameOf(entry.node)} ${describeReport(entry, id)}${at === group[0] ? '' : ' again'}`,
-        };
-      }),
+  return groupBy(
+    reports,
+    (at) => `${itemAt(entries, at).name} ${isNamed(itemAt(entries, at)) && itemAt(entries, at).node}`,
+  ).flatMap((group) =>
+    (isNamed(itemAt(entries, group[0])) ? firstAndLast(group) : group.slice(0, 1)).map((at) => {
+      const entry = itemAt(entries, at);
+      return {
+        at,
+        rank: rankOf(entry),
+        text: `${nameOf(entry.node)} ${describeReport(entry, id)}${at === group[0] ? '' : ' again'}`,
+      };
+    }),
   );
 }
 

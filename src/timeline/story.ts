@@ -1,6 +1,6 @@
 /** The input of the three rules, and the lines that they propose. */
 
-import { getOrCreate } from '../base/maps.ts';
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { Message, MessageId, NodeId, Violation } from '../contract/index.ts';
 import type { NameOf } from '../run/trace/describe.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
@@ -39,7 +39,7 @@ export interface Line {
 /** The indices of the entries that pass the test, from the index `from` on. */
 export function indicesOf({ entries }: Story, test: (entry: TraceEntry) => boolean, from = 0): number[] {
   const found: number[] = [];
-  for (let at = from; at < entries.length; at++) if (test(entries[at]!)) found.push(at);
+  for (let at = from; at < entries.length; at++) if (test(itemAt(entries, at))) found.push(at);
   return found;
 }
 
@@ -55,12 +55,19 @@ export function offsetOfMessage(entry: TraceEntry, id: MessageId): number | unde
 }
 
 export function firstAndLast<Item>(items: readonly Item[]): readonly Item[] {
-  return items.length <= 2 ? items : [items[0]!, items.at(-1)!];
+  return items.length <= 2 ? items : [itemAt(items, 0), lastOf(items)];
 }
 
-export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[][] {
-  const groups = new Map<unknown, Item[]>();
-  for (const item of items) getOrCreate(groups, keyOf(item), () => []).push(item);
+type Group<Item> = [Item, ...Item[]];
+
+export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Group<Item>[] {
+  const groups = new Map<unknown, Group<Item>>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
   return [...groups.values()];
 }
 

@@ -6,6 +6,7 @@
  * 2. The faults and preemptions: `fault-lines.ts`.
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
  */
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { TimelineStep } from '../run/result.ts';
 import { describeEvent } from '../run/trace/describe.ts';
@@ -38,7 +39,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
   const nodes = new Set([
     story.victim,
     ...conversations.flatMap(({ hop }) => hop),
-    ...moments.map((at) => entries[at]!.node),
+    ...moments.map((at) => itemAt(entries, at).node),
   ]);
   // In a work queue, any consumer could have got the message.
   if (paths[0]?.receivers.size === 0)
@@ -120,10 +121,9 @@ function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): Me
 
 /** An entry has one line: the first that was proposed, with the best rank of all. */
 function select(proposed: readonly Line[]): readonly Line[] {
-  const lines = groupBy(proposed, ({ at }) => at).map((same) => {
-    const rank = Math.min(...same.map((line) => line.rank));
-    return { ...same.find((line) => line.rank === rank)!, rank };
-  });
+  const lines = groupBy(proposed, ({ at }) => at).map((same) =>
+    same.reduce((best, line) => (line.rank < best.rank ? line : best)),
+  );
   const shown = lines.sort((a, b) => a.rank - b.rank).filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
   return shown.sort((a, b) => a.at - b.at);
 }
@@ -131,7 +131,7 @@ function select(proposed: readonly Line[]): readonly Line[] {
 function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
   const { entries, finding, nameOf } = story;
   const isViolating = ({ at }: Line) => {
-    const { what, name, event } = entries[at]!;
+    const { what, name, event } = itemAt(entries, at);
     if (name === 'readReturned') return true;
     return event === finding.event && !isOverdue(story) && what !== 'send' && what !== 'socket' && name !== 'printed';
   };
@@ -139,14 +139,14 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
   const exposingId = story.isMissing ? finding.related : finding.messageId;
   const candidates = lines.filter(isViolating);
   const violating =
-    candidates.findLast(({ at }) => exposingId !== undefined && deliveredId(entries[at]!) === exposingId) ??
-    candidates.findLast(({ at }) => deliveredId(entries[at]!) !== undefined) ??
+    candidates.findLast(({ at }) => exposingId !== undefined && deliveredId(itemAt(entries, at)) === exposingId) ??
+    candidates.findLast(({ at }) => deliveredId(itemAt(entries, at)) !== undefined) ??
     candidates.at(-1);
   const tags = connectionTags(story, lines);
   const steps = lines
     .filter(({ at }) => at <= (violating?.at ?? at))
     .map((line): TimelineStep => {
-      const entry = entries[line.at]!;
+      const entry = itemAt(entries, line.at);
       const { atUs, event, node, other } = entry;
       const skips =
         line === violating &&
@@ -165,14 +165,14 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
       };
     });
   const shown = new Set(lines.map(({ at }) => at));
-  const omitted = faults.filter(({ at }) => !shown.has(at)).map(({ at }) => entries[at]!);
+  const omitted = faults.filter(({ at }) => !shown.has(at)).map(({ at }) => itemAt(entries, at));
   if (omitted.length > 0) {
-    const { atUs, event } = omitted[0]!;
+    const { atUs, event } = itemAt(omitted, 0);
     const later = steps.findIndex((step) => step.event > event);
     const count =
       omitted.length === 1
         ? '1 fault is'
-        : `${omitted.length} faults from here to ${formatTime(omitted.at(-1)!.atUs)} are`;
+        : `${omitted.length} faults from here to ${formatTime(lastOf(omitted).atUs)} are`;
     steps.splice(later < 0 ? steps.length : later, 0, { atUs, event, text: `(${count} not shown)`, mark: undefined });
   }
   if (violating !== undefined) return steps;
@@ -183,12 +183,12 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
 function connectionTags({ entries }: Story, lines: readonly Line[]): ReadonlyMap<Line, string> {
   const pairOf = ({ node, other }: TraceEntry) => [node, other].sort().join();
   const connectionOf = ({ what, detail }: TraceEntry) => (what === 'socket' ? detail.connection : undefined);
-  const onSockets = lines.filter(({ at }) => entries[at]!.what === 'socket');
-  const tags = groupBy(onSockets, ({ at }) => pairOf(entries[at]!)).flatMap((ofPair) => {
-    const connections = [...new Set(ofPair.map(({ at }) => connectionOf(entries[at]!)))];
+  const onSockets = lines.filter(({ at }) => itemAt(entries, at).what === 'socket');
+  const tags = groupBy(onSockets, ({ at }) => pairOf(itemAt(entries, at))).flatMap((ofPair) => {
+    const connections = [...new Set(ofPair.map(({ at }) => connectionOf(itemAt(entries, at))))];
     if (connections.length === 1) return [];
     return ofPair.map(
-      (line) => [line, `  [connection ${connections.indexOf(connectionOf(entries[line.at]!)) + 1}]`] as const,
+      (line) => [line, `  [connection ${connections.indexOf(connectionOf(itemAt(entries, line.at))) + 1}]`] as const,
     );
   });
   return new Map(tags);

@@ -1,5 +1,7 @@
 /** The content of a transfer, short enough for one line. The text of each message is replaced by its id. */
 
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId } from '../contract/index.ts';
 import { describeBytes } from '../programs/machine/network/traffic/describe-bytes.ts';
@@ -30,7 +32,8 @@ export function transferLine(story: Story, transfer: Transfer, rank: number, rem
   const text = textOf(story, transfer);
   const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
   const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
-  const isUnread = readAt === undefined && connection !== undefined && entries[at]!.atUs + promptUs < finding.atUs;
+  const isUnread =
+    readAt === undefined && connection !== undefined && itemAt(entries, at).atUs + promptUs < finding.atUs;
   const unread = isUnread && `${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'}`;
   const remarks = [unread, remark].filter(Boolean).join('; ');
   return {
@@ -99,7 +102,8 @@ function withoutChunkSize(bytes: Uint8Array): Uint8Array {
 
 /** Removes as much of the message's text as follows its id, also if it is cut or escaped as in JSON. */
 function withoutBody(text: string, id: MessageId, { messages }: Story): string {
-  const body = Buffer.from(messages.get(id)!.bytes.subarray(id.length, maxDecodedCharacters)).toString();
+  const { bytes } = defined(messages.get(id), 'a mentioned message');
+  const body = Buffer.from(bytes.subarray(id.length, maxDecodedCharacters)).toString();
   const forms = [body, JSON.stringify(body).slice(1, -1)].map((form) => printable(form).replace(/ +/g, ' '));
   const [before, ...rests] = text.split(`${id} `);
   const cut = (rest: string) => rest.slice(Math.max(...forms.map((form) => commonPrefixLength(form, rest))));

@@ -3,6 +3,7 @@
  * segments are left out, because no program sees their order, loss or retransmission.
  */
 
+import { itemAt, lastOf } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../contract/index.ts';
 import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
@@ -51,11 +52,11 @@ export function transfersOf(
   let previousStream: Stream | undefined;
 
   const add = (at: number, content: Transfer['content'], connection?: string): Transfer => {
-    const { node: from, other: to } = entries[at]!;
+    const { node: from, other: to } = itemAt(entries, at);
     const isRequest = connection === undefined ? isClient(from) : openers.get(connection) === from;
     const ids = idsIn(content);
     transfers.push({ at, from, to, content, ids, connection, isRequest, reads: [], readAt: undefined, faults: [] });
-    return transfers.at(-1)!;
+    return lastOf(transfers);
   };
 
   const onPacket = (at: number, { what, node, other, cause, detail }: PacketEntry) => {
@@ -74,7 +75,7 @@ export function transfersOf(
   /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
   const continues = ({ at, ids, content }: Transfer, bytes: Uint8Array, event: number, isInRow: boolean) => {
     const written = content as Uint8Array;
-    if (ids.length === 0 && isInRow && entries[at]!.event === event) return true;
+    if (ids.length === 0 && isInRow && itemAt(entries, at).event === event) return true;
     const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
     if (written.length > largeWriteBytes && written.length < messageBytes) return true;
     const edges = [written.subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
@@ -118,7 +119,7 @@ const maxIdBytes = 40;
 function read(stream: Stream, at: number, length: number): void {
   stream.readBytes += length;
   for (let start = 0; start < stream.readBytes && stream.firstUnread < stream.writes.length; stream.firstUnread++) {
-    const { transfer, end } = stream.writes[stream.firstUnread]!;
+    const { transfer, end } = itemAt(stream.writes, stream.firstUnread);
     transfer.reads.push(at);
     if (end > stream.readBytes) return;
     transfer.readAt = at;
@@ -130,7 +131,7 @@ function read(stream: Stream, at: number, length: number): void {
 export function chainTo(last: Transfer, carriers: readonly Transfer[]): readonly Transfer[] {
   const chain = [last];
   for (;;) {
-    const { from, at } = chain[0]!;
+    const { from, at } = itemAt(chain, 0);
     const previous = carriers.findLast(({ to, readAt = at }) => to === from && readAt < at);
     if (previous === undefined) return chain;
     chain.unshift(previous);

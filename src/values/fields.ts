@@ -2,7 +2,9 @@
  * Building blocks of the scenario schema. zod provides structure, defaults and the JSON Schema for editors. Each block
  * has its own error messages, so that users never see zod's.
  */
+
 import { z } from 'zod';
+import { defined } from '../base/assert.ts';
 import { type Issue, type QuantityKind, type ReadResult, readCountRange, readQuantity, readRange } from './units.ts';
 import { didYouMean, nearest, quoteValue } from './wording.ts';
 
@@ -76,6 +78,13 @@ export function isMapping(value: unknown): value is object {
 /** The keys in alphabetical order. Their order in the file has no meaning. */
 export function sortedKeys(value: object): readonly string[] {
   return Object.keys(value).sort();
+}
+
+/** In the order of {@link sortedKeys}. */
+export function sortedEntries<Value>(
+  mapping: Readonly<Record<string, Value>> = {},
+): readonly (readonly [string, Value])[] {
+  return Object.entries(mapping).sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
 /**
@@ -231,7 +240,7 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
     const keys = sortedKeys(value);
     const [first, second] = keys.filter((key) => verbs.has(key));
     if (first === undefined) return missingVerb(noun, keys, words);
-    if (second === undefined) return verbs.get(first)!;
+    if (second === undefined) return defined(verbs.get(first), 'the schema of a verb');
     return {
       problem: `two verbs in one entry, "${first}" and "${second}"`,
       remedy: 'an entry has one verb: make two entries of it',

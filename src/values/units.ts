@@ -4,6 +4,7 @@
  * never rounded.
  */
 
+import { defined } from '../base/assert.ts';
 import { quoteValue } from './wording.ts';
 
 /** Inclusive bounds; equal for a fixed value. */
@@ -119,8 +120,9 @@ export function readCountRange(value: unknown): ReadResult<Range> {
 export function formatDuration(us: number): string {
   if (us !== 0 && us < 1_000) return `${us}us`;
   if (us !== 0 && us < 1_000_000) return `${decimal(us, 1_000, 3)}ms`;
-  const unit = ['d', 'h', 'm'].find((name) => us !== 0 && us % duration.units.get(name)! === 0);
-  return unit === undefined ? `${decimal(us, 1_000_000, 6)}s` : `${us / duration.units.get(unit)!}${unit}`;
+  const usOf = (name: string) => defined(duration.units.get(name), 'a unit');
+  const unit = ['d', 'h', 'm'].find((name) => us !== 0 && us % usOf(name) === 0);
+  return unit === undefined ? `${decimal(us, 1_000_000, 6)}s` : `${us / usOf(unit)}${unit}`;
 }
 
 /** `0%`, `50ppm`, `0.05%`, `1%`. */

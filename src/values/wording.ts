@@ -1,3 +1,5 @@
+import { itemAt } from '../base/lists.ts';
+
 /** Quotes a value of a scenario file in an error: short, on one line. */
 export function quoteValue(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
@@ -37,14 +39,18 @@ function distance(a: string, b: string): number {
     const current = [row];
     for (let column = 1; column <= b.length; column++) {
       const same = a[row - 1] === b[column - 1];
-      let edits = Math.min(rowAbove[column]! + 1, current[column - 1]! + 1, rowAbove[column - 1]! + (same ? 0 : 1));
+      let edits = Math.min(
+        itemAt(rowAbove, column) + 1,
+        itemAt(current, column - 1) + 1,
+        itemAt(rowAbove, column - 1) + (same ? 0 : 1),
+      );
       if (row > 1 && column > 1 && a[row - 1] === b[column - 2] && a[row - 2] === b[column - 1]) {
-        edits = Math.min(edits, twoRowsAbove[column - 2]! + 1);
+        edits = Math.min(edits, itemAt(twoRowsAbove, column - 2) + 1);
       }
       current.push(edits);
     }
     twoRowsAbove = rowAbove;
     rowAbove = current;
   }
-  return rowAbove[b.length]!;
+  return itemAt(rowAbove, b.length);
 }

@@ -219,6 +219,7 @@ function inspectFile({ path, text }: SourceFile, layers: Layers): Breach[] {
   checkImports(program, place, layers, report);
   checkFunctions(program, text, report);
   checkSpreads(program, report);
+  checkDeclarations(program, report);
   if (folder !== 'cli') checkPrinting(program, report);
   if (pureFolders.has(folder)) checkBans(program, report);
   return breaches;
@@ -239,6 +240,17 @@ function checkSpreads(program: Program, report: Report): void {
   new Visitor({
     SpreadElement({ argument, start }) {
       if (argument.type === 'ObjectExpression') report('bans', start, 'spread of an object literal');
+    },
+  }).visit(program);
+}
+
+/** `const [a, b] = [x, y]` puts each name far from its value. `const [first] = [...set]` does not. */
+function checkDeclarations(program: Program, report: Report): void {
+  new Visitor({
+    VariableDeclarator({ id, init, start }) {
+      const value = init?.type === 'TSAsExpression' ? init.expression : init;
+      if (id.type !== 'ArrayPattern' || value?.type !== 'ArrayExpression') return;
+      if (value.elements[0]?.type !== 'SpreadElement') report('bans', start, 'packed declaration');
     },
   }).visit(program);
 }

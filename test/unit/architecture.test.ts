@@ -178,6 +178,8 @@ describe('the checker sees', () => {
     ['src/search/x.ts', `console.log('x');`, '1 bans: prints or exits: console.log'],
     ['src/report/x.ts', 'process.exit(1);', '1 bans: prints or exits: process.exit'],
     ['src/cli/x.ts', 'const o = { ...{ a, b } };', '1 bans: spread of an object literal'],
+    ['src/cli/x.ts', 'const [a, b] = [x, y];', '1 bans: packed declaration'],
+    ['src/cli/x.ts', 'let [a, b] = [x, y] as const;', '1 bans: packed declaration'],
     ['src/simulator/helpers.ts', 'export {};', '1 names: "helpers" names nothing'],
     ['src/simulator/time-utils.ts', 'export {};', '1 names: "utils" names nothing'],
     ['src/common/x.ts', 'export {};', '1 names: "common" names nothing'],

@@ -4,6 +4,7 @@
  * run without faults measures the limit, when a seed first needs it.
  */
 
+import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { Message } from '../../contract/index.ts';
 import { execute } from '../../run/execution.ts';
@@ -99,13 +100,14 @@ function runTrials(input: ChaosInput, { nodes }: ProgramProfile, alphabet: Alpha
     {
       ...input,
       scenario: { ...scenario, chaos: undefined, workload, operations, faults: [] },
-      schedule: { ...scheduleOfSeed('trials'), healAtUs: operations.at(-1)!.atUs + trialGapUs },
+      schedule: { ...scheduleOfSeed('trials'), healAtUs: lastOf(operations).atUs + trialGapUs },
       keepGoing: false,
     },
     { tracer: { record }, onStart: (execution) => (simulator = execution.simulator) },
   );
   return {
     maxBytes: sizes[(checker.hasViolation ? sent.length : acceptedCount) - 1] ?? 0,
-    isCarried: firstCopies.length > 0 && firstCopies.every(({ bytes }) => Buffer.compare(bytes, sent[0]!.bytes) === 0),
+    isCarried:
+      firstCopies.length > 0 && firstCopies.every(({ bytes }) => Buffer.compare(bytes, itemAt(sent, 0).bytes) === 0),
   };
 }

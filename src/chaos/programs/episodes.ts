@@ -5,6 +5,8 @@
  *
  * The seed's swarm configuration decides which parts occur. Costs are estimates of simulator events.
  */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import { formatDuration, type Scenario } from '../../scenario/index.ts';
 import { type OutageKind, outageKinds } from '../outages.ts';
 import type { RandomStream, ScenarioFragment } from '../random-stream.ts';
@@ -105,7 +107,8 @@ export class Episodes {
 
   /** Adds one episode that spends `events` on the number of messages, on their size, or on the length of its outage. */
   addExtreme(extreme: Extreme, events: number): void {
-    const [random, traffic] = [this.#random, this.#traffic];
+    const random = this.#random;
+    const traffic = this.#traffic;
     const { kinds, profile } = this.#options;
     const kind = kinds.flat().find(({ hits, restarts }) => hits === 'client' && !restarts) ?? kinds[0]?.[0];
     const wantedBytes = extreme === 'size' ? random.logUniform(120_000, 250 * events) : random.logUniform(10, 200);
@@ -192,7 +195,8 @@ export class Episodes {
   }
 
   #addEpisode(kind: OutageKind, client: string | undefined): void {
-    const [random, traffic] = [this.#random, this.#traffic];
+    const random = this.#random;
+    const traffic = this.#traffic;
     const isSeries = this.#has('again', 80);
     // A mere stall ends a connection only by a timeout.
     const isStall = isSeries && !kind.restarts && !outageKinds.disconnects.includes(kind);
@@ -278,7 +282,7 @@ export class Episodes {
     for (let nth = 0; nth < count; nth++) {
       const lengthUs = random.logUniform(2_000, outer.lengthUs / count);
       const inner = this.#drawOutage(random.oneOf(others), outer.client, lengthUs, outer.targets);
-      if (inner.kind.restarts && outer.kind.restarts && outer.targets.includes(inner.targets[0]!)) continue;
+      if (inner.kind.restarts && outer.kind.restarts && outer.targets.includes(itemAt(inner.targets, 0))) continue;
       const afterUs = nth === 0 && random.chance(50) ? 0 : random.integer(0, outer.lengthUs);
       this.#addFault(inner, { at: formatDuration(this.nowUs + afterUs) });
     }
@@ -297,7 +301,8 @@ export class Episodes {
 
   #drawOutage(kind: OutageKind, client: string | undefined, wantedUs: number, spared: readonly string[] = []): Placed {
     const lengthUs = this.#allowedLength(wantedUs);
-    if (kind.hits === 'client') return { kind, client, lengthUs, targets: [client!] };
+    if (kind.hits === 'client')
+      return { kind, client, lengthUs, targets: [defined(client, 'the client of an outage')] };
     const all = this.#serversFor(kind);
     const one = this.#random.oneOf(all.filter(({ name }) => !spared.includes(name))) ?? this.#random.oneOf(all);
     const copies = all.filter(({ program }) => program === one.program);
@@ -316,7 +321,7 @@ export class Episodes {
     if (this.nowUs + lengthUs > endUs) return;
     const retries = lengthUs / this.#eventGapUs(kind) - lengthUs / profile.idleEventGapUs;
     this.#faultEvents += retries + (kind.restarts ? profile.restartEvents : 0);
-    const target = targets.length === 1 ? targets[0]! : targets;
+    const target = targets.length === 1 ? itemAt(targets, 0) : targets;
     const rule = kind.rule({
       random: this.#random,
       target,

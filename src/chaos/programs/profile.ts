@@ -3,6 +3,7 @@
  * generator scales its times and costs by the result, so it needs no knowledge of the programs.
  */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { execute, type RunOptions } from '../../run/execution.ts';
@@ -121,7 +122,7 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   const record = (entry: TraceEntry) => {
     profiling.record(entry);
     // A program that exits because of the disconnect has not finished its work.
-    if (operationOf(entry)?.kind === 'disconnect') oneShots ??= finishedOneShots(running!);
+    if (operationOf(entry)?.kind === 'disconnect') oneShots ??= finishedOneShots(defined(running, 'the simulator'));
     if (entry.what === 'heal' || profiling.restartUs !== undefined) running?.stop();
   };
   const { simulator } = execute(
@@ -134,17 +135,19 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     { tracer: { record }, onStart: (execution) => (running = execution.simulator) },
   );
   const programs = simulator.participants;
-  const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...spec.program!.timersUs]));
+  const timersUs = roundestDurations(programs.flatMap(({ spec }) => [...programOf(spec).timersUs]));
   const isWorkQueue = scenario.guarantees.to === 'one';
   const workers = isWorkQueue ? workersAmong(programs) : [];
   const isServer = (id: number) => simulator.node(id).spec.role !== 'client' || workers.includes(id);
   const { totals } = profiling;
   const idleEventGapUs = Math.floor((plan.otherRoomsUs - plan.idleUs) / Math.max(1, totals.idle));
   return {
-    nodes: programs.flatMap(({ id, name, spec: { role, program, stop, isReliable = false } }) => {
-      const { handledRequests, name: programName } = program!;
+    nodes: programs.flatMap(({ id, name, spec }) => {
+      const { role, stop, isReliable = false } = spec;
+      const { handledRequests, name: programName } = programOf(spec);
       if ((oneShots ?? finishedOneShots(simulator)).has(name)) return [];
-      const [isClient, usesDisk] = [role === 'client', profiling.writers.has(id)];
+      const isClient = role === 'client';
+      const usesDisk = profiling.writers.has(id);
       const isBackend = [...(profiling.callers.get(id) ?? [])].some(isServer);
       return {
         name,
@@ -165,8 +168,8 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
     events: [...profiling.events.values()].map(({ phase, node, kind, count }) => ({
       phase,
       kind,
-      program: simulator.node(node).spec.program!.name,
-      patternAt: patterns[kind]!,
+      program: programOf(simulator.node(node).spec).name,
+      patternAt: defined(patterns[kind], 'the pattern of an event'),
       count: phase === 'message' ? Math.ceil(count / profiling.messageCount) : count,
     })),
     messageEvents: Math.max(5, Math.ceil((totals.message - secondUs / idleEventGapUs) / profiling.messageCount)),
@@ -176,11 +179,16 @@ export function measurePrograms(options: Omit<RunOptions, 'schedule'>): ProgramP
   };
 }
 
+function programOf({ program }: SimNodeSpec) {
+  return defined(program, 'the program of a node');
+}
+
 /** The clients that got a job. A copy of their program that got none counts too, unless it can send. */
 function workersAmong(nodes: readonly { readonly id: number; readonly spec: SimNodeSpec }[]): readonly number[] {
-  const consumers = nodes.filter(({ spec }) => spec.program!.deliveredIds.size > 0);
-  const isIdleCopy = ({ program }: SimNodeSpec) =>
-    !program!.handledRequests.has('broadcast') && consumers.some(({ spec }) => spec.program!.name === program!.name);
+  const consumers = nodes.filter(({ spec }) => programOf(spec).deliveredIds.size > 0);
+  const isIdleCopy = (copy: SimNodeSpec) =>
+    !programOf(copy).handledRequests.has('broadcast') &&
+    consumers.some(({ spec }) => programOf(spec).name === programOf(copy).name);
   return nodes.filter((node) => consumers.includes(node) || isIdleCopy(node.spec)).map(({ id }) => id);
 }
 
@@ -270,7 +278,8 @@ class ProfilingRun {
   record(entry: TraceEntry): void {
     const { what, name, node, event, detail } = entry;
     if (what === 'operation') this.workloadStartUs ??= entry.atUs - plan.messagesUs;
-    const [atUs, kind] = [entry.atUs - (this.workloadStartUs ?? entry.atUs), kindOf(entry)];
+    const atUs = entry.atUs - (this.workloadStartUs ?? entry.atUs);
+    const kind = kindOf(entry);
     const period = periodAt(atUs);
     if (period && event !== this.#previousEvent) this.totals[period === 'reconnect' ? 'idle' : period]++;
     this.#previousEvent = event;

@@ -3,6 +3,7 @@
  * seed's number decides the fault classes, the size, and the swarm configuration. Times are scaled to a profile that a
  * short run has measured.
  */
+import { itemAt } from '../../base/lists.ts';
 import { clientName, type FaultClass, type Scenario } from '../../scenario/index.ts';
 import { latencyDistribution } from '../../simulator/index.ts';
 import { type SeedClasses, singleClassSeeds } from '../classes.ts';
@@ -68,7 +69,7 @@ export function drawProgramRun(
   if (growth % 3 === (slot <= singleClassSeeds / 2 ? 1 : 2) && slot < singleClassSeeds) {
     const turn = Math.floor(growth / 3);
     const events = Math.min(extremeEvents * Math.sqrt(turn + 1), limits.events / 10);
-    episodes.addExtreme(extremes[(slot + turn) % extremes.length]!, Math.floor(events));
+    episodes.addExtreme(itemAt(extremes, (slot + turn) % extremes.length), Math.floor(events));
   }
   // Later traffic shows the damage of a fault, but it also hides a lost wake-up.
   if (kinds.length === 0 || !swarm.has('busy-recovery')) episodes.addMessages();

@@ -35,7 +35,8 @@ export function drawWorkload(
   const canRead = reports('readReturned');
   const countOf = (feature: 'reads' | 'membership') =>
     features.has(feature) ? random.logUniform(30, 100) : random.chance(20) ? random.logUniform(2, 30) : 0;
-  const [reads, membership] = [countOf('reads'), Math.max(countOf('membership'), hasNoMembers ? 10 : 0)];
+  const reads = countOf('reads');
+  const membership = Math.max(countOf('membership'), hasNoMembers ? 10 : 0);
   const others = {
     ...(reads > 0 && canRead && { reads }),
     ...(membership > 0 && reports('memberJoined') && { membership }),

@@ -3,6 +3,7 @@
  * from reports of the protocol. Times are virtual microseconds, and `Infinity` for a node or link that fails now.
  * Single lost packets do not matter: the time limits for deliveries and responses allow for retries.
  */
+import { itemAt } from '../../base/lists.ts';
 import type { LinkOutage, NodeId, NodeInfo } from '../../contract/index.ts';
 import type { Voters } from './durability.ts';
 import type { RoomLog } from './room-log.ts';
@@ -55,13 +56,13 @@ export class Connectivity {
 
   /** A node that is degraded for any reason counts as if it did not run. */
   degrade(node: NodeId, nowUs: number): void {
-    this.#degradations[node]!++;
+    this.#degradations[node] = itemAt(this.#degradations, node) + 1;
     this.#update(node, nowUs);
   }
 
   /** Ends one degradation of the node. */
   recover(node: NodeId, nowUs: number): void {
-    if (this.#degradations[node]! > 0) this.#degradations[node]!--;
+    this.#degradations[node] = Math.max(0, itemAt(this.#degradations, node) - 1);
     this.#update(node, nowUs);
   }
 

@@ -2,6 +2,7 @@
  * All replicas apply one log, without gaps (Raft, figure 3: State Machine Safety), and clients see the positions of
  * that log. Needs consecutive positions.
  */
+import { defined } from '../../base/assert.ts';
 import { messageIdOf } from '../../contract/bytes/index.ts';
 import type { Finding, Message, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import { formatPosition, type RoomLog } from '../cluster/room-log.ts';
@@ -136,8 +137,9 @@ class OneLog implements Property {
       // The message checker misses the loss of a message that is owed to no member.
       for (const { id, outcome, sender } of messages.rooms.get(log.name)?.messages ?? []) {
         if (outcome !== 'accepted' || log.positionOf(id) !== undefined) continue;
-        const description = `${id} was confirmed to ${nameOf(sender!)}, but no replica has applied it`;
-        yield { description, nodes: [sender!], room: log.name, messageId: id };
+        const node = defined(sender, 'the sender of a confirmed message');
+        const description = `${id} was confirmed to ${nameOf(node)}, but no replica has applied it`;
+        yield { description, nodes: [node], room: log.name, messageId: id };
       }
       const newest = messages.rooms.get(log.name)?.applied.findLast(({ firstReceiver }) => firstReceiver !== undefined);
       const position = newest && log.positionOf(newest.id);

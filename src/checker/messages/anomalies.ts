@@ -1,5 +1,6 @@
 /** Groups the anomalies of single messages into one finding per kind. Leaves out those that another anomaly causes. */
 
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
@@ -68,7 +69,8 @@ export class Anomalies {
 
   withdrawExcuses(kind: FindingKind, id: MessageId): void {
     const byReason = this.#excused.get(kind);
-    for (const [reason, ids] of byReason ?? []) if (ids.delete(id) && ids.size === 0) byReason!.delete(reason);
+    if (byReason === undefined) return;
+    for (const [reason, ids] of byReason) if (ids.delete(id) && ids.size === 0) byReason.delete(reason);
   }
 
   get excused(): readonly ExcusedCount[] {
@@ -83,7 +85,7 @@ export class Anomalies {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
       return own.length === 0 ? [] : [preferWorkload(own, ({ message }) => message).sort(byEvent)];
     });
-    return preferWorkload(byKind, ([first]) => first!.message)
+    return preferWorkload(byKind, (ofKind) => itemAt(ofKind, 0).message)
       .map(findingOf)
       .sort(byEvent);
   }
@@ -101,7 +103,7 @@ function preferWorkload<Item>(items: Item[], messageOf: (item: Item) => MessageN
 }
 
 function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
-  const { check, message, related, room, at, describe } = anomalies[0]!;
+  const { check, message, related, room, at, describe } = itemAt(anomalies, 0);
   const { property, kind } = messageChecks[check];
   const { nodes, ...evidence } = describe();
   return {

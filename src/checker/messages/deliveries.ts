@@ -4,6 +4,9 @@
  * one by one. Nothing is lost by this: the answers are those of a `Map`.
  */
 
+import { defined } from '../../base/assert.ts';
+import { itemAt, lastOf } from '../../base/lists.ts';
+
 export interface Ordered {
   /** Its index in the common order; -1 if it has none yet. */
   readonly orderIndex: number;
@@ -90,13 +93,13 @@ export class Deliveries<Message extends Ordered> {
 
   /** In order of delivery. */
   forEach(visit: (message: Message, at: number) => void): void {
-    const slab = this.#slab;
+    const order = this.#store?.order ?? [];
     const others = [...(this.#others ?? [])].reverse();
     for (let run = this.#start; run < this.#end; run += runFields) {
-      for (let nth = 0; nth < slab[run + 1]!; nth++) {
-        const at = slab[run + 2]! + nth;
-        while (others.length > 0 && others.at(-1)![1] < at) visit(...others.pop()!);
-        visit(this.#store!.order[slab[run]! + nth]!, at);
+      for (let nth = 0; nth < this.#field(run + 1); nth++) {
+        const at = this.#field(run + 2) + nth;
+        while (others.length > 0 && lastOf(others)[1] < at) visit(...defined(others.pop(), 'a delivery'));
+        visit(itemAt(order, this.#field(run) + nth), at);
       }
     }
     for (const other of others.reverse()) visit(...other);
@@ -116,7 +119,8 @@ export class Deliveries<Message extends Ordered> {
     const continuesRun = index === this.cursor + 1 && at === this.#runEndAt;
     this.#runEndAt = at + 1;
     if (continuesRun) {
-      this.#slab[this.#end - runFields + 1]!++;
+      const lengthOffset = this.#end - runFields + 1;
+      this.#slab[lengthOffset] = this.#field(lengthOffset) + 1;
       return;
     }
     if (this.#end - this.#start === this.#capacity) this.#grow();
@@ -125,8 +129,12 @@ export class Deliveries<Message extends Ordered> {
     this.#slab[this.#end++] = at;
   }
 
+  #field(offset: number): number {
+    return defined(this.#slab[offset], 'a field of a run');
+  }
+
   #grow(): void {
-    const store = this.#store!;
+    const store = defined(this.#store, 'the store of runs');
     const runs = this.#slab.subarray(this.#start, this.#end);
     this.#capacity = Math.max(4 * runFields, 2 * this.#capacity);
     this.#start = store.allocate(this.#capacity);
@@ -136,17 +144,16 @@ export class Deliveries<Message extends Ordered> {
   }
 
   #findInRuns(index: number): number | undefined {
-    const slab = this.#slab;
     let low = 0;
     let high = (this.#end - this.#start) / runFields - 1;
     if (high < 0) return undefined;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
-      if (slab[this.#start + middle * runFields]! <= index) low = middle;
+      if (this.#field(this.#start + middle * runFields) <= index) low = middle;
       else high = middle - 1;
     }
     const run = this.#start + low * runFields;
-    const offset = index - slab[run]!;
-    return offset >= 0 && offset < slab[run + 1]! ? slab[run + 2]! + offset : undefined;
+    const offset = index - this.#field(run);
+    return offset >= 0 && offset < this.#field(run + 1) ? this.#field(run + 2) + offset : undefined;
   }
 }

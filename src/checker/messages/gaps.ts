@@ -1,4 +1,6 @@
 /** Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each. */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import { descendantsOf } from './order.ts';
 import {
   type MessageCheckerOptions,
@@ -31,7 +33,7 @@ export class GapFinder {
     const { deliveries, joinedAt, state, unconfirmedJoinUs } = receiver;
     const { messages } = this.#room;
     if (deliveries.size === messages.length || joinedAt === never) return [];
-    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedAt < messages[0]!.sentAt;
+    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedAt < itemAt(messages, 0).sentAt;
     const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
     const gaps = this.#byRange.get(range) ?? this.#find(receiver);
@@ -112,9 +114,9 @@ function addSkips(
   waiting.sort((a, b) => b[earlier] - a[earlier]);
   deliveries.forEach((delivered, at) => {
     while (delivered[later] !== never && (waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
-      const skipped = waiting.pop()!;
+      const skipped = defined(waiting.pop(), 'a skipped message');
       const known = gaps.get(skipped);
-      if (known === undefined || at < deliveries.get(known)!) gaps.set(skipped, delivered);
+      if (known === undefined || at < defined(deliveries.get(known), 'a delivery')) gaps.set(skipped, delivered);
     }
   });
 }

@@ -1,4 +1,5 @@
 /** Checks that the first delivery of a message to each client comes within the latency limit. */
+import { defined } from '../../base/assert.ts';
 import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Moment } from './events.ts';
@@ -53,7 +54,7 @@ export class LatencyCheck {
     const although = this.#faults.affects(message, receiver)
       ? `, although nothing on its way had failed for over ${recoveryLimitUs / 1000} ms`
       : ', although nothing on its way failed';
-    return { us: atUs - message.sentUs!, although: listsAllFaults ? although : '' };
+    return { us: atUs - defined(message.sentUs, 'the time of sending'), although: listsAllFaults ? although : '' };
   }
 
   /**
@@ -61,13 +62,14 @@ export class LatencyCheck {
    * that catches up over a slow link is not late.
    */
   #waitSinceDue(message: MessageRecord, { node, state }: Receiver, atUs: number): Wait | ExcuseReason | undefined {
-    const { latencyLimitUs, reachableSinceUs } = this.#options;
+    const { latencyLimitUs } = this.#options;
+    const reachableSinceUs = defined(this.#options.reachableSinceUs, 'the record of connections');
     const { appliedUs = never, committedUs = never, room } = message;
     const dueUs = Math.min(appliedUs, committedUs);
     if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
-    const backlogUs = Math.max(dueUs, room.receiverOf(node)!.lastDeliveryUs);
+    const backlogUs = Math.max(dueUs, defined(room.receiverOf(node), 'the receiver').lastDeliveryUs);
     if (atUs - backlogUs <= latencyLimitUs) return 'delayed';
-    const us = atUs - Math.max(backlogUs, reachableSinceUs!(node, room.name));
+    const us = atUs - Math.max(backlogUs, reachableSinceUs(node, room.name));
     return us <= latencyLimitUs
       ? 'delayed'
       : { us, although: ', although it was connected and a quorum was reachable' };

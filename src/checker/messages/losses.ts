@@ -3,6 +3,7 @@
  * else `not-delivered`. Every other missing message is counted, with the reason that excuses it.
  */
 
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { ExcuseReason } from '../../contract/guarantees.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
@@ -80,7 +81,7 @@ export class LossCheck {
   nextOwed({ order }: Room, receiver: Receiver): MessageRecord | undefined {
     if (this.#options.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
-      const message = order[index]!;
+      const message = itemAt(order, index);
       const isAfterJoin = receiver.joinedAt < (receiver.isPlacedByLog(message) ? message.appliedAt : message.sentAt);
       if (isAfterJoin && this.#excuseOf([{ message, receiver }], 'pending') === undefined) return message;
     }
@@ -110,7 +111,7 @@ export class LossCheck {
     let isFound = false;
     for (let nth = 0; nth < count; nth++) {
       const index = (start + nth) % receivers.length;
-      const receiver = receivers[index]!;
+      const receiver = itemAt(receivers, index);
       for (const [message, laterMessage] of finder.of(receiver)) {
         if (!this.#checkMissing([this.#missOf(receiver, message, laterMessage)], 'pending', anomalies) || isFound)
           continue;
@@ -151,7 +152,7 @@ export class LossCheck {
 
   /** `misses` belong to one message: one, or one for each consumer of a queue. Returns whether they are a violation. */
   #checkMissing(misses: readonly Miss[], stage: Stage, anomalies: Anomalies): boolean {
-    const { message, laterMessage, skippedAt } = misses[0]!;
+    const { message, laterMessage, skippedAt } = itemAt(misses, 0);
     if (message.outcome === 'refused') return false;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
     const excuse = this.#excuseOf(misses, stage);
@@ -179,7 +180,7 @@ export class LossCheck {
   /** In a queue, a fault at any consumer can excuse the loss. */
   #excuseOf(misses: readonly Miss[], stage: Stage): ExcuseReason | undefined {
     const { listsAllFaults, isBeyondBudget } = this.#options;
-    const { message, receiver, skippedAt } = misses[0]!;
+    const { message, receiver, skippedAt } = itemAt(misses, 0);
     if (this.isExempt(message, receiver.node)) return 'exempt';
     for (const miss of misses) {
       const reason = this.#allowedBy(miss);
@@ -282,7 +283,7 @@ export class LossCheck {
 
   #describeUndelivered(message: MessageRecord, receivers: readonly NodeId[]) {
     const { nameOfNode, guarantees } = this.#options;
-    const node = receivers[0]!;
+    const node = itemAt(receivers, 0);
     const { firstReceiver } = message;
     const name = nameOfMessage(message.id);
     if (firstReceiver !== undefined) {

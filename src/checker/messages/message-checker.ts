@@ -5,6 +5,7 @@
  * that skipped it.
  */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
@@ -172,7 +173,8 @@ export class MessageChecker {
    */
   #followsLoss({ kind, affectedMessageIds }: MessageFinding, findings: readonly MessageFinding[]): boolean {
     if (kind !== 'not-delivered') return false;
-    const recordsOf = (ids: readonly MessageId[] = []) => ids.map((id) => this.#messages.get(id)!);
+    const recordsOf = (ids: readonly MessageId[] = []) =>
+      ids.map((id) => defined(this.#messages.get(id), 'an affected message'));
     const missed = recordsOf(affectedMessageIds);
     return recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds).some((lost) => {
       const crashedAt = this.#faults.crashes.find(({ startAt }) => startAt > lost.committedAt)?.startAt ?? never;
@@ -258,15 +260,17 @@ export class MessageChecker {
     const { incarnation } = receiver;
     const isFirst = !receiver.deliveries.has(message);
     const isRepeat = incarnation === undefined ? !isFirst : incarnation.deliveries.has(message);
-    const isConsumed = this.#options.guarantees.to === 'one' && message.firstReceiver !== undefined;
-    if (isRepeat || isConsumed) this.#reportDuplicate(message, event, isRepeat ? node : message.firstReceiver!);
+    const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
+    const earlierReceiver = isRepeat ? node : consumer;
+    if (earlierReceiver !== undefined) this.#reportDuplicate(message, event, earlierReceiver);
     if (isRepeat || !this.#isLocalEcho(message, event)) this.#arrived(message, receiver, event, isFirst);
     else {
       receiver.mayEcho = true;
       message.hasLateEcho ||= event.atUs === undefined || event.atUs !== message.sentUs;
     }
     receiver.hasDeliveredSinceBoot = true;
-    (receiver.leftAt === never ? receiver : message.room.receiverOf(node)!).lastDeliveryUs = atUs;
+    const current = receiver.leftAt === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');
+    current.lastDeliveryUs = atUs;
     if (isRepeat) return;
     if (incarnation !== undefined) this.#order.append(incarnation, message, at, position);
     this.#countProgress(message, receiver, isFirst);
@@ -281,8 +285,9 @@ export class MessageChecker {
   #checkOverdue(event: EventOf<'disconnected'>): void {
     for (const room of this.#rooms.values()) {
       const receiver = room.receiverOf(event.node);
-      const message = receiver && this.#losses.nextOwed(room, receiver);
-      if (message !== undefined) this.#latency.check(message, receiver!, event);
+      if (receiver === undefined) continue;
+      const message = this.#losses.nextOwed(room, receiver);
+      if (message !== undefined) this.#latency.check(message, receiver, event);
     }
   }
 
@@ -404,7 +409,7 @@ export class MessageChecker {
   #reportAltered(message: MessageRecord, content: string, receipt: Receipt): void {
     const { node, room, at } = receipt;
     const describe = () => {
-      const difference = firstDifference(message.content!, content);
+      const difference = firstDifference(defined(message.content, 'the original content'), content);
       const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
       return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };
     };

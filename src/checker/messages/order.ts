@@ -3,6 +3,8 @@
  * order exists as long as this graph has no cycle. Ranks keep the graph sorted topologically, so an edge that agrees
  * with them needs no search.
  */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
 import { type MessageCheckerOptions, type MessageRecord, nameOfMessage, type Sequence, unranked } from './records.ts';
@@ -105,7 +107,8 @@ export class OrderCheck {
     const early = nameOfMessage(earlier.id);
     const got = `${nameOfNode(node)} got ${late} after ${early}`;
     if (by === 'sender-order') {
-      return { description: `${got}, but ${nameOfNode(message.sender!)} sent ${late} first`, nodes: [node] };
+      const sender = nameOfNode(defined(message.sender, 'the sender'));
+      return { description: `${got}, but ${sender} sent ${late} first`, nodes: [node] };
     }
     if (by === 'real-time') {
       return { description: `${got}, but ${late} was confirmed or delivered before ${early} was sent`, nodes: [node] };
@@ -160,7 +163,7 @@ function addEdge(from: MessageRecord, to: MessageRecord): boolean {
 function rerank(from: MessageRecord, to: MessageRecord): boolean {
   const searches = [shiftedRanks(from, to, 1), shiftedRanks(to, from, -1)];
   for (let nth = 0; ; nth++) {
-    const step = searches[nth % 2]!.next();
+    const step = itemAt(searches, nth % 2).next();
     if (!step.done) continue;
     for (const [message, rank] of step.value ?? []) {
       message.rank = rank;
@@ -182,7 +185,7 @@ function* shiftedRanks(
   const queue = new Set([moved]);
   for (const message of queue) {
     queue.delete(message);
-    const rank = ranks.get(message)!;
+    const rank = defined(ranks.get(message), 'the rank of a queued message');
     for (const neighbor of direction === 1 ? message.successors : message.predecessors) {
       if (neighbor === fixed) return undefined;
       if (((ranks.get(neighbor) ?? neighbor.rank) - rank) * direction > 0) continue;

@@ -1,4 +1,5 @@
 /** Tracks whether a history has tested persistence: whether it shows that servers kept a message through a crash. */
+import { defined } from '../../base/assert.ts';
 import type { Guarantees, MessageId } from '../../contract/index.ts';
 import type { EventOf, Persistence } from './events.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
@@ -57,7 +58,8 @@ export class PersistenceEvidence {
     // until the crash, and likely if it has finished another job since the restart.
     const wasUnreachable = ({ startAt, endAt }: Fault) => startAt < sentAt && endAt > crash.startAt;
     return (
-      this.#faults.ofClient(node).some(wasUnreachable) || (last !== undefined && deliveries.get(last)! > crash.endAt)
+      this.#faults.ofClient(node).some(wasUnreachable) ||
+      (last !== undefined && defined(deliveries.get(last), 'the last delivery') > crash.endAt)
     );
   }
 }

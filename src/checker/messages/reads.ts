@@ -1,4 +1,5 @@
 /** Finds the messages that a read of a room's history must return and does not. */
+import { lastOf } from '../../base/lists.ts';
 import type { HistoryFact } from './events.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 
@@ -23,7 +24,7 @@ export function missingFromRead(
   const isAfterStart = (message: MessageRecord) =>
     mayHaveRetries ? confirmedAt < message.sentAt : first !== undefined && precedes(first, message);
   const isInside = (message: MessageRecord) =>
-    isAfterStart(message) && (extent === 'newest' || precedes(message, items.at(-1)!));
+    isAfterStart(message) && (extent === 'newest' || precedes(message, lastOf(items)));
   if (extent !== 'final')
     return missing.filter((message) => denied.has(message.id) || (isOrdered && isInside(message)));
   if (baseline === undefined) return missing;

@@ -2,6 +2,7 @@
  * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here. In
  * this folder, names that end in `At` are event numbers.
  */
+import { itemAt } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 import { Deliveries, RunStore } from './deliveries.ts';
 
@@ -245,7 +246,7 @@ export function partitionPoint<Item>(items: readonly Item[], isBefore: (item: It
   let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (isBefore(items[middle]!)) low = middle + 1;
+    if (isBefore(itemAt(items, middle))) low = middle + 1;
     else high = middle;
   }
   return low;

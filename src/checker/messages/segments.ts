@@ -4,6 +4,8 @@
  * message may interrupt, and the history is correct exactly if the segments can be sorted.
  */
 
+import { defined } from '../../base/assert.ts';
+import { itemAt, lastOf } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { Anomaly } from './anomalies.ts';
@@ -74,12 +76,14 @@ function findConflict({ messages }: Room, members: readonly Member[], constraint
   const previous = new Array<MessageRecord | undefined>(messages.length);
   for (const got of new Set(members.map((member) => member.got))) {
     for (let nth = 1; nth < got.length; nth++) {
-      const earlier = got[nth - 1]!;
-      const later = got[nth]!;
-      next[earlier.index] ??= later;
-      previous[later.index] ??= earlier;
-      if (next[earlier.index] !== later) return [next[earlier.index]!, later];
-      if (previous[later.index] !== earlier) return [previous[later.index]!, earlier];
+      const earlier = itemAt(got, nth - 1);
+      const later = itemAt(got, nth);
+      const successor = next[earlier.index] ?? later;
+      const predecessor = previous[later.index] ?? earlier;
+      if (successor !== later) return [successor, later];
+      if (predecessor !== earlier) return [predecessor, earlier];
+      next[earlier.index] = later;
+      previous[later.index] = earlier;
     }
   }
   const segments = messages.filter((first) => isCommitted(first) && !previous[first.index]).map((first) => [first]);
@@ -116,11 +120,11 @@ function constraintsOf(
     if (isCommitted(message)) getOrCreate(bySender, message.sender, () => []).push(message);
   for (const { receiver, got } of members) {
     const { node, joinedAt, state } = receiver;
-    const first = got[0]!;
-    if (isFinished && state === 'member') last.add(got.at(-1)!);
+    const first = itemAt(got, 0);
+    if (isFinished && state === 'member') last.add(lastOf(got));
     // `joinedAt` is negative for a member that joined before the history begins.
     if (happensBefore === undefined || joinedAt < 0) {
-      ends[first.index] = Math.min(ends[first.index]!, joinedAt);
+      ends[first.index] = Math.min(itemAt(ends, first.index), joinedAt);
       continue;
     }
     const own = bySender.get(node) ?? [];
@@ -134,7 +138,7 @@ function constraintsOf(
   }
   return {
     startOf: (message) => (last.has(message) ? never : message.sentAt),
-    endOf: ({ index }) => ends[index]!,
+    endOf: ({ index }) => itemAt(ends, index),
     predecessorsOf: (message) => (afterJoins.get(message) ?? []).concat(ofSender[message.index] ?? []),
   };
 }
@@ -161,7 +165,7 @@ function sortSegments(
     const node = stack.at(-1);
     const isByTime = node === undefined || (nodes.at(-1)?.end ?? never) < node.start;
     const earlier = isByTime ? nodes.pop() : nodeOf[node.predecessors.pop()?.index ?? messageCount];
-    if (earlier === undefined) sorted.push(stack.pop()!.messages);
+    if (earlier === undefined) sorted.push(defined(stack.pop(), 'the top of the stack').messages);
     else if (!earlier.isVisited) {
       earlier.isVisited = true;
       stack.push(earlier);

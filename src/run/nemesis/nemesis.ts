@@ -3,6 +3,7 @@
  * `faults:`. Faults of different rules may overlap. Random faults of packets, disks and clocks are decided elsewhere.
  */
 
+import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
 import type { SimulatorControl } from '../../faults/control.ts';
@@ -222,7 +223,7 @@ export class Nemesis {
     if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
     if (!kind.beginsLater) onBegin();
     this.#injectedFaults.push({
-      fault: { ...this.#ruleIds[rule]!, nth },
+      fault: { ...itemAt(this.#ruleIds, rule), nth },
       when,
       atUs: this.#simulator.nowUs,
       after: eventCountBefore,
@@ -235,7 +236,7 @@ export class Nemesis {
   }
 
   #decisionsOf(rule: number, nth: number): FaultDecisions {
-    return new FaultDecisions(this.#context, { ...this.#ruleIds[rule]!, nth });
+    return new FaultDecisions(this.#context, { ...itemAt(this.#ruleIds, rule), nth });
   }
 }
 

@@ -2,6 +2,8 @@
  * Tests persistence: reads every room once after the heal, from its oldest message. A member reads if it can. Otherwise
  * a final reader boots, and the history that it receives counts as the read.
  */
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { Room } from '../../checker/index.ts';
 import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
 import type { FinalReader, ReadBack } from '../../simulator/index.ts';
@@ -92,7 +94,7 @@ export class FinalRead implements Property {
     const catchUp = this.#catchUp;
     if (catchUp === undefined) return false;
     const { simulator, heal } = this.#context;
-    const { readers } = this.plan!;
+    const { readers } = defined(this.plan, 'the plan of the final read');
     const { deliveredIds } = catchUp;
     const answersReads = simulator.node(catchUp.node).handles('read');
     const expected = readers.flatMap(({ room }) => this.#awaitedHistory(room).map((id) => ({ room, id })));
@@ -186,8 +188,8 @@ export class FinalRead implements Property {
       1,
       (word) => 1 + uniformBelow(word, clients.length),
     );
-    const wanted = clients[wrapOneBased(drawn, clients.length) - 1]!;
-    return { node: readers.find((node) => node >= wanted) ?? readers[0]!, room: room.name };
+    const wanted = itemAt(clients, wrapOneBased(drawn, clients.length) - 1);
+    return { node: readers.find((node) => node >= wanted) ?? itemAt(readers, 0), room: room.name };
   }
 
   #forget(matches: (read: { readonly node: NodeId; readonly room: RoomId }) => boolean): void {

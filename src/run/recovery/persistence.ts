@@ -3,6 +3,7 @@
  * and messages on disks. If a system states no retention, its final read must return as much as it does in a baseline
  * run: the same workload operations at the same times, without faults.
  */
+import { defined } from '../../base/assert.ts';
 import type { RunHistory } from '../../checker/index.ts';
 import type { MessageId, Operation, RoomId } from '../../contract/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
@@ -82,8 +83,9 @@ function baselineSchedule({ simulator, phases, messages }: EndedRun): Schedule {
   const operations = phases.performedOperations
     .filter(({ operation }) => operation.kind !== 'read' && operation.kind !== 'disconnect' && !isDropped(operation))
     .map((timed) => ({ ...timed, atUs: timed.atUs - workloadStartUs, node: simulator.node(timed.node).name }));
+  const finalRead = defined(phases.finalReadPlan, 'the plan of the final read');
   // `defaults`: no seed, so every random choice takes its default value. Faults end at `healAtUs`.
-  return { base: 'defaults', overrides: [], operations, healAtUs: phases.finalReadPlan!.atUs - workloadStartUs };
+  return { base: 'defaults', overrides: [], operations, healAtUs: finalRead.atUs - workloadStartUs };
 }
 
 function recordStored({ simulator, readBack: { searchFiles }, phases, messages }: EndedRun): void {

@@ -2,6 +2,7 @@
  * Sends the probes. A system may lose or never confirm a message, so they repeat in numbered rounds, with a backoff,
  * until each sender has got one through, and each receiver has got one from another client.
  */
+import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { StuckCause } from '../result.ts';
@@ -97,7 +98,7 @@ export class Probes {
     const { simulator, checker } = this.#context;
     // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
     const members = room.clients
-      .map((node) => room.receiverOf(node)!)
+      .map((node) => defined(room.receiverOf(node), 'the receiver'))
       .filter(({ state, joinedAt }) => state === 'member' && (joinedAt !== never || !checker.messages.hasFaults));
     const senderIds = new Set(room.messages.map(({ sender }) => sender));
     const senders = members.filter(({ node }) => senderIds.has(node));

@@ -18,7 +18,9 @@ export interface Activity {
  * A quiet period lasts a fixed time or a number of events, whichever ends first, so that fast heartbeats and large
  * rooms stay cheap. The number is 1/25 of the run's events so far, within these bounds.
  */
-const [eventsDivisor, minEvents, maxEvents] = [25, 250, 20_000];
+const eventsDivisor = 25;
+const minEvents = 250;
+const maxEvents = 20_000;
 
 /** Without timers, only a disk operation can end a silence. This is longer than nearly all of them. */
 const finalSilenceUs = 100_000;
@@ -103,7 +105,8 @@ export class QuiescenceWatch {
     const { simulator, logLengthOf } = this.#options;
     for (const server of this.#servers) {
       const { name, disk } = simulator.node(server.id);
-      const [sizeBytes, logLength] = [disk.sizeBytes, logLengthOf(server.id)];
+      const sizeBytes = disk.sizeBytes;
+      const logLength = logLengthOf(server.id);
       if (sizeBytes <= server.sizeBytes && logLength <= server.logLength) continue;
       server.sizeBytes = Math.max(server.sizeBytes, sizeBytes);
       server.logLength = logLength;

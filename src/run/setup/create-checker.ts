@@ -16,7 +16,7 @@ import { callSite, describeThrown } from '../../simulator/index.ts';
 import { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
 import { SafeDiskReader } from './disk-readers.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
-import type { RunPlan } from './run-setup.ts';
+import type { RunSetup } from './run-setup.ts';
 
 const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
 
@@ -60,7 +60,7 @@ class ContractViolationBuffer {
 }
 
 export function createChecker(
-  { system, layout, topology, scenario }: RunPlan,
+  { system, layout, topology, scenario }: RunSetup,
   { clock, ...hooks }: CheckerHooks,
 ): CheckerWithReaders {
   const contractViolations = new ContractViolationBuffer();

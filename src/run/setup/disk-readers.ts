@@ -143,7 +143,8 @@ function firstMismatch(
   rebuilt: DiskReader,
   messages: DiskReaderCheckOptions['messages'],
 ): string | undefined {
-  const [head, rebuiltHead] = [incremental.head(), rebuilt.head()];
+  const head = incremental.head();
+  const rebuiltHead = rebuilt.head();
   if (!isSameSlot(head, rebuiltHead)) return describeMismatch('its head', slotText(head), slotText(rebuiltHead));
 
   const held = new Map<RoomId, Set<MessageId>>();

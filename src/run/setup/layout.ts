@@ -1,5 +1,6 @@
 /** Lists the nodes of a system before a run, and checks the node names in the scenario and the schedule. */
 
+import { itemAt } from '../../base/lists.ts';
 import {
   type ContractViolation,
   commandName,
@@ -256,6 +257,6 @@ export function checkScheduledFaults({ faults = [] }: Schedule, rules: Scenario[
   const unknown = ScheduledFaults.findUnknown(faults, labels);
   if (unknown < 0) return;
   const rulesAre = labels.length === 0 ? 'it has none' : `its rules are ${labels.join(', ')}`;
-  const message = `fault "${faultName(faults[unknown]!.fault)}" of the schedule names no rule of the fault plan; ${rulesAre}`;
+  const message = `fault "${faultName(itemAt(faults, unknown).fault)}" of the schedule names no rule of the fault plan; ${rulesAre}`;
   throw new ScheduleError(message, ['faults', unknown, 'fault']);
 }

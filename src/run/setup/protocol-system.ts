@@ -1,4 +1,5 @@
 /** Adapts a protocol to `SystemUnderTest`. */
+import { itemAt } from '../../base/lists.ts';
 import { type ContractViolation, type NodeSpec, type Protocol, roles, type Topology } from '../../contract/index.ts';
 import type { InstanceOptions, RunCost, SystemUnderTest } from '../../simulator/index.ts';
 import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
@@ -34,7 +35,7 @@ export function protocolSystem(protocol: Protocol, module: ProtocolModule = {}):
       const isIsolated = instanceForProcess !== undefined && nodes.length <= maxIsolatedNodes;
       return {
         nodes: isIsolated ? isolated(nodes, instanceForProcess, topology) : nodes,
-        newDiskReader: (id) => instance.diskReader?.(nodes[id - 1]!),
+        newDiskReader: (id) => instance.diskReader?.(itemAt(nodes, id - 1)),
       };
     },
   });

@@ -19,7 +19,7 @@ import {
 import { topologyOf } from './simulator-config.ts';
 
 /** Everything that is decided before the first event. */
-export interface RunPlan {
+export interface RunSetup {
   readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   readonly topology: Topology;
@@ -33,7 +33,7 @@ export interface RunPlan {
   readonly chaosEndUs: number;
 }
 
-interface PlanOptions extends InstanceOptions {
+interface SetupOptions extends InstanceOptions {
   readonly system: SystemUnderTest;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
@@ -46,10 +46,10 @@ interface DecisionOptions {
 }
 
 /** @throws SetupError when protocol, scenario and schedule do not fit each other. */
-export function planRun(
-  options: PlanOptions,
+export function setUpRun(
+  options: SetupOptions,
   { nowUs, recordDecisions: record = false, translateAt }: DecisionOptions,
-): RunPlan {
+): RunSetup {
   const { scenario, schedule } = options;
   // A scenario with the key `chaos` is a template, from which each seed generates a scenario that can run.
   if (scenario.chaos !== undefined) {

@@ -2,6 +2,7 @@
  * Waits for programs to start and to become ready: before the workload, and again after all faults have ended. The
  * workload also waits for clients to log in.
  */
+import { defined } from '../../base/assert.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Diagnosis, SimNode, Simulator } from '../../simulator/index.ts';
 import type { Symptom } from '../verdict/stuck.ts';
@@ -83,7 +84,7 @@ function findNotReady(simulator: Simulator, limitUs: number): Symptom | undefine
   const when = `after ${formatDuration(limitUs)}${effect}`;
   const reason =
     condition === 'ready'
-      ? `${node.name} is not ready ${when}: ${node.spec.program!.whyUnready}`
+      ? `${node.name} is not ready ${when}: ${defined(node.spec.program, 'the program').whyUnready}`
       : `${node.name} has not ${condition} ${when}`;
   return { cause: 'not-ready', nodes: [node.id], reason };
 }

@@ -2,6 +2,7 @@
  * Finds a message by its id in packets, files, and observations. Masked WebSocket frames are unmasked first. A message
  * in compressed or encrypted bytes is not found.
  */
+import { itemAt } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
@@ -78,13 +79,13 @@ export function indexOfId(bytes: Uint8Array, messageId: MessageId): number {
 /** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */
 function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
   const payloads: Uint8Array[] = [];
-  for (let at = 0; at + 6 <= bytes.length && (bytes[at]! & 0x70) === 0 && bytes[at + 1]! >= 0x80; ) {
-    const shortLength = bytes[at + 1]! & 0x7f;
+  for (let at = 0; at + 6 <= bytes.length && (itemAt(bytes, at) & 0x70) === 0 && itemAt(bytes, at + 1) >= 0x80; ) {
+    const shortLength = itemAt(bytes, at + 1) & 0x7f;
     const maskAt = at + (shortLength < 126 ? 2 : shortLength === 126 ? 4 : 10);
     const length =
       shortLength < 126 ? shortLength : bytes.subarray(at + 2, maskAt).reduce((sum, byte) => sum * 256 + byte, 0);
     at = maskAt + 4 + length;
-    payloads.push(bytes.subarray(maskAt + 4, at).map((byte, nth) => byte ^ bytes[maskAt + (nth & 3)]!));
+    payloads.push(bytes.subarray(maskAt + 4, at).map((byte, nth) => byte ^ itemAt(bytes, maskAt + (nth & 3))));
   }
   return payloads;
 }

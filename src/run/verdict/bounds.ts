@@ -1,5 +1,7 @@
 /** The largest values in a run. A pass covers nothing beyond them, and a finding may be a limit that is by design. */
 
+import { defined } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import type { FaultRule } from '../../scenario/index.ts';
 import { ruleName } from '../../simulator/random/index.ts';
 import type { Execution } from '../execution.ts';
@@ -12,7 +14,8 @@ export function lengthOfFault(rule: FaultRule): { readonly key: string; readonly
   return 'restart' in rule && rule.restart !== 'never' ? { key: 'restart', us: rule.restart.min } : undefined;
 }
 
-const [quote, lineFeed] = [0x22, 0x0a];
+const quote = 0x22;
+const lineFeed = 0x0a;
 
 export function boundsOf({ simulator, scenario, nemesis, phases, statistics, chaosEndUs }: Execution): Bounds {
   const { workloadStartUs = 0, performedOperations } = phases;
@@ -27,10 +30,10 @@ export function boundsOf({ simulator, scenario, nemesis, phases, statistics, cha
     bounds.silenceUs = Math.max(bounds.silenceUs, atUs - previousUs);
     previousUs = atUs;
   }
-  const rules = new Map(ruleIdsOf(scenario.faults).map((id, nth) => [ruleName(id), scenario.faults[nth]!]));
+  const rules = new Map(ruleIdsOf(scenario.faults).map((id, nth) => [ruleName(id), itemAt(scenario.faults, nth)]));
   const healUs = Math.min(simulator.nowUs, workloadStartUs + chaosEndUs);
   for (const { fault, atUs } of nemesis.injectedFaults) {
-    const { us = 0 } = lengthOfFault(rules.get(ruleName(fault))!) ?? {};
+    const { us = 0 } = lengthOfFault(defined(rules.get(ruleName(fault)), 'the rule of a fault')) ?? {};
     bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, healUs - atUs));
   }
   return { ...bounds, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };

@@ -1,4 +1,5 @@
 /** Turns the symptom of a stuck run into its reason, with the cause that the system's diagnosis finds. */
+import { itemAt } from '../../base/lists.ts';
 import type { MessageFinding } from '../../checker/index.ts';
 import { nameOfReceiver } from '../../contract/guarantees.ts';
 import type { Guarantees } from '../../contract/index.ts';
@@ -42,7 +43,7 @@ export function explainStranded(
   waitedUs: number,
 ): StuckReason {
   const { events: event, nowUs: atUs } = run.simulator;
-  const { name } = run.simulator.node(nodes[0]!);
+  const { name } = run.simulator.node(itemAt(nodes, 0));
   const missing =
     check === 'unresolved'
       ? `${messageId} was not confirmed to ${name}`

@@ -3,6 +3,7 @@
  * Its only line break is LF, because server-sent events and forms rewrite CR.
  */
 
+import { itemAt } from '../../base/lists.ts';
 import type { WorkloadPlan } from '../../scenario/types.ts';
 import { mix32 } from '../../simulator/random/index.ts';
 
@@ -31,14 +32,14 @@ export function messageBody(number: number, sizeBytes: number, alphabet: Workloa
   const isHarsh = alphabet === 'punctuation' || alphabet === 'multiline';
   // Even a short body has a quote or a line break. A third of the bodies of one size are equal.
   let hash = mix32(isHarsh && number % 3 === 0 ? 0 : number);
-  let word = words[isHarsh ? 0 : (hash >>> 0) % words.length]!;
+  let word = itemAt(words, isHarsh ? 0 : (hash >>> 0) % words.length);
   let body = '';
   let leftBytes = sizeBytes;
   while (word.sizeBytes <= leftBytes) {
     body += word.text;
     leftBytes -= word.sizeBytes;
     hash = mix32(hash + 1);
-    word = words[(hash >>> 0) % words.length]!;
+    word = itemAt(words, (hash >>> 0) % words.length);
   }
   const whole = body + (alphabet === 'ascii' ? word.text.slice(0, leftBytes) : '.'.repeat(leftBytes));
   return whole.endsWith(' ') ? `${whole.slice(0, -1)}.` : whole;

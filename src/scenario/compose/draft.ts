@@ -1,5 +1,6 @@
 /** The program of one service while its keys are translated, and how a table of rules is applied to keys. */
 
+import { defined } from '../../base/assert.ts';
 import { sortedKeys } from '../../values/fields.ts';
 import type { Issue } from '../../values/units.ts';
 import type { Project, Service } from './project.ts';
@@ -69,7 +70,7 @@ export function applyRules<Section extends object>(
   for (const key of sortedKeys(section)) {
     const value: unknown = Reflect.get(section, key);
     if (value === null || key.startsWith('x-')) continue;
-    const rule = Object.hasOwn(rules, key) ? rules[key]! : unknown;
+    const rule = Object.hasOwn(rules, key) ? defined(rules[key], 'the rule of a key') : unknown;
     rule(draft, value as never, `${prefix}${key}`);
   }
 }

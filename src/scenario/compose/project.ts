@@ -1,7 +1,5 @@
 /** The output of `docker compose config --format json`. Compose has validated it, and made its paths absolute. */
 
-import { sortedKeys } from '../../values/fields.ts';
-
 type ByName<Value> = Readonly<Record<string, Value>>;
 
 export interface Project {
@@ -96,11 +94,6 @@ export interface FileSource {
 /** Compose doubles each `$` of its output, in keys too, so that the output is a compose file again. */
 export function parseProject(json: string): Project {
   return JSON.parse(json.replaceAll('$$', () => '$'));
-}
-
-/** In the order of the keys. */
-export function entriesOf<Value>(mapping: ByName<Value> = {}): readonly (readonly [string, Value])[] {
-  return sortedKeys(mapping).map((key) => [key, mapping[key]!]);
 }
 
 export function replicasOf({ deploy, scale }: Service): number {

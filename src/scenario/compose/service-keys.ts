@@ -1,8 +1,10 @@
 /** The rule of each key of a service: it is translated, ignored, or an error. */
 
+import { defined } from '../../base/assert.ts';
+import { sortedEntries } from '../../values/fields.ts';
 import { formatDuration } from '../../values/units.ts';
 import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
-import { type Attachment, type Build, type Deploy, entriesOf, type Service } from './project.ts';
+import type { Attachment, Build, Deploy, Service } from './project.ts';
 import { addFile, addMount } from './storage.ts';
 
 const copyTo = (key: string) => (draft: Draft, value: unknown) => {
@@ -50,7 +52,7 @@ export const serviceRules: Rules<Service> = {
   hostname: copyTo('hostname'),
   container_name: (draft, name) => draft.aliases.push(name),
   networks(draft, networks) {
-    for (const [name, attachment] of entriesOf(networks))
+    for (const [name, attachment] of sortedEntries(networks))
       applyRules(draft, attachment ?? {}, attachmentRules, `networks.${name}.`);
   },
   extra_hosts(draft, entries, key) {
@@ -157,7 +159,7 @@ function setRestart({ keys }: Draft, policy: string, delay = '1s'): void {
 }
 
 function setValuesOf(variables: Readonly<Record<string, string | null>>): Readonly<Record<string, string | null>> {
-  return Object.fromEntries(entriesOf(variables).filter(([, value]) => value !== null));
+  return Object.fromEntries(sortedEntries(variables).filter(([, value]) => value !== null));
 }
 
 const signalNames: Readonly<Record<string, string>> = {
@@ -177,6 +179,6 @@ const unitsUs: Readonly<Record<string, number>> = { h: 3.6e9, m: 6e7, s: 1e6, ms
 function durationOf(text: string): string {
   let us = 0;
   for (const [, number, unit = ''] of text.matchAll(/([\d.]+)([hm]|[mµn]?s)(?!s)/g))
-    us += Number(number) * unitsUs[unit]!;
+    us += Number(number) * defined(unitsUs[unit], 'a unit');
   return formatDuration(Math.round(us));
 }

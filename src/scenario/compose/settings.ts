@@ -2,12 +2,12 @@
  * The settings of a service, and the references to them in `env`, such as `${db.POSTGRES_PASSWORD}`. With references,
  * a client logs in without a secret in the scenario, and so without one in failure files.
  */
+
 import { isScalar } from 'yaml';
-import { sortedKeys } from '../../values/fields.ts';
+import { sortedEntries, sortedKeys } from '../../values/fields.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import type { SourceDocument } from '../source.ts';
 import type { Draft } from './draft.ts';
-import { entriesOf } from './project.ts';
 
 export type Settings = ReadonlyMap<string, string>;
 
@@ -26,7 +26,7 @@ export function settingsOf({ service, files, mounts, textOf }: Draft): Settings 
     return (files[path] ?? (target && textOf(`${mounts[target]}${path.slice(target.length)}`)))?.replace(/\n+$/, '');
   };
   const variables = new Map<string, string>();
-  for (const [name, value] of entriesOf(service.environment)) {
+  for (const [name, value] of sortedEntries(service.environment)) {
     const content = value && name.endsWith('_FILE') && contentOf(value);
     if (content) variables.set(name.replace(/_FILE$/, ''), content);
     else if (value) variables.set(name, value);
@@ -47,7 +47,10 @@ export function settingsOf({ service, files, mounts, textOf }: Draft): Settings 
   return new Map([
     ...configPairs(configs.join('\n')).reverse(),
     ...variables,
-    ...Array.from(words.join(' ').matchAll(option), ([, name, value]) => [name!, expand(unquoted(value!))] as const),
+    ...Array.from(
+      words.join(' ').matchAll(option),
+      ([, name = '', value = '']) => [name, expand(unquoted(value))] as const,
+    ),
   ]);
 }
 
@@ -59,7 +62,7 @@ function configPairs(text: string): [string, string][] {
     const [, name, value] = configLine.exec(line) ?? [];
     if (/^[^#]*\{$/.test(line)) blocks.push(line.replace(/\W.*/, ''));
     else if (line.startsWith('}')) blocks.pop();
-    else if (name !== undefined) pairs.push([[...blocks, name].join('.'), unquoted(value!)]);
+    else if (name !== undefined && value !== undefined) pairs.push([[...blocks, name].join('.'), unquoted(value)]);
   }
   return pairs;
 }

@@ -3,8 +3,9 @@
  * processes. So a volume is a folder on that disk, and no two programs share one.
  */
 
+import { sortedEntries } from '../../values/fields.ts';
 import { type Draft, leaveOut } from './draft.ts';
-import { entriesOf, type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
+import { type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
 
 /** Every machine is in UTC. */
 const timeZoneFiles = ['/etc/localtime', '/etc/timezone'];
@@ -60,7 +61,7 @@ function addBindMount(draft: Draft, mount: Mount): void {
 /** The containers that mount the same source, in words. Undefined if there is only one, or none may write. */
 function sharersOf({ project }: Draft, mount: Mount): string | undefined {
   if (mount.source === undefined) return undefined;
-  const uses = entriesOf(project.services).flatMap(([name, service]) =>
+  const uses = sortedEntries(project.services).flatMap(([name, service]) =>
     (service.volumes ?? [])
       .filter((other) => identityOf(other, project) === identityOf(mount, project))
       .map((other) => ({ name, replicas: replicasOf(service), mayWrite: !other.read_only })),

@@ -1,9 +1,9 @@
 /** Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through its context. */
 
-import { sortedKeys } from '../../values/fields.ts';
+import { sortedEntries, sortedKeys } from '../../values/fields.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
-import { entriesOf, type Project, replicasOf, type Service } from './project.ts';
+import { type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
 import { type Settings, settingsOf } from './settings.ts';
 
@@ -40,7 +40,7 @@ interface Input extends Context {
 
 export function translate(file: string, input: Input): Translation {
   const { project: whole, placeOf, textOf, leftOut, envFiles, unsetVariables } = input;
-  const services = entriesOf(whole.services).filter(
+  const services = sortedEntries(whole.services).filter(
     ([name, service]) => replicasOf(service) > 0 && !leftOut.includes(programNameOf(name)),
   );
   const project = { ...whole, services: Object.fromEntries(services) };
@@ -50,7 +50,7 @@ export function translate(file: string, input: Input): Translation {
     ...networkWarnings(project),
     ...drafts.flatMap((draft) => draft.warnings),
   ];
-  const secrets = entriesOf(project.secrets).flatMap(([, { file }]) => file ?? []);
+  const secrets = sortedEntries(project.secrets).flatMap(([, { file }]) => file ?? []);
   const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
   return {
     file,
@@ -106,12 +106,20 @@ const conditions = {
 function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, ...draft }: Draft): ProgramKeys {
   const count = replicasOf(service);
   // A dependency may be left out, by its profile or by the scenario.
-  const dependencies = entriesOf(service.depends_on).filter(([other]) => project.services?.[other] !== undefined);
+  const dependencies = sortedEntries(service.depends_on).filter(([other]) => project.services?.[other] !== undefined);
   const after = Object.fromEntries(
     dependencies.map(([other, { condition }]) => [programNameOf(other), conditions[condition]]),
   );
   const aliases = [...new Set(draft.aliases)].filter((alias) => alias !== programNameOf(name));
-  const collections = entriesOf<object>({ after, aliases, files, mounts, volumes, tmpfs, 'read-only': draft.readOnly });
+  const collections = sortedEntries<object>({
+    after,
+    aliases,
+    files,
+    mounts,
+    volumes,
+    tmpfs,
+    'read-only': draft.readOnly,
+  });
   return {
     ...keys,
     // Docker's DNS returns the addresses of all replicas.
@@ -122,12 +130,12 @@ function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, .
 
 /** The aliases that the `links` of other services give to this one. */
 function linksTo(name: string, { services }: Project): readonly string[] {
-  const links = entriesOf(services).flatMap(([, service]) => service.links ?? []);
+  const links = sortedEntries(services).flatMap(([, service]) => service.links ?? []);
   return links.filter((link) => link.startsWith(`${name}:`)).map((link) => link.slice(name.length + 1));
 }
 
 function networkWarnings({ services }: Project): readonly string[] {
-  const names = new Set(entriesOf(services).flatMap(([, service]) => sortedKeys(service.networks ?? {})));
+  const names = new Set(sortedEntries(services).flatMap(([, service]) => sortedKeys(service.networks ?? {})));
   if (names.size < 2) return [];
   return [`the networks ${[...names].sort().join(', ')} are one network here, so each service reaches all others`];
 }
