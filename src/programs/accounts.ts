@@ -1,4 +1,5 @@
 /** Resolves `user:` in a machine's /etc/passwd and /etc/group, as Docker does. A name that they lack is added. */
+import { defined } from '../base/assert.ts';
 import type { Account } from './machine/guest.ts';
 
 type Files = readonly (readonly [path: string, text: string])[];
@@ -25,9 +26,9 @@ export class Accounts {
     const [name, , uid = user, gid = '0', , home = '/'] =
       this.#find('/etc/passwd', user, () => [`${this.#groupId(user)}`, '', defaultAccount.home, '/bin/sh']) ?? [];
     if (group !== undefined) return { uid: Number(uid), gid: this.#groupId(group), groups: [], home };
-    const memberships = this.#tables
-      .get('/etc/group')!
-      .filter(([, , , members]) => members?.split(',').includes(name!));
+    const memberships = this.#table('/etc/group').filter(
+      ([, , , members]) => name !== undefined && members?.split(',').includes(name),
+    );
     const groups = memberships.map(([, , id]) => Number(id)).sort((a, b) => a - b);
     return { uid: Number(uid), gid: Number(gid), groups, home };
   }
@@ -39,8 +40,12 @@ export class Accounts {
 
   /** The same files, with the names that `resolve` has added. */
   update(files: Files): Files {
-    const textOf = (path: string) => this.#tables.get(path)!.map((fields) => `${fields.join(':')}\n`);
+    const textOf = (path: string) => this.#table(path).map((fields) => `${fields.join(':')}\n`);
     return files.map(([path, text]) => [path, this.#changed.has(path) ? textOf(path).join('') : text]);
+  }
+
+  #table(path: string): string[][] {
+    return defined(this.#tables.get(path), path);
   }
 
   #groupId(group: string): number {
@@ -49,7 +54,7 @@ export class Accounts {
 
   /** A number needs no record. A new name gets the first free id, as with useradd(8), and then `otherFields`. */
   #find(path: string, key: string, otherFields: () => readonly string[]): readonly string[] | undefined {
-    const records = this.#tables.get(path)!;
+    const records = this.#table(path);
     const withId = (id: number) => records.find((fields) => Number(fields[2]) === id);
     if (/^\d+$/.test(key)) return withId(Number(key));
     const known = records.find(([name]) => name === key);

@@ -1,4 +1,5 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
+import { defined } from '../base/assert.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import type { Diagnostics } from './machine/diagnostics.ts';
@@ -86,7 +87,7 @@ export class ProgramDiagnosis implements Diagnosis {
 
   /** A misuse of `tutti/user` is a mistake in the test, and says nothing about the service. */
   explainMisuse(node: NodeId, description: string, isListedSender: boolean) {
-    const { name, status } = this.#nodes[node - 1]!;
+    const { name, status } = defined(this.#nodes[node - 1], 'the node');
     const isWrongSender = isListedSender && !status.handledRequests.has('broadcast');
     return {
       message: name === status.name ? description : `program ${status.name}: ${description}`,
@@ -165,7 +166,7 @@ export class ProgramDiagnosis implements Diagnosis {
   #findDeadConnection(suspects: readonly ProgramNode[]): Cause | undefined {
     for (const { id, name, status } of suspects) {
       for (const connection of status.connections().filter(({ isOutgoing }) => isOutgoing)) {
-        const peer = this.#nodes[connection.peer - 1]!;
+        const peer = defined(this.#nodes[connection.peer - 1], 'the peer');
         if (peer.status.connections().some((other) => other.id === connection.id)) continue;
         const reason = `${name} waits on a dead connection that ${peer.name} no longer has, and needs a heartbeat to notice`;
         return { cause: 'dead-connection', nodes: [id, peer.id], reason };

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { defined } from '../base/assert.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, hostDirectoryOf, withInterpreters } from './binaries.ts';
 import type { ProcessSpec } from './machine/guest.ts';
@@ -27,7 +28,7 @@ export interface ProgramPaths
 
 export function locate(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const folder = realpathSync(scenarioFolder);
-  return program.run === undefined ? locateCommands(program, folder) : locateModule(program, folder);
+  return program.run === undefined ? locateCommands(program, folder) : locateModule(program, program.run, folder);
 }
 
 /** The paths in the machine, with their real paths. */
@@ -39,12 +40,12 @@ export function mountsOf({ mounts }: ProgramPlan, scenarioFolder: string): reado
 }
 
 /** For a program with `run`, a Node module. */
-function locateModule(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
-  const file = realpathSync(resolve(scenarioFolder, program.run!));
+function locateModule(program: ProgramPlan, run: string, scenarioFolder: string): ProgramPaths {
+  const file = realpathSync(resolve(scenarioFolder, run));
   const folders = ancestorsOf(dirname(file));
   const packageRoot = nearestWith('package.json', folders) ?? dirname(file);
   const cwd = realpathSync(resolve(scenarioFolder, program.cwd ?? packageRoot));
-  const sourceRoot = projectOf(folders, [cwd], scenarioFolder);
+  const sourceRoot = defined(projectOf(folders, [cwd], scenarioFolder), 'the project');
   return {
     file: mounted(file, sourceRoot),
     cwd: mounted(cwd, sourceRoot),
@@ -64,7 +65,7 @@ function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPa
     .map((word) => resolve(cwd, word));
   // A stray node_modules in the home folder must not expose that folder.
   const folders = ancestorsOf(cwd).filter((folder) => folder === cwd || !contains(folder, homedir()));
-  const sourceRoot = projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder);
+  const sourceRoot = defined(projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder), 'the project');
   const found = binariesOf(program, scenarioFolder);
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
   const binaries = withInterpreters(found.values());
@@ -92,7 +93,7 @@ export function isInProjectOf(folder: string, path: string): boolean {
 }
 
 /** The smallest of the nested `folders` that holds the program's package, workspace, dependencies and `paths`. */
-function projectOf(folders: readonly string[], paths: readonly string[], scenarioFolder: string): string {
+function projectOf(folders: readonly string[], paths: readonly string[], scenarioFolder: string): string | undefined {
   const roots = [
     nearestWith('package.json', folders),
     nearestWith('node_modules', folders),
@@ -100,7 +101,7 @@ function projectOf(folders: readonly string[], paths: readonly string[], scenari
     ...paths.map((path) => folders.find((folder) => contains(folder, path))),
     scenarioFolder,
   ];
-  return folders.findLast((folder) => roots.includes(folder))!;
+  return folders.findLast((folder) => roots.includes(folder));
 }
 
 /** Translates a real path to the path that the program sees. Paths outside the project are unchanged. */

@@ -4,6 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { defined } from '../base/assert.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 
 const script = /\.([cm]?[jt]s|py|rb)$/;
@@ -21,8 +22,9 @@ export function sometimesNamesOf(plans: readonly ProgramPlan[], scenarioFolder: 
   for (const file of files) {
     if (!script.test(file) || !isFile(file)) continue;
     const source = readFileSync(file, 'utf8').replace(commentLine, '');
-    for (const match of source.matchAll(call)) names.add(match[2]!);
-    for (const match of source.matchAll(relativeImport)) files.add(resolve(dirname(file), match[2]!));
+    for (const match of source.matchAll(call)) names.add(defined(match[2], 'the name'));
+    for (const match of source.matchAll(relativeImport))
+      files.add(resolve(dirname(file), defined(match[2], 'the imported path')));
   }
   return [...names];
 }

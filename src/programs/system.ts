@@ -1,6 +1,7 @@
 /** The programs of a scenario as a system under test: one machine for each copy (replica) of a program. */
 
 import { posix } from 'node:path';
+import { defined } from '../base/assert.ts';
 import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
@@ -98,7 +99,7 @@ export function programSystem(
         nodes: copies.map((copy, index) =>
           nodeOf(
             { ...copy, saved: saved.get(copy.name), assignment: assignmentOf(copy, copies, rooms, to) },
-            nodes[index]!.status,
+            defined(nodes[index], 'the node of a copy').status,
             copies,
             { hosts, preemptionBudget },
           ),
@@ -148,7 +149,7 @@ function copiesOf(programs: readonly Program[], clientCount: number): readonly C
   const clients = all.filter(({ program }) => program.role === 'client');
   const active = clients.slice(0, clientCount);
   const finalReaders = [...new Set(active.map(({ program }) => program))].map((program) => ({
-    name: program.finalReader!,
+    name: defined(program.finalReader, 'the final reader of a client'),
     program,
     isFinalReader: true,
   }));
@@ -195,7 +196,8 @@ function processSpecOf(program: Program, node: string, id: NodeId): MachineOptio
   const hostName = program.hostname ?? node;
   const { file, cwd, sourceRoot, mountPoint, binaries, needsRealPath, searchPath } = program.paths;
   const expand = (word: string) => withHostName(word, hostName);
-  const [exec, args] = [program.exec?.map(expand), program.args.map(expand)];
+  const exec = program.exec?.map(expand);
+  const args = program.args.map(expand);
   const start =
     program.unpacked === undefined
       ? { file, args: [...(exec?.slice(1) ?? []), ...args], env: { PATH: searchPath.join(':') }, cwd }
@@ -255,7 +257,11 @@ function filesAfterSetup({ id, name, program }: Copy): DiskImage['saved'] {
   const { setup, paths } = program;
   const firstStart = firstStartOf(program, name);
   if (setup === undefined && firstStart === undefined) return undefined;
-  const command = setup && { exec: setup, args: [], paths: { ...paths, file: paths.setupFile! } };
+  const command = setup && {
+    exec: setup,
+    args: [],
+    paths: { ...paths, file: defined(paths.setupFile, 'the binary of setup') },
+  };
   return cachedSetupResult({
     program: program.name,
     node: name,
@@ -273,7 +279,7 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
     return undefined;
   return {
     check: readyCheckOf(program, node),
-    stopSignal: program['stop-signal']!,
+    stopSignal: defined(program['stop-signal'], 'the stop signal of an image'),
     aliases: nodes.length === 1 ? aliases : [],
   };
 }

@@ -284,8 +284,8 @@ export function defineClient<Connection = undefined, Cursor = unknown>(
   if (simulation() === undefined) return;
   const assignment = process.env.TUTTI_CLIENT;
   const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(definition);
-  if (mistake === undefined) void new Client(definition, JSON.parse(assignment!)).run();
-  else misused(`calls defineClient ${mistake}`);
+  if (assignment === undefined || mistake !== undefined) misused(`calls defineClient ${mistake}`);
+  else void new Client(definition, JSON.parse(assignment)).run();
 }
 
 const defaultTimeoutMs = 5000;
@@ -347,13 +347,19 @@ interface Session {
   readonly signal: AbortSignal;
 }
 
+interface Outgoing {
+  readonly room: string;
+  readonly text: string;
+  /** An earlier attempt may have reached the service. */
+  wasTried: boolean;
+}
+
 class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
   readonly #rooms: Set<string>;
   readonly #cursors = new Map<string, Cursor>();
-  /** `wasTried`: an earlier attempt may have reached the service. */
-  readonly #outbox: { readonly room: string; readonly text: string; wasTried: boolean }[] = [];
+  readonly #outbox: Outgoing[] = [];
   readonly #commands: UserRequests['command'][] = [];
   #session: Session | undefined;
   #isOnline = true;
@@ -385,8 +391,11 @@ class Client<Connection, Cursor> {
     this.#listen();
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
     while (session.state === 'open') {
-      if (this.#commands.length > 0) await this.#command(session, connection);
-      else await (this.#outbox.length > 0 ? this.#send(session, connection) : this.#change());
+      const command = this.#commands.shift();
+      const [message] = this.#outbox;
+      if (command !== undefined) await this.#command(session, connection, command);
+      else if (message !== undefined) await this.#send(session, connection, message);
+      else await this.#change();
     }
     await this.#close(connection);
   }
@@ -410,11 +419,11 @@ class Client<Connection, Cursor> {
     this.#isListening = true;
     user.on('join', ({ room }) => {
       this.#rooms.add(room);
-      this.#end(this.#session!);
+      this.#end(this.#session);
     });
     user.on('leave', ({ room }) => {
       this.#rooms.delete(room);
-      this.#end(this.#session!);
+      this.#end(this.#session);
     });
     if (this.#definition.send !== undefined) {
       user.on('broadcast', ({ room, text }) => {
@@ -432,7 +441,7 @@ class Client<Connection, Cursor> {
     if (this.#definition.connect === undefined) return;
     user.on('disconnect', () => {
       this.#isOnline = false;
-      this.#end(this.#session!);
+      this.#end(this.#session);
     });
     user.on('connect', () => {
       this.#isOnline = true;
@@ -441,12 +450,11 @@ class Client<Connection, Cursor> {
   }
 
   /** An answer after the time limit is ignored. */
-  async #send(session: Session, connection: Connection): Promise<void> {
-    const message = this.#outbox[0]!;
+  async #send(session: Session, connection: Connection, message: Outgoing): Promise<void> {
     const { room, text } = message;
     try {
-      const id = text.split(' ', 1)[0]!;
-      const sending = this.#definition.send!(connection, { room, id, text, signal: session.signal });
+      const id = text.replace(/ .*/s, '');
+      const sending = this.#definition.send?.(connection, { room, id, text, signal: session.signal });
       if (!hasMethod(sending, 'then'))
         misused('has a `send` that returns no promise; make it async, and await the confirmation');
       await this.#inTime(sending);
@@ -463,10 +471,9 @@ class Client<Connection, Cursor> {
     this.#outbox.shift();
   }
 
-  async #command(session: Session, connection: Connection): Promise<void> {
-    const command = this.#commands.shift()!;
+  async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {
     try {
-      await this.#inTime(this.#definition.command!(connection, { ...command, signal: session.signal }));
+      await this.#inTime(this.#definition.command?.(connection, { ...command, signal: session.signal }));
     } catch (error) {
       this.#fail(session, `command ${command.name}`, error);
     }
@@ -526,8 +533,8 @@ class Client<Connection, Cursor> {
     this.#end(session);
   }
 
-  #end(session: Session): void {
-    if (session.state !== 'open') return;
+  #end(session: Session | undefined): void {
+    if (session?.state !== 'open') return;
     session.state = 'ending';
     if (!this.#assignment.durable) for (const room of session.subscribedRooms) user.unsubscribed(room);
     this.#wake();

@@ -16,6 +16,7 @@ import {
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { defined } from '../../base/assert.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { orUndefined } from '../machine/files/source-tree.ts';
 import type { PackedImage } from './formats.ts';
@@ -58,7 +59,8 @@ export function addToCache({ digest, config, layers }: PackedImage, label: strin
   const cached = cachedImage(digest);
   if (cached !== undefined) return cached;
   inWorkFolder((work) => {
-    const [draft, entry] = [join(work, 'entry'), entryOf(digest)];
+    const draft = join(work, 'entry');
+    const entry = entryOf(digest);
     mkdirSync(draft);
     const files = unpack(layers, work, label).writeTo(join(draft, 'root'));
     writeFileSync(join(draft, 'image'), serialize({ digest, config, files }));
@@ -70,7 +72,7 @@ export function addToCache({ digest, config, layers }: PackedImage, label: strin
       if (cachedImage(digest) === undefined) throw error;
     }
   });
-  return cachedImage(digest)!;
+  return defined(cachedImage(digest), 'the image that was just stored');
 }
 
 export function inWorkFolder<T>(use: (folder: string) => T): T {

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { defined } from '../../base/assert.ts';
 import { processor } from '../linux/processor/index.ts';
 import { quoted } from './file-tree.ts';
 import { DamagedImage, type ImageConfig, ImageError } from './image.ts';
@@ -74,10 +75,11 @@ export function readDockerArchive(file: string, tag: string | undefined, work: s
   const contentOf = (name: string) => tree.contentOf(name) ?? missing(name);
   const images = readJson(contentOf('manifest.json'), archiveSchema, 'its manifest').value;
   const shortName = (name: string) => name.replace(/^docker\.io\/(library\/)?/, '');
-  const [image] = withTag(images, ({ RepoTags }) => (RepoTags ?? []).map(shortName), tag && shortName(tag));
-  const hex = /([0-9a-f]{64})(\.json)?$/.exec(image!.Config)?.[1];
-  const layers = (image!.Layers ?? []).map((name) => ({ path: contentOf(name) }));
-  return fromConfig(contentOf(image!.Config), hex && `sha256:${hex}`, layers);
+  const tagged = withTag(images, ({ RepoTags }) => (RepoTags ?? []).map(shortName), tag && shortName(tag));
+  const image = defined(tagged[0], 'the image with the tag');
+  const hex = /([0-9a-f]{64})(\.json)?$/.exec(image.Config)?.[1];
+  const layers = (image.Layers ?? []).map((name) => ({ path: contentOf(name) }));
+  return fromConfig(contentOf(image.Config), hex && `sha256:${hex}`, layers);
 }
 
 /** At least one. Several images have the same tag if they are for different platforms. */

@@ -34,7 +34,8 @@ export function unpack(files: readonly TarFile[], workFolder: string, label: str
   let packedBytes = 0;
   let unpackedBytes = 0;
   for (const { path, digest, diffId } of files) {
-    const [packed, unpacked] = [createHash('sha256'), createHash('sha256')];
+    const packed = createHash('sha256');
+    const unpacked = createHash('sha256');
     const reader = new TarReader(tree, mkdtempSync(join(workFolder, 'contents-')));
     const onData = (data: Buffer) => {
       unpackedBytes += data.length;
@@ -168,9 +169,9 @@ class TarReader {
       case 'ExtendedHeader':
         return this.#extend(header, (text) => Pax.parse(text, this.#extension));
       case 'NextFileHasLongPath':
-        return this.#extend(header, (text) => ({ ...this.#extension, path: text.split('\0')[0]! }));
+        return this.#extend(header, (text) => ({ ...this.#extension, path: text.replace(/\0.*/s, '') }));
       case 'NextFileHasLongLinkpath':
-        return this.#extend(header, (text) => ({ ...this.#extension, linkpath: text.split('\0')[0]! }));
+        return this.#extend(header, (text) => ({ ...this.#extension, linkpath: text.replace(/\0.*/s, '') }));
       // Docker ignores it too.
       case 'GlobalExtendedHeader':
         return this.#extend(header, () => this.#extension);

@@ -3,6 +3,7 @@
  * the machine, and runs the threads until all wait or time must advance.
  */
 import { posix } from 'node:path';
+import { defined } from '../../base/assert.ts';
 import type {
   ClockReadings,
   CommandEvent,
@@ -117,7 +118,7 @@ export class LinuxGuest implements Guest {
     if (usageChannel.hasSubscribers) this.#processes.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
     for (const subsystem of subsystems) this.#processes.hooks.add(this.#kernel.get(subsystem));
     this.#main = this.#processes.addProcess(firstPid, tracee).process;
-    this.#scheduler.next()!.handle(startProgram);
+    defined(this.#scheduler.next(), 'the first task').handle(startProgram);
   }
 
   #startCommand(command: CommandEvent): void {

@@ -4,6 +4,7 @@
  */
 import { isIP } from 'node:net';
 import { unescape as unescapeUrl } from 'node:querystring';
+import { defined } from '../../base/assert.ts';
 import { type Failure, isFailure } from './failure.ts';
 import type { SocketCalls, SocketId } from './network/calls.ts';
 
@@ -41,7 +42,8 @@ export class HttpRequest {
   connect(): void {
     const addresses = isIP(this.#host) ? [this.#host] : this.#sockets.resolve(this.#host);
     const port = Number(this.#url.port || httpPort);
-    this.#note(isFailure(addresses) ? addresses : this.#sockets.connect(this.socket, { address: addresses[0]!, port }));
+    if (isFailure(addresses)) this.#note(addresses);
+    else this.#note(this.#sockets.connect(this.socket, { address: defined(addresses[0], 'an address'), port }));
   }
 
   /** Writes and reads as far as the socket allows. True once the connection has ended. */

@@ -3,6 +3,7 @@
  * last error with the top of its stack. The result does not depend on how the program splits its output into writes.
  */
 import { stripVTControlCharacters } from 'node:util';
+import { defined } from '../../base/assert.ts';
 
 const maxLastLines = 4;
 const maxLinesAfterError = 3;
@@ -73,12 +74,14 @@ export class LastWords {
 
   /** The error that was printed just before this time. It has no prefix, such as a time or a pid that runs differ in. */
   errorBefore(atUs: number): string | undefined {
-    return this.#error && isRecent(this.#error.lines[0]!, atUs) ? this.#error.text : undefined;
+    return this.#error && isRecent(defined(this.#error.lines[0], 'the first line'), atUs)
+      ? this.#error.text
+      : undefined;
   }
 
   /** Whether that error came with a stack, as an uncaught exception does. */
   hasStackBefore(atUs: number): boolean {
-    return this.errorBefore(atUs) !== undefined && this.#error!.hasStack;
+    return this.#error?.hasStack === true && this.errorBefore(atUs) !== undefined;
   }
 
   /** The line that was printed just before this time. */

@@ -2,6 +2,7 @@
  * Repeats the URL or the command of `ready` beside one process, until it succeeds once. The first attempt waits for an
  * open port: an image's entrypoint may run a temporary server on a Unix socket, which `pg_isready` takes for the real one.
  */
+import { defined } from '../../base/assert.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import type { MachineHost } from '../../simulator/index.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -74,7 +75,7 @@ export class ReadyChecks {
 
   /** A redirect is a success, as in Kubernetes. */
   #endRequest(): void {
-    const { status, body, error } = this.#request!.close();
+    const { status, body, error } = defined(this.#request, 'the request').close();
     this.stop();
     const output = new LastWords();
     output.add(body, 0);

@@ -1,4 +1,5 @@
 /** Holds the requests for a client program, in order, until the starting program listens for them. */
+import { defined } from '../../base/assert.ts';
 import type { MachineHost } from '../../simulator/index.ts';
 import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
 import type { Diagnostics } from './diagnostics.ts';
@@ -50,7 +51,8 @@ export class RequestQueue {
   /** Delivers held requests only after the current event, in which the process may add more listeners. */
   onListener(kind: string): void {
     this.#listened.add(kind);
-    if (requiredListeners.has(kind)) this.#diagnostics.warnings.delete(requiredListeners.get(kind)!);
+    const warning = requiredListeners.get(kind);
+    if (warning !== undefined) this.#diagnostics.warnings.delete(warning);
     // Faults that slow down reads from the network must not delay this task.
     if (this.#held.length > 0) this.#host.schedule({ readsNetwork: false, run: () => this.#release() });
   }
@@ -73,7 +75,7 @@ export class RequestQueue {
 
   #requireListener(kind: string): void {
     if (this.#diagnostics.handledRequests.has(kind) || this.#held.length === 0) return;
-    const description = requiredListeners.get(kind)!;
+    const description = defined(requiredListeners.get(kind), 'the description of a listener');
     const lastLine = this.#diagnostics.output.at(-1);
     if (this.#wasDisconnected || this.#host.hasFaultHappened()) this.#diagnostics.warnings.add(description);
     else

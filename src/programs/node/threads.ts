@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
+import { defined } from '../../base/assert.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { Channel, type ChannelEnd, memoryMb } from './channel.ts';
 import type { BundleCode } from './modules/calls.ts';
@@ -41,7 +42,7 @@ const spares: Thread[] = [];
 export function takeThread(): Thread {
   // The simulator's guard bans real I/O and real clocks during a run.
   while (spares.length <= spareCount) spares.push(runUnguarded(startThread));
-  return spares.shift()!;
+  return defined(spares.shift(), 'a spare thread');
 }
 
 function startThread(): Thread {

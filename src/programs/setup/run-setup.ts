@@ -2,6 +2,7 @@
  * Prepares a program's disk in a simulation of its own: one machine, no faults, and the same result each time. It runs
  * a `setup` command, such as `initdb`, or the first start of a server whose entrypoint does that work.
  */
+import { defined } from '../../base/assert.ts';
 import type { ContractViolation, NodeId } from '../../contract/index.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
 import { latencyDistribution, type ProgramNodeSpec, type RunObserver, Simulator } from '../../simulator/index.ts';
@@ -158,7 +159,7 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     // A node begins powered off, so this is its first boot.
     simulator.nodeControl.restart(id);
   });
-  return { simulator, diagnostics, violations, save: () => machineCalls!.inodes.save() };
+  return { simulator, diagnostics, violations, save: () => defined(machineCalls, 'the machine').inodes.save() };
 }
 
 function ignoringAllBut(observer: Partial<RunObserver>): RunObserver {

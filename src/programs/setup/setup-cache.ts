@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { defined } from '../../base/assert.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { realFiles } from '../machine/files/overlay.ts';
 import type { SavedNode } from '../machine/files/saved-tree.ts';
@@ -39,7 +40,7 @@ export function cachedSetupResult(setup: Setup): Entry['tree'] {
   // Without a cache folder, each worker of tutti runs the command.
   if (entry !== cached) orUndefined(() => store(key, entry));
   entries.set(key, entry);
-  if (entries.size > maxEntries) entries.delete(entries.keys().next().value!);
+  if (entries.size > maxEntries) entries.delete(defined(entries.keys().next().value, 'the oldest entry'));
   return entry.tree;
 }
 

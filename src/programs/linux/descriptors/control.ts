@@ -48,7 +48,8 @@ function close(call: Call): Result {
 /** close_range(2) */
 function closeRange(call: Call): Result {
   const descriptors = descriptorsOf(call.process);
-  const [first, last] = [call.uint(0), call.uint(1)];
+  const first = call.uint(0);
+  const last = call.uint(1);
   if (first > last) fail('EINVAL');
   for (const descriptor of descriptors.numbers.filter((each) => each >= first && each <= last)) {
     if (call.int(2) & CLOSE_RANGE_CLOEXEC) descriptors.entry(descriptor).closesOnExec = true;
@@ -83,7 +84,8 @@ function fcntl(call: Call): MaybeBlocking<Result> {
   const descriptors = descriptorsOf(call.process);
   const entry = descriptors.entry(call.int(0));
   const { description } = entry;
-  const [command, argument] = [call.int(1), call.uint(2)];
+  const command = call.int(1);
+  const argument = call.uint(2);
   switch (command) {
     case F_DUPFD:
     case F_DUPFD_CLOEXEC:

@@ -35,7 +35,8 @@ function create(call: Call, flags: number): Result {
 
 /** epoll_ctl(2) */
 function control(call: Call): Result {
-  const [operation, descriptor] = [call.int(1), call.int(2)];
+  const operation = call.int(1);
+  const descriptor = call.int(2);
   const target = descriptorsOf(call.process).get(descriptor);
   if (target.kind === 'file' || target.kind === 'directory') fail('EPERM');
   const epoll = epollOf(call);

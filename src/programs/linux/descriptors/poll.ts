@@ -86,9 +86,13 @@ function descriptorSet(bitCount: number): Codec<number[]> {
   return {
     size: alignUp(bitCount / 8, i64.size),
     alignment: i64.alignment,
-    decode: (bytes, at = 0) => [...Array(bitCount).keys()].filter((bit) => bytes[at + (bit >> 3)]! & (1 << (bit & 7))),
+    decode: (bytes, at = 0) =>
+      [...Array(bitCount).keys()].filter((bit) => bytes.readUInt8(at + (bit >> 3)) & (1 << (bit & 7))),
     encodeInto(bytes, at, members) {
-      for (const bit of members) bytes[at + (bit >> 3)]! |= 1 << (bit & 7);
+      for (const bit of members) {
+        const index = at + (bit >> 3);
+        bytes[index] = bytes.readUInt8(index) | (1 << (bit & 7));
+      }
     },
   };
 }

@@ -1,5 +1,6 @@
 /** The steps that all reads and writes share: access checks, I/O vectors, waiting for readiness, and SIGPIPE. */
 
+import { defined } from '../../../base/assert.ts';
 import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
@@ -49,7 +50,7 @@ export function totalLength(vectors: Vectors): number {
 
 export function gather(memory: Memory, vectors: Vectors): Buffer {
   const parts = vectors.map(({ address, length }) => memory.read(address, length));
-  return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+  return parts.length === 1 ? defined(parts[0], 'the only part') : Buffer.concat(parts);
 }
 
 export function scatter(memory: Memory, vectors: Vectors, bytes: Uint8Array): void {

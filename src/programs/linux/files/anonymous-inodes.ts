@@ -1,4 +1,5 @@
 /** Assigns inode numbers to pipes and sockets, when a program first asks for one. */
+import { getOrCreate } from '../../../base/maps.ts';
 import type { OpenDescription } from '../descriptors/description.ts';
 
 export class AnonymousInodes {
@@ -6,7 +7,6 @@ export class AnonymousInodes {
   #count = 0;
 
   numberOf(description: OpenDescription): number {
-    if (!this.#numbers.has(description)) this.#numbers.set(description, ++this.#count);
-    return this.#numbers.get(description)!;
+    return getOrCreate(this.#numbers, description, () => ++this.#count);
   }
 }

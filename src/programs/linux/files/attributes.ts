@@ -1,4 +1,5 @@
 /** The calls that set modes, owners and times. The file system has no extended attributes. */
+import { defined } from '../../../base/assert.ts';
 import { type Attributes, S_ISGID } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
@@ -48,7 +49,8 @@ function chmod(call: Call, target: ResolvedFile, mode: number): Result {
 function chown(call: Call, target: ResolvedFile, index: number): Result {
   if (!(target instanceof Inode)) return 0;
   const { credentials } = call.thread;
-  const [caller, old] = [ownerOf(credentials), target.metadata];
+  const caller = ownerOf(credentials);
+  const old = target.metadata;
   const given = [idArgument(call, index), idArgument(call, index + 1)];
   const [uid = old.uid, gid = old.gid] = given;
   const isOwn = old.uid === caller.uid && uid === old.uid && [old.gid, caller.gid, ...credentials.groups].includes(gid);
@@ -91,7 +93,7 @@ function utimensat(call: Call): Result {
   const times = call.pointer(2) === 0 ? [] : call.memory.get(call.pointer(2), array(timespec, 2));
   const previousUs = [target.metadata.atimeUs, target.metadata.mtimeUs];
   const timesUs = times.map(({ seconds, nanoseconds }, index) => {
-    if (nanoseconds === UTIME_OMIT) return previousUs[index]!;
+    if (nanoseconds === UTIME_OMIT) return defined(previousUs[index], 'the previous time');
     return nanoseconds === UTIME_NOW ? wallUs(call) : seconds * 1e6 + Math.floor(nanoseconds / 1000);
   });
   return setTimes(call, target, timesUs);

@@ -42,7 +42,8 @@ function fileOf(call: Call): InodeDescription {
 function lseek(call: Call): Result {
   const file = descriptorsOf(call.process).get(call.int(0));
   if (!(file instanceof PathDescription)) fail('ESPIPE');
-  const [offset, whence] = [call.long(1), call.int(2)];
+  const offset = call.long(1);
+  const whence = call.int(2);
   const { size } = file.node.status;
   if ((whence === SEEK_DATA || whence === SEEK_HOLE) && (offset < 0 || offset >= size)) fail('ENXIO');
   const positions: Record<number, number> = {
@@ -70,7 +71,9 @@ function* truncate(call: Call): Blocking<Result> {
 /** fallocate(2), without the modes that punch holes or move ranges. */
 function fallocate(call: Call): Blocking<Result> {
   const { file } = fileOf(call);
-  const [mode, offset, length] = [call.int(1), call.long(2), call.long(3)];
+  const mode = call.int(1);
+  const offset = call.long(2);
+  const length = call.long(3);
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (mode & ~FALLOC_FL_KEEP_SIZE) fail('EOPNOTSUPP');
   return awaitDisk(call, call.kernel.machine.inodes.fallocate(file, offset + length, mode === FALLOC_FL_KEEP_SIZE));

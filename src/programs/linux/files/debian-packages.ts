@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Owner } from '../../machine/files/calls.ts';
 import { orUndefined } from '../../machine/files/source-tree.ts';
@@ -103,7 +104,7 @@ function installedPackages(): readonly Package[] {
       name,
       source: field('Source')?.split(' ')[0] ?? name,
       dependencies: field('Depends')?.split(/[\s,]+/) ?? [],
-      hashes: new Map(Array.from(conffiles, ([, path, hash]) => [path!, hash!])),
+      hashes: new Map(Array.from(conffiles, ([, path, hash]) => [defined(path, 'a path'), defined(hash, 'a hash')])),
       info: join(database, 'info', field('Multi-Arch') === 'same' ? `${name}:${field('Architecture')}` : name),
     };
   });
@@ -173,7 +174,7 @@ function declaredDirectories(file: string): readonly Directory[] {
   return [
     ...Array.from(temporary, ([, path, fields = '']): Directory => {
       const [, user, group] = fields.split(/\s+/);
-      return [path!, user, group];
+      return [defined(path, 'the path of a directory'), user, group];
     }),
     ...Object.entries(unitDirectories).flatMap(([kind, parent]) => {
       const names = setting(`${kind}Directory`)?.split(' ') ?? [];
@@ -191,22 +192,20 @@ function accountsOf(words: ReadonlySet<string>) {
     linesOf(`/usr/share/base-passwd/${name}.master`).filter((line) => !line.startsWith('root:'));
   const isDynamic = ([, , id]: readonly string[]) => Number(id) >= dynamicIds.first && Number(id) <= dynamicIds.last;
   const standardNames = standard('group').map((line) => line.split(':')[0]);
-  const [users, groups] = ['/etc/passwd', '/etc/group'].map((path) =>
-    recordsOf(path)
-      .filter((record) => isDynamic(record) && words.has(record[0]!) && !standardNames.includes(record[0]))
-      .sort(),
-  );
-  const names = [...new Set([...users!, ...groups!].map(([name]) => name))].sort();
+  const isUsed = ([name]: readonly string[]) => name !== undefined && words.has(name) && !standardNames.includes(name);
+  const users = recordsOf('/etc/passwd').filter(isDynamic).filter(isUsed).sort();
+  const groups = recordsOf('/etc/group').filter(isDynamic).filter(isUsed).sort();
+  const names = [...new Set([...users, ...groups].map(([name]) => name))].sort();
   // Debian's group `users` has the first id.
   const idOf = (name: string | undefined) => dynamicIds.first + 1 + names.indexOf(name);
-  const userLines = users!.map(
+  const userLines = users.map(
     ([name, , , , , home, shell]) => `${name}:x:${idOf(name)}:${idOf(name)}::${home}:${shell}`,
   );
   return {
     users: [...standard('passwd'), ...userLines],
     groups: [...standard('group'), ...names.map((name) => `${name}:x:${idOf(name)}:`)],
     // Shell scripts create these, so no list has them.
-    serviceDirectories: users!.flatMap(([name]) =>
+    serviceDirectories: users.flatMap(([name]) =>
       ['/run', '/var/lib', '/var/log'].map((at): Directory => [`${at}/${name}`, name, name]),
     ),
   };

@@ -1,4 +1,5 @@
 /** Waits for the simulated disk. Only the calling thread waits, and no signal interrupts it. */
+import { defined } from '../../../base/assert.ts';
 import type { Failure } from '../../machine/failure.ts';
 import { type Answer, isPending } from '../../machine/files/calls.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
@@ -18,7 +19,7 @@ export class DiskRequests implements Subsystem {
 
   onEvent(event: MachineEvent): void {
     if (event.type !== 'file-answer') return;
-    const request = this.pending.get(event.pending)!;
+    const request = defined(this.pending.get(event.pending), 'the answered request');
     this.pending.delete(event.pending);
     request.result = event.result;
     request.done.wake();

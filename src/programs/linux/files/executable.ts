@@ -25,10 +25,11 @@ export function findExecutable(process: Process, path: string, depth = 0): Execu
   if (!(file instanceof Inode) || file.kind !== 'file' || !isExecutable(file.status)) fail('EACCES');
   const start = Buffer.from(process.kernel.machine.inodes.read(file, 0, BINPRM_BUF_SIZE)).toString();
   if (start.startsWith('\x7fELF')) return { file, firstArgs: [] };
-  const [, interpreter, argument] = /^#![ \t]*(\S+)[ \t]*(.*\S)?/.exec(start) ?? fail('ENOEXEC');
+  const [, interpreter, argument] = /^#![ \t]*(\S+)[ \t]*(.*\S)?/.exec(start) ?? [];
+  if (interpreter === undefined) fail('ENOEXEC');
   const interpreterExecutable =
-    depth < maxInterpreters ? findExecutable(process, interpreter!, depth + 1) : fail('ELOOP');
-  const command = interpreterExecutable.firstArgs.length > 0 ? interpreterExecutable.firstArgs : [interpreter!];
+    depth < maxInterpreters ? findExecutable(process, interpreter, depth + 1) : fail('ELOOP');
+  const command = interpreterExecutable.firstArgs.length > 0 ? interpreterExecutable.firstArgs : [interpreter];
   const firstArgs = [...command, ...(argument === undefined ? [] : [argument]), path];
   return { file: interpreterExecutable.file, firstArgs };
 }

@@ -87,9 +87,13 @@ class Inotify extends OpenDescription {
   override read(_call: Call, length: number): Uint8Array | undefined {
     if (this.#events.length === 0) return undefined;
     const taken: Buffer[] = [];
-    for (let left = length; (this.#events[0]?.length ?? Infinity) <= left; left -= taken.at(-1)!.length) {
-      taken.push(this.#events.shift()!);
+    let left = length;
+    for (const event of this.#events) {
+      if (event.length > left) break;
+      taken.push(event);
+      left -= event.length;
     }
+    this.#events.splice(0, taken.length);
     return taken.length === 0 ? fail('EINVAL') : Buffer.concat(taken);
   }
 

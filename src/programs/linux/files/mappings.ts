@@ -5,6 +5,7 @@
  */
 
 import { closeSync, ftruncateSync, openSync } from 'node:fs';
+import { defined } from '../../../base/assert.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_RDWR, O_WRONLY } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
@@ -73,7 +74,7 @@ export class PageCache implements Subsystem {
     const address = mapRegion(start);
     if (address < 0) return address;
     this.#files.push(file);
-    this.#kernel.machine.inodes.map(file, regionOf(this.#descriptor!, start));
+    this.#kernel.machine.inodes.map(file, regionOf(defined(this.#descriptor, 'the memory of mapped files'), start));
     return address;
   }
 
@@ -98,7 +99,9 @@ export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inod
 /** mmap(2) */
 function mmap(call: Call): Result {
   const { kernel, thread } = call;
-  const [protection, flags, offset] = [call.int(2), call.int(3), call.long(5)];
+  const protection = call.int(2);
+  const flags = call.int(3);
+  const offset = call.long(5);
   const map = (descriptor: number, from: number, moreFlags = 0) =>
     call.injectSyscall(
       'mmap',
@@ -145,7 +148,9 @@ function withRealFile(call: Call, path: string, use: (descriptor: number) => Res
 /** msync(2). It syncs whole files. */
 function* msync(call: Call): Blocking<Result> {
   const { kernel, thread } = call;
-  const [address, length, flags] = [call.pointer(0), call.long(1), call.int(2)];
+  const address = call.pointer(0);
+  const length = call.long(1);
+  const flags = call.int(2);
   const checked = call.runInRealKernel();
   if (checked < 0 || !(flags & MS_SYNC)) return checked;
   for (const node of kernel.get(PageCache).sharedFiles(thread, address, address + length)) {

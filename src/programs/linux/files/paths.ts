@@ -1,6 +1,7 @@
 /** The root, working directory and umask of each process, and the meaning of a path: path_resolution(7). */
 
 import { posix } from 'node:path';
+import { getOrCreate } from '../../../base/maps.ts';
 import { isFailure } from '../../machine/failure.ts';
 import { Inode } from '../../machine/files/inode.ts';
 import { childPath } from '../../machine/files/source-tree.ts';
@@ -41,11 +42,10 @@ export class PathContexts implements Subsystem {
 
   of(process: Process): PathContext {
     const { parent, kernel } = process;
-    if (!this.#contexts.has(process)) {
-      const first = () => ({ cwd: orFail(kernel.machine.inodes.find(kernel.processSpec.cwd, true)), umask: 0o022 });
-      this.#contexts.set(process, parent === undefined ? first() : { ...this.of(parent) });
-    }
-    return this.#contexts.get(process)!;
+    return getOrCreate(this.#contexts, process, () => {
+      if (parent !== undefined) return { ...this.of(parent) };
+      return { cwd: orFail(kernel.machine.inodes.find(kernel.processSpec.cwd, true)), umask: 0o022 };
+    });
   }
 }
 

@@ -13,9 +13,13 @@ import { maxMemoryMb } from '../tracer/watchdog.ts';
 
 const IPC_STAT = 2;
 const GETVAL = 12;
-const [MSG_STAT, MSG_STAT_ANY] = [11, 13];
-const [SHM_STAT, SHM_INFO, SHM_STAT_ANY] = [13, 14, 15];
-const [SEM_STAT, SEM_STAT_ANY] = [18, 20];
+const MSG_STAT = 11;
+const MSG_STAT_ANY = 13;
+const SHM_STAT = 13;
+const SHM_INFO = 14;
+const SHM_STAT_ANY = 15;
+const SEM_STAT = 18;
+const SEM_STAT_ANY = 20;
 const IPC_NOWAIT = 0o4000;
 
 const shmInfo = struct({ segments: i32, totalPages: i64, residentPages: i64, rest: chars(24) });

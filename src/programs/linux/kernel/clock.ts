@@ -1,4 +1,5 @@
 /** The clocks of a machine as its processes see them, and the kernel's timers. */
+import { defined } from '../../../base/assert.ts';
 import type { ClockReadings } from '../../machine/guest.ts';
 
 export interface Timer {
@@ -29,12 +30,12 @@ export class Clock {
 
   /** `CLOCK_REALTIME` minus `CLOCK_MONOTONIC` */
   get wallOffsetNs(): bigint {
-    return this.#words[1]!;
+    return defined(this.#words[1], 'the offset of the wall clock');
   }
 
   /** Lets time pass while a program computes, so that busy waits end. */
   spend(durationNs: number): void {
-    this.#words[0]! += BigInt(durationNs);
+    this.#words[0] = defined(this.#words[0], 'the monotonic time') + BigInt(durationNs);
   }
 
   at(dueNs: number, fire: () => void): Timer {
@@ -54,7 +55,7 @@ export class Clock {
   }
 
   fireDueTimers(): void {
-    while (this.#timers.length > 0 && this.#timers[0]!.dueNs <= this.nowNs) this.#timers.shift()!.fire();
+    while (this.nextDueNs <= this.nowNs) defined(this.#timers.shift(), 'the due timer').fire();
   }
 
   get nextDueNs(): number {

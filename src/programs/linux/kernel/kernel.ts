@@ -3,6 +3,7 @@
  * namespace, and start at 2.
  */
 
+import { defined } from '../../../base/assert.ts';
 import type { MachineCalls, MachineEvent, ProcessSpec } from '../../machine/guest.ts';
 import { allCpus } from '../system/hardware.ts';
 import type { Tracee } from '../tracer/tracee.ts';
@@ -121,7 +122,7 @@ export class Thread {
 
   /** The processor that the thread runs on. */
   get cpu(): number {
-    return this.affinity[this.tid % this.affinity.length]!;
+    return defined(this.affinity[this.tid % this.affinity.length], 'the CPU of a thread');
   }
 
   /** Each thread has its own. For setuid(2), the C library repeats the call in all threads. */

@@ -4,6 +4,7 @@
  * provably repeats: then it is endless while the thread runs alone, and the number of its rounds leaves no trace. Real
  * time only decides when the proof is tried. A loop that reads a count of its rounds runs into the watchdog.
  */
+import { assert, defined } from '../../../base/assert.ts';
 import type { Clock } from '../kernel/clock.ts';
 import type { Wait } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
@@ -66,8 +67,9 @@ export class BusyWaits {
       if (stop === stops.breakpoint) {
         // In the first round, registers still hold values from before the loop.
         if (++hits === 1) continue;
-        maxSteps = 2 * known!.cycle.states.length + stepsPerTick;
-        if (++known!.misses === maxMisses) this.#known = undefined;
+        assert(known !== undefined, 'only a known cycle has a breakpoint');
+        maxSteps = 2 * known.cycle.states.length + stepsPerTick;
+        if (++known.misses === maxMisses) this.#known = undefined;
       } else if (stop === stops.tick) {
         // A computation almost never has the same registers at two ticks.
         const sample = processor.stateOf(tracee.registers);
@@ -85,7 +87,7 @@ export class BusyWaits {
       if (found === undefined) continue;
       this.#known = { cycle: found, misses: 0 };
       // At the same point each time, the thread could starve another one that needs its lock.
-      const index = found.parkingPoints[this.#cycles++ % found.parkingPoints.length]!;
+      const index = defined(found.parkingPoints[this.#cycles++ % found.parkingPoints.length], 'a parking point');
       for (let steps = 0; steps < index; steps++) tracee.step();
       this.#parked = { cycle: found, index, count: 0 };
       return this.#sleep(1);
@@ -106,7 +108,8 @@ export class BusyWaits {
       const stop = tracee.step();
       if (stop !== stops.step) return stop;
       index = (index + 1) % cycle.states.length;
-      if (!cycle.states[index]!.startsWith(processor.stateOf(tracee.registers))) return undefined;
+      const expected = defined(cycle.states[index], 'a state of the cycle');
+      if (!expected.startsWith(processor.stateOf(tracee.registers))) return undefined;
     } while (!cycle.parkingPoints.includes(index));
     this.#parked = { cycle, index, count: count + 1 };
     return this.#sleep(count + 1);

@@ -1,4 +1,5 @@
 /** The calls that read and change the capabilities of a thread. Of the securebits, only `SECBIT_KEEP_CAPS` exists. */
+import { assert } from '../../../base/assert.ts';
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { CAP_LAST_CAP, CAP_SETPCAP, type Credentials, isCapable } from '../kernel/credentials.ts';
 import { fail } from '../kernel/errno.ts';
@@ -11,7 +12,10 @@ const PR_CAPBSET_READ = 23;
 const PR_CAPBSET_DROP = 24;
 const PR_GET_SECUREBITS = 27;
 const PR_CAP_AMBIENT = 47;
-const [PR_CAP_AMBIENT_IS_SET, PR_CAP_AMBIENT_RAISE, PR_CAP_AMBIENT_LOWER, PR_CAP_AMBIENT_CLEAR_ALL] = [1, 2, 3, 4];
+const PR_CAP_AMBIENT_IS_SET = 1;
+const PR_CAP_AMBIENT_RAISE = 2;
+const PR_CAP_AMBIENT_LOWER = 3;
+const PR_CAP_AMBIENT_CLEAR_ALL = 4;
 const SECBIT_KEEP_CAPS = 0x10;
 
 const header = struct({ version: u32, pid: i32 });
@@ -94,9 +98,12 @@ function capset(call: Call): Result {
   const { tid, wordCount = fail('EINVAL') } = readHeader(call);
   if (tid !== call.thread.tid) fail('EPERM');
   const [low, high] = call.memory.get(call.pointer(1), array(word, wordCount));
+  assert(low !== undefined, 'a capability set has at least one word');
   const setOf = (name: 'effective' | 'permitted' | 'inheritable') =>
-    BigInt.asUintN(CAP_LAST_CAP + 1, BigInt(low![name]) | (BigInt(high?.[name] ?? 0) << 32n));
-  const [effective, permitted, inheritable] = [setOf('effective'), setOf('permitted'), setOf('inheritable')];
+    BigInt.asUintN(CAP_LAST_CAP + 1, BigInt(low[name]) | (BigInt(high?.[name] ?? 0) << 32n));
+  const effective = setOf('effective');
+  const permitted = setOf('permitted');
+  const inheritable = setOf('inheritable');
   const old = call.thread.credentials;
   const mayInherit = old.inheritable | (isCapable(old, CAP_SETPCAP) ? old.bounding : old.bounding & old.permitted);
   if (!isSubset(inheritable, mayInherit) || !isSubset(permitted, old.permitted) || !isSubset(effective, permitted))

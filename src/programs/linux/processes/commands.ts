@@ -2,6 +2,7 @@
  * Runs a command beside the program, as `docker exec` does. Its process has the program's user, environment and working
  * directory, no parent, its own session and its own standard streams.
  */
+import { defined } from '../../../base/assert.ts';
 import type { CommandEvent } from '../../machine/guest.ts';
 import { StandardInput, StandardOutput } from '../descriptors/standard-streams.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
@@ -49,7 +50,7 @@ export class Commands implements Subsystem {
   }
 
   onProcessExit(process: Process): void {
-    this.#running.get(process)?.(process.status!);
+    this.#running.get(process)?.(defined(process.status, 'the exit status'));
     this.#running.delete(process);
   }
 
@@ -64,7 +65,7 @@ export class Commands implements Subsystem {
 function executeFromPath(call: Call, words: readonly string[], env: CommandEvent['env']): string | undefined {
   const { processSpec } = call.kernel;
   try {
-    const path = findOnPath(call.process, words[0]!, processSpec.env.PATH);
+    const path = findOnPath(call.process, defined(words[0], 'the command'), processSpec.env.PATH);
     const result = execute(call, path, words, environmentOf({ ...processSpec, env: { ...processSpec.env, ...env } }));
     return result < 0 ? errorName(result) : undefined;
   } catch (failure) {

@@ -5,6 +5,7 @@
  * MongoDB's statistics of locks.
  */
 import { createHash } from 'node:crypto';
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { u64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
@@ -112,14 +113,13 @@ class Recorder {
 function isTwoRounds(steps: readonly Step[]): boolean {
   const half = steps.length / 2;
   if (half === 0 || !Number.isInteger(half)) return false;
-  for (let index = 0; index < half; index++) if (steps[index]!.state !== steps[half + index]!.state) return false;
-  return true;
+  return steps.every(({ state }, index) => index >= half || state === steps[half + index]?.state);
 }
 
 /** The start of the least rotation, among those that begin with an atomic instruction if the round has one. */
 function firstIndexOf(round: readonly Step[]): number {
   const hasAtomic = round.some(({ isAtomic }) => isAtomic);
-  const stateAt = (index: number) => round[index % round.length]!.state;
+  const stateAt = (index: number) => defined(round[index % round.length], 'a step of the round').state;
   return round
     .flatMap(({ isAtomic }, index) => (isAtomic || !hasAtomic ? index : []))
     .reduce((least, index) => {
@@ -132,7 +132,8 @@ function countersOf(before: readonly Step[], round: readonly Step[]): Counter[] 
   const counters = new Map<number, Counter>();
   for (const [index, { increment }] of round.entries()) {
     if (increment === undefined) continue;
-    const perRound = BigInt.asIntN(8 * increment.size, increment.value - before[index]!.increment!.value);
+    const earlier = defined(before[index]?.increment, 'the increment of the round before');
+    const perRound = BigInt.asIntN(8 * increment.size, increment.value - earlier.value);
     if (perRound !== 0n) counters.set(increment.address, { ...increment, perRound });
   }
   return [...counters.values()].sort((one, other) => one.address - other.address);

@@ -13,7 +13,8 @@ const crashSignals = ['SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGILL', 'SIGSEGV', 'SIGTR
 /** This much time without a crash or a backoff resets the crash count. */
 const stableNs = 5e9;
 const crashesWithoutBackoff = 10;
-const [minBackoffNs, maxBackoffNs] = [1e8, 5e9];
+const minBackoffNs = 1e8;
+const maxBackoffNs = 5e9;
 
 export class ForkBackoff {
   readonly #kernel: Kernel;

@@ -1,4 +1,7 @@
 /** Resource limits. Their initial values are fixed, not taken from the host. Only `RLIMIT_NOFILE` is enforced. */
+
+import { defined } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import { defaultDescriptorLimit, descriptorsOf, maxDescriptors } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
@@ -50,9 +53,8 @@ export class Limits implements Subsystem {
   readonly #processes = new WeakMap<Process, Limit[]>();
 
   of(process: Process): Limit[] {
-    if (!this.#processes.has(process))
-      this.#processes.set(process, [...(process.parent === undefined ? firstLimits : this.of(process.parent))]);
-    return this.#processes.get(process)!;
+    const { parent } = process;
+    return getOrCreate(this.#processes, process, () => [...(parent === undefined ? firstLimits : this.of(parent))]);
   }
 
   onProcessStart(process: Process): void {
@@ -66,9 +68,10 @@ export function limitsTable(process: Process): string {
     `${name.padEnd(26)}${soft.padEnd(21)}${hard.padEnd(21)}${unit === '' ? '' : unit.padEnd(10)}\n`;
   const textOf = (value: bigint) => (value === RLIM_INFINITY ? 'unlimited' : `${value}`);
   const limits = process.kernel.get(Limits).of(process);
-  const rows = resources.map(([name, unit], resource) =>
-    row(`Max ${name}`, textOf(limits[resource]!.soft), textOf(limits[resource]!.hard), unit),
-  );
+  const rows = resources.map(([name, unit], resource) => {
+    const { soft, hard } = defined(limits[resource], 'the limit of a resource');
+    return row(`Max ${name}`, textOf(soft), textOf(hard), unit);
+  });
   return row('Limit', 'Soft Limit', 'Hard Limit', 'Units') + rows.join('');
 }
 

@@ -6,6 +6,7 @@
  * Steps are slow and do not get far. So the tracer also sets hardware breakpoints on the atomic instructions that
  * earlier steps have passed (DataCollider, Erickson et al., OSDI 2010).
  */
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { mix32, uniformBelow } from '../../../simulator/random/hash.ts';
 import type { PreemptionBudget } from '../../machine/preemption-budget.ts';
@@ -80,14 +81,15 @@ export class Preemptions {
   /** Only draws respect the budget, so that a failure file keeps its preemptions when the run shrinks. */
   #draw(word: number, thread: Thread, rarity: number): number {
     const below = (bound: number, nth: number) => uniformBelow(mix32(word + nth), bound);
+    const oneOf = (values: readonly number[]) => defined(values[below(values.length, 1)], 'the drawn value');
     const valueAt = (place: number) => place * durations + below(durations, 3);
     if (this.#budget.grants(word, rarity)) {
       this.#budget.spend(attemptSteps);
-      return sharesMemory(thread) ? valueAt(1 + below(pointBounds[below(pointBounds.length, 1)]!, 2)) : 0;
+      return sharesMemory(thread) ? valueAt(1 + below(oneOf(pointBounds), 2)) : 0;
     }
     const atomics = this.#atomics.get(thread.process);
     if (atomics === undefined || !this.#budget.takeBreakpoint(mix32(word + 4))) return 0;
-    return valueAt(atomics[below(atomics.length, 1)]! * placesPerByte + below(breakpointPoints, 2));
+    return valueAt(oneOf(atomics) * placesPerByte + below(breakpointPoints, 2));
   }
 
   /** A system call, a fault or a wait in user space before that point ends the attempt. */

@@ -1,4 +1,5 @@
 /** The live processes of a machine. Calls the hooks of the subsystems at each start, execve(2) and exit. */
+import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
 import { type ExitStatus, type Kernel, Process, Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
@@ -27,7 +28,7 @@ export class ProcessTable {
     if (this.processes.size >= maxProcesses)
       throw new ProgramViolation('limit-exceeded', `has more than ${maxProcesses} processes`);
     const process = new Process(this.#kernel, pid, creator?.process);
-    if (sharesMemory) process.addressSpace = creator!.process.addressSpace;
+    if (sharesMemory) process.addressSpace = defined(creator, 'the creator').process.addressSpace;
     this.processes.set(pid, process);
     startWatchdogTimer(tracee);
     this.hooks.each((hook) => hook.onProcessStart?.(process));
@@ -77,11 +78,11 @@ export class ProcessTable {
 
   /** Ends the terminated processes. No system call handler may be running. */
   reap(): void {
-    while (this.#dying.length > 0) {
-      const { process, status } = this.#dying.shift()!;
+    for (let next = this.#dying.shift(); next !== undefined; next = this.#dying.shift()) {
+      const { process, status } = next;
       const threads = [...process.threads];
       for (const thread of threads) this.#removeThread(thread);
-      threads[0]!.tracee.killProcess();
+      defined(threads[0], 'the first thread').tracee.killProcess();
       for (const thread of threads) thread.tracee.markGone();
       process.status = status;
       process.addressSpace = {};

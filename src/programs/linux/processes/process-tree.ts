@@ -1,4 +1,5 @@
 /** Parents, zombies, process groups and sessions. See credentials(7). */
+import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
 import { initPid, type Process, type Subsystem, type Thread } from '../kernel/kernel.ts';
 import { WaitQueue } from '../kernel/wait.ts';
@@ -36,7 +37,7 @@ export class ProcessTree implements Subsystem {
   readonly #init = relationsBelow(undefined);
 
   of(process: Process): Relations {
-    return process.pid === initPid ? this.#init : this.#processes.get(process)!;
+    return process.pid === initPid ? this.#init : defined(this.#processes.get(process), 'the process in the tree');
   }
 
   /** `pid` is as in kill(2): one process, the caller's group (0), all others (-1), or a group. */
@@ -90,7 +91,7 @@ export class ProcessTree implements Subsystem {
     this.of(parent).childChanges.wake();
     const { handler, flags } = signalsOf(parent).action(SIGCHLD);
     if (handler === SIG_IGN || (!isZombie(child) && flags & SA_NOCLDSTOP)) return;
-    signalsOf(parent).send(childInfo(child, stateChange(child)!));
+    signalsOf(parent).send(childInfo(child, defined(stateChange(child), 'the change of the child')));
   }
 }
 
@@ -115,8 +116,8 @@ function refusesZombies(parent: Process): boolean {
 
 /** The change that wait(2) has not reported yet. */
 export function stateChange(child: Process): StateChange | undefined {
-  if (isZombie(child)) {
-    const status = child.status!;
+  const { status } = child;
+  if (status !== undefined) {
     return 'code' in status ? { code: CLD_EXITED, status: status.code } : { code: CLD_KILLED, status: status.signal };
   }
   const { jobControlSignal } = signalsOf(child);

@@ -3,6 +3,7 @@
  * has one random choice to simplify for each program, not one per switch. If that number is 0, threads run
  * in wakeup order with the longest time slice.
  */
+import { defined } from '../../../base/assert.ts';
 import { mix32 } from '../../../simulator/random/hash.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 import { Task, type TaskContext } from './task.ts';
@@ -32,13 +33,13 @@ export class Scheduler implements Subsystem {
   }
 
   onThreadExit(thread: Thread): void {
-    const task = this.#tasks.get(thread)!;
+    const task = this.taskOf(thread);
     this.#tasks.delete(thread);
     task.end();
   }
 
   taskOf(thread: Thread): Task {
-    return this.#tasks.get(thread)!;
+    return defined(this.#tasks.get(thread), 'the task of a thread');
   }
 
   get currentThread(): Thread | undefined {

@@ -1,4 +1,5 @@
 /** A thread as the scheduler sees it: it runs to its next ptrace stop, has its system call handled, or waits. */
+import { defined } from '../../../base/assert.ts';
 import type { CallTable, Handler, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
 import { CallFailure, errno } from '../kernel/errno.ts';
@@ -118,7 +119,7 @@ export class Task {
   }
 
   #continueCall(): void {
-    const { call, steps } = this.#blocked!;
+    const { call, steps } = defined(this.#blocked, 'the blocked call');
     let next: IteratorResult<Wait, Result>;
     try {
       next = steps.next(this.#wakeup);

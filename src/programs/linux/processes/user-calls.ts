@@ -62,9 +62,13 @@ function idCalls(kind: 'uid' | 'gid', capability: bigint): CallTable {
       return set(call, { real: real ?? old.real, effective, saved: keepsSaved ? old.saved : effective });
     },
     [`setres${kind}`](call) {
-      const old = threeOf(idsOf(call));
-      const [real, effective, saved] = old.map((id, index) => checked(call, index, old) ?? id);
-      return set(call, { real: real!, effective: effective!, saved: saved! });
+      const old = idsOf(call);
+      const given = (index: number) => checked(call, index, threeOf(old));
+      return set(call, {
+        real: given(0) ?? old.real,
+        effective: given(1) ?? old.effective,
+        saved: given(2) ?? old.saved,
+      });
     },
     // Returns the previous id, even if the change is refused.
     [`setfs${kind}`](call) {

@@ -56,7 +56,9 @@ function* wait4(call: Call): Blocking<Result> {
 
 /** waitid(2) */
 function* waitid(call: Call): Blocking<Result> {
-  const [idType, id, options] = [call.int(0), call.int(1), call.int(3)];
+  const idType = call.int(0);
+  const id = call.int(1);
+  const options = call.int(3);
   const isValidId = { [P_ALL]: true, [P_PID]: id > 0, [P_PGID]: id >= 0 }[idType];
   if (!isValidId || !(options & (WEXITED | WSTOPPED | WCONTINUED))) return -errno.EINVAL;
   const select = (tree: ProcessTree) =>

@@ -66,7 +66,8 @@ function operandOf(word: number, address: number): { addressIn(values: Buffer): 
     addressIn: (values: Buffer) => baseOf(word, values, BigInt(offset)),
     size,
   });
-  const [sizeBits, isVector] = [field(word, 30, 2), field(word, 26, 1) === 1];
+  const sizeBits = field(word, 30, 2);
+  const isVector = field(word, 26, 1) === 1;
   // Exclusives, `cas` and `ldar`, or up to four vectors.
   if (matches(word, 0x3a00_0000, 0x0800_0000)) return at(0, isVector ? 64 : 16);
   // A literal.
@@ -84,7 +85,8 @@ function operandOf(word: number, address: number): { addressIn(values: Buffer): 
   if (mode !== 2) return at(0, size);
   // The offset is a register of 32 or 64 bits, signed or not.
   const extend = field(word, 15, 1) === 1 ? BigInt.asIntN : BigInt.asUintN;
-  const [bits, scale] = [field(word, 13, 1) === 1 ? 64 : 32, BigInt(field(word, 12, 1) === 1 ? size : 1)];
+  const bits = field(word, 13, 1) === 1 ? 64 : 32;
+  const scale = BigInt(field(word, 12, 1) === 1 ? size : 1);
   return {
     addressIn: (values) => baseOf(word, values, scale * extend(bits, registerValue(values, field(word, 16, 5)))),
     size,

@@ -1,5 +1,6 @@
 /** Linux on arm64. */
 import { existsSync, readFileSync } from 'node:fs';
+import { defined } from '../../../base/assert.ts';
 import { CallFailure } from '../kernel/errno.ts';
 import { array, chars, encode, i32, i64, struct, timespec, u32, u64 } from '../kernel/struct.ts';
 import { addressOf, libc } from '../tracer/libc.ts';
@@ -108,7 +109,7 @@ const ret = 0xd65f_03c0;
 const mov = (register: number, value: number) => 0xd280_0000 + (value << 5) + register;
 const movHigh = (register: number, value: number) => 0xd2a0_0000 + ((value >>> 16) << 5) + register;
 const movkLow = (register: number, value: number) => 0xf280_0000 + ((value & 0xffff) << 5) + register;
-const call = (name: string) => [mov(8, callNumbers.get(name)!), svc];
+const call = (name: string) => [mov(8, defined(callNumbers.get(name), `the system call ${name}`)), svc];
 
 /** Relative branches depend on the offsets. */
 const sharedCode = {
@@ -162,7 +163,7 @@ function realPageBytes(): number {
   const vector = process.arch === 'arm64' && existsSync('/proc/self/auxv') ? readFileSync('/proc/self/auxv') : [];
   const words = array(i64, vector.length / i64.size).decode(Buffer.from(vector));
   const index = words.findIndex((word, at) => at % 2 === 0 && word === AT_PAGESZ);
-  return index < 0 ? 4096 : words[index + 1]!;
+  return index < 0 ? 4096 : defined(words[index + 1], 'the page size');
 }
 
 export const arm64: Processor = {
@@ -248,7 +249,7 @@ const PR_TSC_ENABLE = 1;
 const realCounter = 'the real counter CNTVCT_EL0, because Linux can trap it only since 6.12';
 
 function canTrapCounter(): boolean {
-  return libc().syscall(callNumbers.get('prctl')!, PR_SET_TSC, PR_TSC_ENABLE) === 0;
+  return libc().syscall(defined(callNumbers.get('prctl'), 'prctl'), PR_SET_TSC, PR_TSC_ENABLE) === 0;
 }
 
 /** execve(2) resets both settings. */

@@ -31,7 +31,11 @@ const isPrefix = (byte: number) => legacyPrefixes.has(byte) || (byte & 0xf0) ===
 
 export function instructionKind(bytes: Uint8Array): InstructionKind {
   let index = 0;
-  for (; index < bytes.length && isPrefix(bytes[index]!); index++) if (bytes[index] === lockPrefix) return 'atomic';
+  for (const byte of bytes) {
+    if (byte === lockPrefix) return 'atomic';
+    if (!isPrefix(byte)) break;
+    index++;
+  }
   const next = bytes[index + 1] ?? 0;
   switch (bytes[index]) {
     case 0x86: // xchg
@@ -61,7 +65,8 @@ export function loadDecoder(): NonNullable<typeof loaded> {
 
 /** The offsets of rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi and r8 to r15, which instructions number in this order. */
 const numberedRegisters = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0];
-const [fsBase, gsBase] = [168, 176];
+const fsBase = 168;
+const gsBase = 176;
 const arithmeticFlags = 0x8d5;
 
 export function withoutArithmeticFlags(values: Buffer): string {
@@ -104,7 +109,8 @@ function registerValue(register: number, values: Buffer): bigint {
   const { Register } = loadDecoder();
   if (register === Register.FS) return values.readBigUInt64LE(fsBase);
   if (register === Register.GS) return values.readBigUInt64LE(gsBase);
-  const [wide, narrow] = [Register.RAX, Register.EAX].map((first) => numberedRegisters[register - first]);
+  const wide = numberedRegisters[register - Register.RAX];
+  const narrow = numberedRegisters[register - Register.EAX];
   if (wide !== undefined) return values.readBigUInt64LE(wide);
   return narrow === undefined ? 0n : BigInt(values.readUInt32LE(narrow));
 }

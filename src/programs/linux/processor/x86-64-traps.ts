@@ -2,6 +2,7 @@
  * Emulates the instructions whose results would differ between runs. They trap with SIGSEGV. `rdrand`, `rdseed` and
  * `rdpid` cannot trap, so `cpuid` denies that they exist.
  */
+import { defined } from '../../../base/assert.ts';
 import { libc } from '../tracer/libc.ts';
 import { SIGSEGV } from '../tracer/ptrace.ts';
 import { readCounter, type Thread } from './processor.ts';
@@ -38,8 +39,12 @@ function rdtsc(thread: Thread): Partial<Outputs> {
 }
 
 /** Bits of leaf 1 and leaf 7. Hardware transactions (HLE, RTM) abort at real interrupts. */
-const [RDRAND, HTT] = [1 << 30, 1 << 28];
-const [HLE, RTM, RDSEED, RDPID] = [1 << 4, 1 << 11, 1 << 18, 1 << 22];
+const RDRAND = 1 << 30;
+const HTT = 1 << 28;
+const HLE = 1 << 4;
+const RTM = 1 << 11;
+const RDSEED = 1 << 18;
+const RDPID = 1 << 22;
 
 /** The real processor as one package, with one thread in each core. */
 function cpuid({ tracee, process, cpu }: Thread): Outputs {
@@ -89,7 +94,8 @@ function realCpuid(leaf: number, subleaf: number): Outputs {
   }
   const outputs = new Uint32Array(4);
   callCpuid(leaf, subleaf, outputs);
-  return { eax: outputs[0]!, ebx: outputs[1]!, ecx: outputs[2]!, edx: outputs[3]! };
+  const output = (index: number) => defined(outputs[index], 'an output of cpuid');
+  return { eax: output(0), ebx: output(1), ecx: output(2), edx: output(3) };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The system calls that send, block, catch and await signals. */
 
+import { defined } from '../../../base/assert.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
 import { initPid } from '../kernel/kernel.ts';
@@ -129,7 +130,7 @@ function kill(call: Call, info: Buffer): Result {
 function signalInit({ kernel }: Call, signal: number): Result {
   const [program] = kernel.processes.values();
   if (signal !== 0 && signal !== SIGCHLD && !maskHas(unblockable, signal))
-    signalsOf(program!).send(siginfoFrom(kernel.init, signal));
+    signalsOf(defined(program, 'the first process')).send(siginfoFrom(kernel.init, signal));
   return 0;
 }
 

@@ -1,5 +1,6 @@
 /** Connects the signals of each process to the scheduler. A handler starts only when its thread is stopped. */
 import { constants } from 'node:os';
+import { defined } from '../../../base/assert.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errno, fail } from '../kernel/errno.ts';
@@ -20,7 +21,7 @@ export class Signals implements Subsystem {
   }
 
   of(process: Process): ProcessSignals {
-    return this.#processes.get(process)!;
+    return defined(this.#processes.get(process), 'the signal state of a process');
   }
 
   onEvent(event: MachineEvent): void {

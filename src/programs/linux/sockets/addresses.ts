@@ -39,7 +39,8 @@ export function decodeInet(name: Buffer, family: number): InetAddress {
 }
 
 export function encodeInet({ address, port }: InetAddress): Buffer {
-  const [type, family] = isIpv6(address) ? [sockaddrIn6, AF_INET6] : [sockaddrIn, AF_INET];
+  const type = isIpv6(address) ? sockaddrIn6 : sockaddrIn;
+  const family = isIpv6(address) ? AF_INET6 : AF_INET;
   return encode(type, { family, port, address: addressBytes(address) });
 }
 
@@ -57,7 +58,7 @@ export function addressBytes(address: string): Buffer {
 export function decodeUnix(name: Buffer): string {
   if (familyOf(name) !== AF_UNIX || name.length > sockaddrUn.size) fail('EINVAL');
   const path = name.subarray(u16.size);
-  return path[0] === 0 ? path.toString('latin1') : path.toString().split('\0')[0]!;
+  return path[0] === 0 ? path.toString('latin1') : path.toString().replace(/\0.*/s, '');
 }
 
 export function encodeUnix(path: string): Buffer {

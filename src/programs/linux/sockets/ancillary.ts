@@ -1,5 +1,6 @@
 /** Control messages, as in cmsg(3): descriptors and credentials on Unix sockets, and the destination of a datagram. */
 
+import { defined } from '../../../base/assert.ts';
 import { isIpv6, mapIpv4 } from '../../machine/network/addresses.ts';
 import type { OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
@@ -50,7 +51,7 @@ export class ControlBuffer {
   addPacketInfo({ process }: Call, options: OptionValues, destination: string): void {
     const all = interfacesOf(process.kernel);
     // The loopback interface also has the rest of 127.0.0.0/8.
-    const { index } = all.find(({ addresses }) => addresses.includes(destination)) ?? all[0]!;
+    const { index } = all.find(({ addresses }) => addresses.includes(destination)) ?? defined(all[0], 'loopback');
     if (options.get('IPV6_RECVPKTINFO')) {
       const address = addressBytes(mapIpv4(destination, 'inet6'));
       this.#add(IPPROTO_IPV6, IPV6_PKTINFO, encode(in6Pktinfo, { address, index }));

@@ -53,7 +53,9 @@ export const socketCalls: CallTable = {
 
 /** socket(2) */
 function create(call: Call): Socket {
-  const [family, type, protocol] = [call.int(0), call.int(1) & ~creationFlags, call.int(2)];
+  const family = call.int(0);
+  const type = call.int(1) & ~creationFlags;
+  const protocol = call.int(2);
   if (family === AF_UNIX) return createUnix(call);
   if (family === AF_NETLINK)
     return protocol === NETLINK_ROUTE ? new NetlinkSocket(family, type) : fail('EPROTONOSUPPORT');

@@ -1,4 +1,5 @@
 /** The two network interfaces of a machine, and the requests of netdevice(7) that describe them. */
+import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -90,7 +91,7 @@ function listInterfaces(call: Call): Result {
   const { address, length } = call.memory.get(call.pointer(2), ifconf);
   const all = interfacesOf(call.kernel).map((device) => ({
     name: device.name,
-    value: properties[SIOCGIFADDR]!(device),
+    value: defined(properties[SIOCGIFADDR], 'SIOCGIFADDR')(device),
   }));
   const listed = address === 0 ? all : all.slice(0, Math.floor(length / ifreq.size));
   if (address !== 0) call.memory.set(address, array(ifreq, listed.length), listed);

@@ -83,7 +83,9 @@ function send(call: Call, message: Message, flags: number): Blocking<Result> {
 
 /** recvfrom(2) */
 function* recvfrom(call: Call): Blocking<Result> {
-  const [vectors, flags, socket] = [singleVector(call), call.int(3), socketOf(call)];
+  const vectors = singleVector(call);
+  const flags = call.int(3);
+  const socket = socketOf(call);
   const message = yield* receive(call, socket, totalLength(vectors), flags);
   releaseRights(message);
   if (call.pointer(4) !== 0) writeName(call, 4, message.name ?? noName);

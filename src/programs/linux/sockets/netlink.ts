@@ -103,7 +103,8 @@ function describeLink(device: NetworkInterface): Reply {
 
 function describeAddresses({ addresses, index, name }: NetworkInterface, wantedFamily: number): readonly Reply[] {
   return addresses.flatMap((address) => {
-    const [family, prefixLength] = isIpv6(address) ? [AF_INET6, 128] : [AF_INET, 8];
+    const family = isIpv6(address) ? AF_INET6 : AF_INET;
+    const prefixLength = isIpv6(address) ? 128 : 8;
     if (wantedFamily !== AF_UNSPEC && wantedFamily !== family) return [];
     const scope = isLoopback(address) ? RT_SCOPE_HOST : 0;
     const bytes = addressBytes(address);

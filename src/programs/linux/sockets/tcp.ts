@@ -204,8 +204,11 @@ export class TcpSocket extends Socket {
     const { isAtEof, unreadBytes } = this.#status;
     if (!isAtEof || unreadBytes === 0) return this.#machine.read(this.#id, length);
     const parts: Uint8Array[] = [];
-    for (let left = Math.min(length, unreadBytes); left > 0; left -= parts.at(-1)!.length) {
-      parts.push(orFail(this.#machine.read(this.#id, left)));
+    let left = Math.min(length, unreadBytes);
+    while (left > 0) {
+      const part = orFail(this.#machine.read(this.#id, left));
+      parts.push(part);
+      left -= part.length;
     }
     return Buffer.concat(parts);
   }

@@ -1,5 +1,6 @@
 /** Unix domain sockets of all three types, as in unix(7). Left out: the limit of a listener's backlog. */
 
+import { defined } from '../../../base/assert.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../descriptors/description.ts';
 import { absolutePath, confined, pathContextOf } from '../files/paths.ts';
 import type { Call, Result } from '../kernel/call.ts';
@@ -197,7 +198,7 @@ export class UnixSocket extends Socket {
   }
 
   #resetPeer(): void {
-    this.#peer!.error = { errno: 'ECONNRESET' };
+    defined(this.#peer, 'the peer').error = { errno: 'ECONNRESET' };
   }
 
   /** If the inbox is full, the sender is notified when space becomes free. */

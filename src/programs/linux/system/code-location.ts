@@ -1,6 +1,7 @@
 /** Names the place in the code at which a thread is stopped, from the symbol tables of elf(5). */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
+import { defined } from '../../../base/assert.ts';
 import { orUndefined } from '../../machine/files/source-tree.ts';
 import type { Thread } from '../kernel/kernel.ts';
 import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
@@ -55,7 +56,8 @@ function symbolAt(path: string, offset: number): string | undefined {
     for (let at = 0; at < symbols.length; at += symbolEntry.size) {
       const symbol = symbolEntry.decode(symbols, at);
       if (address < symbol.address || address >= symbol.address + symbol.size) continue;
-      const [name] = read(sections[table.link]!.offset + symbol.name, maxNameBytes)
+      const names = defined(sections[table.link], 'the string table');
+      const [name] = read(names.offset + symbol.name, maxNameBytes)
         .toString()
         .split('\0');
       return `${name}+${hex(address - symbol.address)}`;

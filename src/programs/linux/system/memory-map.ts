@@ -1,5 +1,6 @@
 /** The real mappings of a process, from proc_pid_maps(5). */
 import { readFileSync } from 'node:fs';
+import { defined } from '../../../base/assert.ts';
 
 interface Mapping {
   readonly start: number;
@@ -15,12 +16,15 @@ interface Mapping {
 export function memoryMap(thread: { readonly tracee: { readonly realTid: number } }): Mapping[] {
   const text = readFileSync(`/proc/${thread.tracee.realTid}/maps`, 'utf8');
   const lines = [...text.matchAll(/^(\w+)-(\w+) (\S+) (\w+) (\S+ \d+) *(.*)$/gm)];
-  return lines.map(([, start, end, permissions, offset, file, name]) => ({
-    start: Number.parseInt(start!, 16),
-    end: Number.parseInt(end!, 16),
-    permissions: permissions!,
-    offset: Number.parseInt(offset!, 16),
-    file: file!,
-    name: name!,
-  }));
+  return lines.map((line) => {
+    const column = (nth: number) => defined(line[nth], 'a column of the memory map');
+    return {
+      start: Number.parseInt(column(1), 16),
+      end: Number.parseInt(column(2), 16),
+      permissions: column(3),
+      offset: Number.parseInt(column(4), 16),
+      file: column(5),
+      name: column(6),
+    };
+  });
 }

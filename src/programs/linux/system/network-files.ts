@@ -1,4 +1,5 @@
 /** The files of proc_net(5) and /sys/class/net. */
+import { defined } from '../../../base/assert.ts';
 import type { SocketStatus } from '../../machine/network/calls.ts';
 import type { FrameCounter } from '../../machine/network/interface-counters.ts';
 import { AnonymousInodes } from '../files/anonymous-inodes.ts';
@@ -27,7 +28,10 @@ export const networkFiles: Readonly<Record<string, string | ((process: Process) 
     ['lo', 'eth0'].flatMap((name) =>
       Object.entries(deviceFiles).map(([file, textOf]) => [
         `/sys/class/net/${name}/${file}`,
-        ({ kernel }: Process) => `${textOf(interfacesOf(kernel).find((device) => device.name === name)!)}\n`,
+        ({ kernel }: Process) => {
+          const device = interfacesOf(kernel).find((each) => each.name === name);
+          return `${textOf(defined(device, name))}\n`;
+        },
       ]),
     ),
   ),

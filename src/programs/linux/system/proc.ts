@@ -145,7 +145,7 @@ function find(files: Files, process: Process, path: string): Content | undefined
 
 function namesIn(files: Files, directory: string): string[] {
   const paths = Object.keys(files).filter((path) => path.startsWith(`${directory}/`));
-  return [...new Set(paths.map((path) => path.slice(directory.length).split('/')[1]!))];
+  return [...new Set(paths.flatMap((path) => path.slice(directory.length + 1).split('/', 1)))];
 }
 
 function kB(bytes: number): string {

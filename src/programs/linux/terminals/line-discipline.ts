@@ -2,6 +2,7 @@
  * The processing of a terminal's input and output, as in termios(3). Left out: flow control, the timer `VTIME`, parity,
  * and line editing other than erase and kill.
  */
+import { defined } from '../../../base/assert.ts';
 import { ByteQueue } from '../../machine/network/byte-queue.ts';
 import { array, struct, u8, u32, type ValueOf } from '../kernel/struct.ts';
 import { SIGINT, SIGQUIT, SIGTSTP } from '../signals/signal.ts';
@@ -9,11 +10,29 @@ import { SIGINT, SIGQUIT, SIGTSTP } from '../signals/signal.ts';
 export const termios = struct({ input: u32, output: u32, control: u32, local: u32, line: u8, keys: array(u8, 19) });
 type Termios = ValueOf<typeof termios>;
 
-const [INLCR, IGNCR, ICRNL] = [0o100, 0o200, 0o400];
-const [OPOST, ONLCR] = [0o1, 0o4];
-const [ISIG, ICANON, ECHO, ECHONL, NOFLSH, ECHOCTL] = [0o1, 0o2, 0o10, 0o100, 0o200, 0o1000];
-const [VINTR, VQUIT, VERASE, VKILL, VEOF, VMIN, VSUSP, VEOL] = [0, 1, 2, 3, 4, 6, 10, 11];
-const [TAB, NL, CR, DEL] = [0x09, 0x0a, 0x0d, 0x7f];
+const INLCR = 0o100;
+const IGNCR = 0o200;
+const ICRNL = 0o400;
+const OPOST = 0o1;
+const ONLCR = 0o4;
+const ISIG = 0o1;
+const ICANON = 0o2;
+const ECHO = 0o10;
+const ECHONL = 0o100;
+const NOFLSH = 0o200;
+const ECHOCTL = 0o1000;
+const VINTR = 0;
+const VQUIT = 1;
+const VERASE = 2;
+const VKILL = 3;
+const VEOF = 4;
+const VMIN = 6;
+const VSUSP = 10;
+const VEOL = 11;
+const TAB = 0x09;
+const NL = 0x0a;
+const CR = 0x0d;
+const DEL = 0x7f;
 
 const signalKeys = [
   [VINTR, SIGINT],
@@ -75,7 +94,8 @@ export class LineDiscipline {
   /** Undefined while the slave must wait. */
   read(length: number): Uint8Array | undefined {
     const isCanonical = this.#has(ICANON);
-    if (isCanonical ? !this.hasInput : this.inputBytes < Math.min(length, this.#settings.keys[VMIN]!)) return undefined;
+    const minBytes = defined(this.#settings.keys[VMIN], 'VMIN');
+    if (isCanonical ? !this.hasInput : this.inputBytes < Math.min(length, minBytes)) return undefined;
     const bytes = this.#input.peek(Math.min(length, (this.#lineEnds[0] ?? Infinity) - this.#input.start));
     this.#input.dropUntil(this.#input.start + bytes.length);
     if (this.#lineEnds[0] === this.#input.start) this.#lineEnds.shift();

@@ -2,6 +2,7 @@
  * Pseudoterminals, as in pty(7) and ioctl_tty(2). All opens of a slave share one open file description. Left out: packet
  * mode, and the signals that stop a background process when it uses its terminal.
  */
+import { defined } from '../../../base/assert.ts';
 import { O_RDWR, OpenDescription, POLLERR, POLLHUP, POLLIN, POLLOUT } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
@@ -14,9 +15,20 @@ import { signalsOf } from '../signals/signals.ts';
 import { LineDiscipline, termios } from './line-discipline.ts';
 
 export const O_NOCTTY = 0o400;
-const [TCGETS, TCSETS, TCSETSW, TCSETSF, TCSBRK, TCFLSH] = [0x5401, 0x5402, 0x5403, 0x5404, 0x5409, 0x540b];
-const [TIOCSCTTY, TIOCGPGRP, TIOCSPGRP, TIOCGWINSZ, TIOCSWINSZ] = [0x540e, 0x540f, 0x5410, 0x5413, 0x5414];
-const [TIOCGPTN, TIOCSPTLCK, TIOCGPTPEER] = [0x80045430, 0x40045431, 0x5441];
+const TCGETS = 0x5401;
+const TCSETS = 0x5402;
+const TCSETSW = 0x5403;
+const TCSETSF = 0x5404;
+const TCSBRK = 0x5409;
+const TCFLSH = 0x540b;
+const TIOCSCTTY = 0x540e;
+const TIOCGPGRP = 0x540f;
+const TIOCSPGRP = 0x5410;
+const TIOCGWINSZ = 0x5413;
+const TIOCSWINSZ = 0x5414;
+const TIOCGPTN = 0x80045430;
+const TIOCSPTLCK = 0x40045431;
+const TIOCGPTPEER = 0x5441;
 const TCOFLUSH = 1;
 
 export class Terminals implements Subsystem {
@@ -92,7 +104,8 @@ class Terminal {
     const { memory, process } = call;
     const { discipline } = this;
     const address = call.pointer(2);
-    const ownSession = () => (this.#kernel.get(Terminals).of(process) === this ? this.session! : fail('ENOTTY'));
+    const ownSession = () =>
+      this.#kernel.get(Terminals).of(process) === this ? defined(this.session, 'the session') : fail('ENOTTY');
     switch (request) {
       case TCGETS:
         memory.set(address, termios, discipline.settings);
@@ -118,7 +131,9 @@ class Terminal {
         memory.set(address, i32, (end === this.master ? this.session : ownSession())?.foregroundGroup ?? 0);
         return 0;
       case TIOCSPGRP: {
-        const [session, groupId, tree] = [ownSession(), memory.get(address, i32), this.#kernel.get(ProcessTree)];
+        const session = ownSession();
+        const groupId = memory.get(address, i32);
+        const tree = this.#kernel.get(ProcessTree);
         const member = tree.group(groupId)[0] ?? fail('ESRCH');
         session.foregroundGroup = tree.of(member).sessionId === session.leader.pid ? groupId : fail('EPERM');
         return 0;

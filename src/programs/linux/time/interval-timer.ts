@@ -1,4 +1,5 @@
 /** The timer behind setitimer(2), timer_create(2) and timerfd_create(2). On a CPU-time clock it never expires. */
+import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -67,7 +68,8 @@ export class IntervalTimer {
   }
 
   readonly #followJump = (): void => {
-    this.#arm(this.#timer!.dueNs - Number(this.#clock.wallOffsetNs - this.#offsetNs));
+    const { dueNs } = defined(this.#timer, 'the armed timer');
+    this.#arm(dueNs - Number(this.#clock.wallOffsetNs - this.#offsetNs));
   };
 
   #arm(dueNs: number): void {

@@ -1,4 +1,5 @@
 /** Timers that send signals: alarm(2), setitimer(2) and timer_create(2). A child inherits none of them. */
+import { defined } from '../../../base/assert.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
@@ -75,7 +76,7 @@ export class SignalTimers implements Subsystem {
   readonly #processes = new WeakMap<Process, ProcessTimers>();
 
   of(process: Process): ProcessTimers {
-    return this.#processes.get(process)!;
+    return defined(this.#processes.get(process), 'the timer list of a process');
   }
 
   onProcessStart(process: Process): void {

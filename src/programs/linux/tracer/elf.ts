@@ -48,7 +48,9 @@ const programHeaders = struct({
     align: i64,
   }),
 });
-const [ET_EXEC, PT_LOAD, PF_R_X] = [2, 1, 5];
+const ET_EXEC = 2;
+const PT_LOAD = 1;
+const PF_R_X = 5;
 const loadAddress = 0x400000;
 
 /** A static binary that the kernel loads without any other file. Its only bytes are its headers, so it must not run. */

@@ -1,6 +1,7 @@
 /** Prepares the memory of a program between execve(2) and its first instruction. */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { assert, defined } from '../../../base/assert.ts';
 import type { Credentials } from '../kernel/credentials.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { array, i64, struct, u32 } from '../kernel/struct.ts';
@@ -13,7 +14,10 @@ import type { Tracee } from './tracee.ts';
 /** getauxval(3) */
 const auxiliaryEntry = struct({ type: i64, value: i64 });
 const AT_NULL = 0;
-const [AT_UID, AT_EUID, AT_GID, AT_EGID] = [11, 12, 13, 14];
+const AT_UID = 11;
+const AT_EUID = 12;
+const AT_GID = 13;
+const AT_EGID = 14;
 const AT_SECURE = 23;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
@@ -48,7 +52,7 @@ export function prepareProgram(tracee: Tracee, randomBytes: Buffer, credentials?
     const entry = tracee.get(processor.registers.instruction);
     const original = memory.read(entry, mmapStub.length);
     patch(entry, mmapStub);
-    tracee.callAt(entry, processor.callNumbers.get('mmap')!, sharedMapping);
+    tracee.callAt(entry, defined(processor.callNumbers.get('mmap'), 'mmap'), sharedMapping);
     patch(entry, original);
     for (const { type, value, address } of auxiliaryVector(memory, tracee.get(processor.registers.stack))) {
       const mask = processor.featureMasks[type];
@@ -87,8 +91,9 @@ function* auxiliaryVector(memory: Memory, stack: number) {
 
 function findPatches(memory: Memory, vdso: number): readonly Patch[] {
   const sections = sectionsOf((offset, length) => memory.read(vdso + offset, length));
-  const table = sections.find(({ type }) => type === SHT_DYNSYM)!;
-  const names = vdso + sections[table.link]!.offset;
+  const table = sections.find(({ type }) => type === SHT_DYNSYM);
+  assert(table !== undefined, 'the vDSO has a symbol table');
+  const names = vdso + defined(sections[table.link], 'the string table').offset;
   const replacements = new Map(Object.entries(processor.sharedCode));
   return memory.get(vdso + table.offset, array(elfSymbol, table.size / elfSymbol.size)).flatMap(({ name, value }) => {
     const replacement = replacements.get(memory.string(names + name));

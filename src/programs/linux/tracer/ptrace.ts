@@ -1,4 +1,5 @@
 /** Requests and stops of ptrace(2), and waiting for the threads of one sandbox. */
+import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
 import { addressOf, lastError, libc } from './libc.ts';
 
@@ -85,7 +86,10 @@ export class TracedGroup {
     this.stopCount++;
     for (;;) {
       const realTid = libc().waitpid(id, this.#statusAddress, waitOptions);
-      if (realTid > 0) return { realTid, stop: (status[0]! & 0xff) === stoppedStatus ? status[0]! >> 8 : stops.gone };
+      if (realTid > 0) {
+        const word = defined(status[0], 'the wait status');
+        return { realTid, stop: (word & 0xff) === stoppedStatus ? word >> 8 : stops.gone };
+      }
       if (lastError() !== 'EINTR') return undefined;
     }
   }

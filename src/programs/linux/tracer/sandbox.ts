@@ -4,6 +4,7 @@
  * That thread, the tracer, controls them with ptrace(2).
  */
 import { readFileSync, writeSync } from 'node:fs';
+import { assert, defined } from '../../../base/assert.ts';
 import { array, encode, i64 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { unpinTracer } from './affinity.ts';
@@ -63,7 +64,8 @@ export class Sandbox {
   start(options: SandboxOptions): Tracee {
     const group = this.#launch(options);
     const context = { group, pages: this.pages, onWatchdogTick: options.onWatchdogTick };
-    const init = new Tracee(context, this.#initId!, this.#initId!);
+    const initId = defined(this.#initId, 'the id of process 1');
+    const init = new Tracee(context, initId, initId);
     this.#init = init;
     // Maps the shared pages, which injected calls need, and zeroes the bytes of `AT_RANDOM`.
     prepareProgram(init, Buffer.alloc(auxvRandomBytes));
@@ -84,9 +86,10 @@ export class Sandbox {
 
   /** One more child of process 1, ready for execve(2). */
   fork(): { readonly pid: number; readonly tracee: Tracee } {
-    const pid = this.#init!.injectSyscall('clone', SIGCHLD, 0);
+    const init = defined(this.#init, 'process 1');
+    const pid = init.injectSyscall('clone', SIGCHLD, 0);
     if (pid < 0) throw new SandboxError('namespaces', `clone fails with error ${-pid}`);
-    return { pid, tracee: this.#init!.takeChild(false) };
+    return { pid, tracee: init.takeChild(false) };
   }
 
   /** Returns when all processes are gone. */
@@ -104,7 +107,11 @@ export class Sandbox {
   #launch({ mounts, filter }: SandboxOptions): TracedGroup {
     const pipe = new Int32Array(2);
     checked('pipe2', libc().pipe2(pipe, O_CLOEXEC));
-    const [log, filterFile, stubFile] = [memoryFile(), memoryFile(), memoryFile()];
+    const [readEnd, writeEnd] = pipe;
+    assert(readEnd !== undefined && writeEnd !== undefined, 'a pipe has two ends');
+    const log = memoryFile();
+    const filterFile = memoryFile();
+    const stubFile = memoryFile();
     const opened = [log, filterFile, stubFile, ...pipe];
     try {
       writeSync(filterFile, filter, 0, filter.length, 0);
@@ -112,7 +119,7 @@ export class Sandbox {
       writeSync(stubFile, program, 0, program.length, 0);
       const command = ['bwrap', '--args', `${optionsDescriptor}`, stub];
       const group = new TracedGroup(
-        spawn(command, [log, log, log, this.pages.descriptor, filterFile, pipe[0]!, stubFile]),
+        spawn(command, [log, log, log, this.pages.descriptor, filterFile, readEnd, stubFile]),
       );
       this.#group = group;
       if (libc().ptrace(PTRACE.SEIZE, group.id, 0, traceOptions) < 0) throw new SandboxError('ptrace', '');
@@ -127,8 +134,8 @@ export class Sandbox {
         '--seccomp',
         filterDescriptor,
       ];
-      writeSync(pipe[1]!, `${words.join('\0')}\0`);
-      libc().close(opened.pop()!);
+      writeSync(writeEnd, `${words.join('\0')}\0`);
+      libc().close(defined(opened.pop(), 'the write end'));
       this.#initId = awaitStub(group);
       if (this.#initId === undefined)
         throw new SandboxError('namespaces', readFileSync(`/proc/self/fd/${log}`, 'utf8').trim());
@@ -160,14 +167,23 @@ const opaqueBytes = 512;
 /** Starts a command without an environment. `descriptors` become 0, 1, 2 and so on. */
 function spawn(command: readonly string[], descriptors: readonly number[]): number {
   const c = libc();
-  const [actions, attributes, pid] = [Buffer.alloc(opaqueBytes), Buffer.alloc(opaqueBytes), new Int32Array(1)];
+  const actions = Buffer.alloc(opaqueBytes);
+  const attributes = Buffer.alloc(opaqueBytes);
+  const pid = new Int32Array(1);
   c.posix_spawn_file_actions_init(actions);
   for (const [target, source] of descriptors.entries()) c.posix_spawn_file_actions_adddup2(actions, source, target);
   c.posix_spawnattr_init(attributes);
   c.posix_spawnattr_setflags(attributes, spawnFlags);
   c.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(opaqueBytes, 0xff));
-  const error = c.posix_spawnp(pid, command[0]!, actions, attributes, [...command, null], [null]);
+  const error = c.posix_spawnp(
+    pid,
+    defined(command[0], 'the command'),
+    actions,
+    attributes,
+    [...command, null],
+    [null],
+  );
   c.posix_spawn_file_actions_destroy(actions);
   if (error !== 0) throw new SandboxError('bubblewrap', `posix_spawn fails with error ${error}`);
-  return pid[0]!;
+  return defined(pid[0], 'the process id');
 }

@@ -1,5 +1,6 @@
 /** The system call at which a real thread has stopped. */
 import { appendFileSync } from 'node:fs';
+import { defined } from '../../../base/assert.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { errorName } from '../kernel/errno.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
@@ -38,7 +39,7 @@ export class TracedCall implements Call {
   }
 
   long(index: number): number {
-    return this.thread.tracee.get(registers.arguments[index]!);
+    return this.thread.tracee.get(defined(registers.arguments[index], 'the register of an argument'));
   }
 
   pointer(index: number): number {

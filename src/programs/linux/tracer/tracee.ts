@@ -1,6 +1,7 @@
 /** A real thread under ptrace(2). The tracer works on a copy of its registers, and writes them back before it runs. */
 
 import { existsSync, readFileSync } from 'node:fs';
+import { defined } from '../../../base/assert.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Argument } from '../kernel/memory.ts';
 import { encode, i32, i64, u64 } from '../kernel/struct.ts';
@@ -164,7 +165,7 @@ export class Tracee {
 
   injectSyscall(name: string, ...args: readonly Argument[]): number {
     return this.#context.pages.withArguments(args, (values) =>
-      this.callAt(injection.start, callNumbers.get(name)!, values),
+      this.callAt(injection.start, defined(callNumbers.get(name), name), values),
     );
   }
 
@@ -229,7 +230,7 @@ export class Tracee {
    */
   exit(): void {
     if (this.realTid !== this.realPid) {
-      this.#prepareCall(injection.start, callNumbers.get('exit')!, [0]);
+      this.#prepareCall(injection.start, defined(callNumbers.get('exit'), 'exit'), [0]);
       while (this.#resumeOnce(PTRACE.CONT, 0) !== stops.gone);
     }
     this.markGone();
@@ -245,7 +246,8 @@ export class Tracee {
   }
 
   readonly #stepOnce = (): number => {
-    const [address, wasInCall] = [this.get(registers.instruction), this.#isInCall];
+    const address = this.get(registers.instruction);
+    const wasInCall = this.#isInCall;
     const stop = this.#runProgram(PTRACE.SINGLESTEP);
     // The kernel reports the return from a call as a step of its own.
     const hasOnlyReturned = wasInCall && stop === SIGTRAP && this.get(registers.instruction) === address;
@@ -272,7 +274,8 @@ export class Tracee {
     injected.set(this.registers);
     i64.encodeInto(injected, registers.instruction, address);
     i64.encodeInto(injected, registers.nextCall, number);
-    for (const [index, value] of values.entries()) u64.encodeInto(injected, registers.arguments[index]!, BigInt(value));
+    for (const [index, value] of values.entries())
+      u64.encodeInto(injected, defined(registers.arguments[index], 'the register of an argument'), BigInt(value));
     processor.writeRegisters(this.realTid, addressOf(injected), this.#isInCall);
   }
 

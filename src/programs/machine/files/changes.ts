@@ -3,6 +3,7 @@
  * disk applies changes outside any system call, so timestamps come from the last system call, and events wait for the
  * next `flush`.
  */
+import { defined } from '../../../base/assert.ts';
 import type { FileEvent } from './calls.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 
@@ -72,8 +73,9 @@ export class ChangeNotifier {
     directory.metadata.mtimeUs = this.nowUs;
     for (const each of [directory, node, previous]) if (each !== undefined) each.metadata.ctimeUs = this.nowUs;
     if (previous !== undefined) this.#unlinked(previous, isRename && node === undefined);
-    if (node === undefined) this.#emit(directory, { type: isRename ? 'moved-from' : 'delete', inode: previous!, name });
-    else this.#emit(directory, { type: isRename ? 'moved-to' : 'create', inode: node, name });
+    const inode = defined(node ?? previous, 'the inode of a changed entry');
+    if (node === undefined) this.#emit(directory, { type: isRename ? 'moved-from' : 'delete', inode, name });
+    else this.#emit(directory, { type: isRename ? 'moved-to' : 'create', inode, name });
   }
 
   #unlinked(inode: Inode, isMoved: boolean): void {

@@ -3,6 +3,7 @@
  * these rules narrow down what a power loss may do with the rest. README.md has the rules and their sources.
  */
 
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { PowerLoss } from '../../../simulator/disk/context.ts';
 import type { FileContent, Snapshot } from '../../../simulator/disk/file-content.ts';
@@ -68,10 +69,11 @@ export class Ext4Journal {
 
   /** Call this before the edits take effect. */
   addEdits(operationId: OperationId, edits: readonly EntryEdit[]): void {
-    if (edits[0]!.directory.isOnTmpfs) return;
+    if (defined(edits[0], 'the first edit').directory.isOnTmpfs) return;
     const target = edits[1];
     // Replace via rename.
-    if (target?.directory.entries.get(target.name) !== undefined) this.#flush(target.node!.content);
+    if (target?.directory.entries.get(target.name) !== undefined)
+      this.#flush(defined(target.node, 'the renamed file').content);
     const sequence = this.#add(diskDecision(operationId, 'name kept'));
     for (const { directory, name, node } of edits) {
       for (const each of [directory.entries.get(name), node])
@@ -82,8 +84,9 @@ export class Ext4Journal {
   /** Call this after the write. */
   addWrite(file: Inode, operationId: OperationId, offset: number, oldSize: number): void {
     if (file.isOnTmpfs) return;
-    const { lastChange: nth, size } = file.content!;
-    const state = this.#stateOf(file.content!);
+    const content = defined(file.content, 'the content of a changed file');
+    const { lastChange: nth, size } = content;
+    const state = this.#stateOf(content);
     const sequence = this.#add(undefined, () => {
       state.committed.nth = nth;
       if (size > oldSize) state.committed.appends.push({ sequence, nth, operationId, offset, oldSize, size });
@@ -95,8 +98,9 @@ export class Ext4Journal {
   /** Call this after the truncation. */
   addTruncation(file: Inode, operationId: OperationId, oldSize: number): void {
     if (file.isOnTmpfs) return;
-    const { lastChange: nth, size } = file.content!;
-    const state = this.#stateOf(file.content!);
+    const content = defined(file.content, 'the content of a changed file');
+    const { lastChange: nth, size } = content;
+    const state = this.#stateOf(content);
     state.flushesAtClose ||= size === 0;
     if (size === oldSize) return;
     state.truncationNth = nth;
@@ -147,10 +151,11 @@ export class Ext4Journal {
   /** Chooses where the journal ends: the running transaction survives up to some point, in order. */
   losePower(loss: PowerLoss): Recovery {
     const choices = this.#running.filter(({ decision }) => decision !== undefined);
-    const decisions = choices.map(({ decision }) => decision!);
+    const decisions = choices.map(({ decision }) => defined(decision, 'the decision of a choice'));
     const kept = keptPrefix(decisions, loss);
     const lost = new Set(decisions.slice(kept).map(idOf));
-    const [states, committedSequence] = [this.#states, this.#committedSequence];
+    const states = this.#states;
+    const committedSequence = this.#committedSequence;
     this.commit((choices[kept]?.sequence ?? this.#lastSequence + 1) - 1);
     // The last sector of an append also stands for the size, so its decision may be needed twice.
     const sectors = new Map<string, boolean>();
@@ -204,8 +209,7 @@ export class Ext4Journal {
   }
 
   #stateOf(content: FileContent): InodeState {
-    if (!this.#states.has(content)) this.#states.set(content, new InodeState());
-    return this.#states.get(content)!;
+    return getOrCreate(this.#states, content, () => new InodeState());
   }
 }
 

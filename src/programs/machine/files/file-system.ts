@@ -3,6 +3,7 @@
  * always in the cache, so lookups take no time and never fail. Left out: permissions and access times.
  */
 import { posix } from 'node:path';
+import { defined } from '../../../base/assert.ts';
 import type { SimDisk } from '../../../simulator/disk/disk.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import {
@@ -93,10 +94,12 @@ export class FileSystem {
     find: (path, follows) => find(this.#overlay, path, follows),
     locate: (path, follows, jail) => locate(this.#overlay, path, follows, jail),
     entries: (directory) =>
-      this.#overlay.list(directory).map(({ name }) => [name, this.#overlay.child(directory, name)!]),
+      this.#overlay
+        .list(directory)
+        .map(({ name }) => [name, defined(this.#overlay.child(directory, name), 'a listed entry')]),
     read: (file, offset, length) => this.#overlay.read(file, offset, length),
     open: (node, flags) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
-    opened: (file) => this.#files.get(file)!,
+    opened: (file) => defined(this.#files.get(file), 'the open file'),
     createAnonymous: (name, owner) => this.#changes.notifyAfter(() => this.#createAnonymous(name, owner)),
     createSocket: (path, mode, owner) => this.#changes.notifyAfter(() => this.#directories.bind(path, mode, owner)),
     setAttributes: (node, attributes) => this.#setAttributes(node, attributes),

@@ -3,6 +3,7 @@
  * Stores to the memory are found by comparison: at a read, a sync, a write-back, and the end of the process.
  */
 
+import { defined } from '../../../base/assert.ts';
 import type { FileContent, Mirror } from '../../../simulator/disk/file-content.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { Inode } from './inode.ts';
@@ -48,11 +49,11 @@ export class Mappings {
   /** Moves the stores within a range into the page cache. */
   collectMappedWrites(file: Inode, offset = 0, length = Infinity): void {
     if (!this.#writable.has(file)) return;
-    const content = file.content!;
+    const content = defined(file.content, 'the content of a mapped file');
     const { sectorBytes } = this.#device;
     const step = sectorBytes * sectorsPerComparison;
     const end = Math.min(offset + length, content.size);
-    const memory = this.#memories.get(file)!;
+    const memory = defined(this.#memories.get(file), 'the memory of a mapped file');
     for (let from = memory.skipHole(offset); from < end; from = memory.skipHole(from + step)) {
       from -= from % sectorBytes;
       this.#compare(content, from, memory.read(from, Math.min(step, end - from)));

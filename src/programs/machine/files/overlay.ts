@@ -14,6 +14,7 @@ import {
   realpathSync,
 } from 'node:fs';
 import { posix } from 'node:path';
+import { defined } from '../../../base/assert.ts';
 import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import { FileContent } from '../../../simulator/disk/file-content.ts';
 import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
@@ -140,7 +141,7 @@ export class Overlay implements Volume {
    * the transaction's decision at a power loss.
    */
   edit(operationId: OperationId, edits: readonly EntryEdit[]): void {
-    if (!edits[0]!.directory.isOnTmpfs) this.journal.add(transactionOf(operationId, edits));
+    if (!defined(edits[0], 'the first edit').directory.isOnTmpfs) this.journal.add(transactionOf(operationId, edits));
     for (const edit of edits) {
       const { directory, name, node } = edit;
       const replaced = directory.entries.get(name);
@@ -173,7 +174,7 @@ export class Overlay implements Volume {
     if (file.content !== undefined) return file.content.read(offset, length);
     const available = Math.max(0, Math.min(length, file.metadata.size - offset));
     if (file.source !== undefined && file.source.bytes === undefined && file.metadata.size > largeFileBytes)
-      return readPart(file.source.realPaths[0]!, offset, available);
+      return readPart(defined(file.source.realPaths[0], 'the path of a source file'), offset, available);
     return new Uint8Array(this.bytesOf(file).subarray(offset, offset + length));
   }
 

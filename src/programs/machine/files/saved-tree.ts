@@ -2,6 +2,7 @@
  * The files that a program's `setup` command (such as `initdb`) changes before the run, as plain data. A restored file
  * belongs to the lower layer: it moves to the simulated disk at its first change, so all runs share its bytes.
  */
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { FileKind, Owner } from './calls.ts';
 import { applyEdit, type Inode } from './inode.ts';
@@ -73,7 +74,7 @@ export function restoreTree(tree: Tree, root: SavedNode): void {
         for (const view of ['entries', 'durableEntries'] as const) applyEdit({ directory, name, node }, view);
         tree.markChanged(directory, name);
       }
-      if (saved?.kind === 'directory') fill(node!, saved);
+      if (saved?.kind === 'directory') fill(defined(node, 'the restored directory'), saved);
     }
   };
   fill(tree.root, root);

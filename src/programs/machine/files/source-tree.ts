@@ -6,6 +6,7 @@
  * Linux program also gets a `SystemLayer`, whose files keep their mtime. An image takes the place of the project.
  */
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
+import { assert, defined } from '../../../base/assert.ts';
 import { markerName, tempName, wholeFolder } from '../../../files/output-names.ts';
 import { sourceOfBytecode, withSourceTime } from './bytecode.ts';
 import type { FileKind, FileStatus, Owner } from './calls.ts';
@@ -170,7 +171,9 @@ export class SourceTree {
 
   /** Undefined if the real file cannot be read. */
   read(file: SourceNode): Uint8Array | undefined {
-    return file.bytes ?? orUndefined(() => this.#real.read(file.realPaths[0]!));
+    const [realPath] = file.realPaths;
+    if (file.bytes !== undefined || realPath === undefined) return file.bytes;
+    return orUndefined(() => this.#real.read(realPath));
   }
 
   /** Follows symbolic links within this tree, also to names that do not exist. */
@@ -185,7 +188,7 @@ export class SourceTree {
       },
     };
     const location = locate(placeholders, path, true);
-    return 'errno' in location ? path : location.node!.path;
+    return 'errno' in location ? path : defined(location.node, 'the placeholder').path;
   }
 
   /** The directory at a path. It is created if there is none. */
@@ -230,7 +233,8 @@ export class SourceTree {
   }
 
   #addProject(realRoot: string, mountPoint: string): void {
-    const [project, packages] = [this.#directory(mountPoint), this.#directory('/node_modules')];
+    const project = this.#directory(mountPoint);
+    const packages = this.#directory('/node_modules');
     project.realPaths = [realRoot];
     packages.realPaths = this.#packageDirectories(dirname(realRoot));
     this.#projectRoots.push(project, packages);
@@ -270,7 +274,7 @@ export class SourceTree {
   }
 
   #keepBytecodeValid(file: SourceNode): void {
-    const source = sourceOfBytecode(file.realPaths[0]!);
+    const source = sourceOfBytecode(defined(file.realPaths[0], 'the path of a source file'));
     const mtimeMs = source && orUndefined(() => this.#real.lstat(this.#real.realpath(source)))?.mtimeMs;
     if (typeof mtimeMs !== 'number') return;
     const cache = this.read(file);
@@ -289,7 +293,8 @@ export class SourceTree {
     let node: SourceNode;
     if (bits === kindBits.symlink) {
       if (origin === 'project') return this.#nodeOfRealLink(directory, name, realPath);
-      node = linkTo(this.#real.readlink!(realPath), directory, name);
+      assert(this.#real.readlink !== undefined, 'the links of system files can be read');
+      node = linkTo(this.#real.readlink(realPath), directory, name);
     } else if (bits === kindBits.file || bits === kindBits.directory) {
       node = new SourceNode(directory, name, bits === kindBits.file ? 'file' : 'directory');
       node.realPaths = [realPath];

@@ -4,6 +4,7 @@
  * copies listen, and knows nothing of partitions or pauses. With `balance: dns` the name has the addresses of all
  * copies instead, like a headless Service.
  */
+import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
 
@@ -57,7 +58,7 @@ export class Hosts {
   /** The first address depends on the client's id, so clients that use only the first spread over the copies. */
   resolve(client: NodeId, name: string): readonly string[] | undefined {
     if (name === this.#ownNames.get(client)) return [addressOf(client)];
-    return this.#addresses.get(name)?.map((_, nth, all) => all[(client - 1 + nth) % all.length]!);
+    return this.#addresses.get(name)?.map((_, nth, all) => defined(all[(client - 1 + nth) % all.length], 'an address'));
   }
 
   reverse(address: string): string | undefined {
@@ -72,7 +73,8 @@ export class Hosts {
     const previous = latest.get(client);
     const first = previous === undefined ? client - 1 : previous + (isSticky ? 0 : 1);
     const order = copies.map((_, nth) => (first + nth) % copies.length);
-    const index = order.find((each) => this.isOpen(copies[each]!, transport, port)) ?? order[0]!;
+    const open = order.find((each) => this.isOpen(defined(copies[each], 'a copy'), transport, port));
+    const index = open ?? first % copies.length;
     latest.set(client, index);
     if (transport === 'udp') return copies[index];
     if (copies.some((copy) => this.#haveListened.has(copy))) this.#earlyTargets.delete(client);

@@ -3,6 +3,7 @@
  * of a listener's backlog.
  */
 
+import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { OpenConnection } from '../diagnostics.ts';
 import { type Failure, isFailure } from '../failure.ts';
@@ -53,7 +54,7 @@ export class NetworkStack {
     peerAddress: (id, options) =>
       this.#use(id, ({ connection, peer, family }) =>
         connection?.state === 'established' || (connection?.state === 'closed' && options?.evenIfClosed)
-          ? inFamily(peer!, family)
+          ? inFamily(defined(peer, 'the address of the peer'), family)
           : { errno: 'ENOTCONN' },
       ),
     resolve: (name) => this.#resolve(name),
@@ -242,7 +243,12 @@ export class NetworkStack {
     if (isFailure(listener)) return listener;
     const [client, server] = this.#table.connectLocally('unix', true);
     socket.peer = listener.local;
-    this.#addIncoming(listener, server, listener.local!, socket.local ?? unbound.unix);
+    this.#addIncoming(
+      listener,
+      server,
+      defined(listener.local, 'the path of a listener'),
+      socket.local ?? unbound.unix,
+    );
     return client;
   }
 

@@ -40,9 +40,9 @@ export class TcpReceiver {
   addData(sequence: number, bytes: Uint8Array): void {
     const waiting = this.#outOfOrder;
     waiting.splice(waiting.findLastIndex((each) => each.sequence <= sequence) + 1, 0, { sequence, bytes });
-    while (waiting.length > 0 && waiting[0]!.sequence <= this.#buffer.end) {
-      const segment = waiting.shift()!;
-      this.#buffer.append(segment.bytes.subarray(this.#buffer.end - segment.sequence));
+    for (let next = waiting[0]; next !== undefined && next.sequence <= this.#buffer.end; next = waiting[0]) {
+      waiting.shift();
+      this.#buffer.append(next.bytes.subarray(this.#buffer.end - next.sequence));
     }
   }
 

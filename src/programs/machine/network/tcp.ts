@@ -3,6 +3,7 @@
  * handled elsewhere. The closing states are derived from the sender and the receiver. TIME-WAIT is left out, because
  * connection ids are never reused.
  */
+import { defined } from '../../../base/assert.ts';
 import type { SocketCall } from '../../../simulator/index.ts';
 import type { Failure } from '../failure.ts';
 import type { SocketOptions, SocketStatus } from './calls.ts';
@@ -222,7 +223,7 @@ export class TcpConnection {
   #retry(): void {
     this.#backoffs++;
     this.#roundTrip.retransmitted();
-    if (this.state === 'syn-sent') this.#environment.send(this.#syn!);
+    if (this.state === 'syn-sent') this.#environment.send(defined(this.#syn, 'the SYN'));
     else if (this.state === 'syn-received') this.#sendControl('syn-ack');
     else if (this.#sender.isInFlight) this.#sender.markLost();
     else this.#sendControl('probe');

@@ -56,7 +56,8 @@ export class UdpSocket {
     if (first === undefined || this.error !== undefined) return this.takeError() ?? { errno: 'EAGAIN' };
     if (isPeek) return first;
     this.#queuedBytes -= overheadBytes + first.bytes.length;
-    return this.#queue.shift()!;
+    this.#queue.shift();
+    return first;
   }
 
   takeError(): Failure | undefined {

@@ -3,6 +3,7 @@
  * whatever its size. Left out: fragments, broadcast, multicast, and the rate limit of ICMP errors.
  */
 
+import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { addressOf, isIpv6, isLoopback, isWildcard, loopbackFor, nameServerAddress, unmapIpv4 } from './addresses.ts';
@@ -78,7 +79,7 @@ export class Udp {
   }
 
   #get(id: SocketId): UdpSocket {
-    return this.#sockets.get(id)!;
+    return defined(this.#sockets.get(id), 'the UDP socket');
   }
 
   #open(family: InetFamily): SocketId {
@@ -149,7 +150,8 @@ export class Udp {
     if (node === undefined) diagnostics.unknownHosts.add(to.address);
     if (node === undefined || link() === 'down') return { errno: 'ENETUNREACH' };
     diagnostics.hasUsedNetwork = true;
-    const [sourcePort, port] = [socket.local.port, to.port];
+    const sourcePort = socket.local.port;
+    const port = to.port;
     const summary = `UDP to port ${port}: ${describeBytes(bytes) || 'empty'}`;
     if (link() === 'up') send(node, { kind: 'udp', sourcePort, port, bytes: new Uint8Array(bytes), summary });
     return undefined;

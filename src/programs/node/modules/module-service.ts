@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { createRequire, type SourceMap } from 'node:module';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
@@ -24,7 +25,7 @@ const maxCachedPrograms = 32;
 const caches = new Map<string, ProgramCache>();
 
 function cacheOf({ sourceRoot, file, env }: ProcessSpec): ProgramCache {
-  if (caches.size > maxCachedPrograms) caches.delete(caches.keys().next().value!);
+  if (caches.size > maxCachedPrograms) caches.delete(defined(caches.keys().next().value, 'the oldest cache'));
   return getOrCreate(caches, [sourceRoot, file, env.NODE_OPTIONS, env.NODE_PATH].join(), () => ({
     lookups: new Map(),
     changeTimes: new Map(),

@@ -3,6 +3,7 @@ import { createRequire, SourceMap } from 'node:module';
 import { compileFunction } from 'node:vm';
 import type { Options } from '@swc/wasm';
 import type { TsConfigJson } from 'get-tsconfig';
+import { defined } from '../../../base/assert.ts';
 import type { CompiledSource, CompileError, ModuleFormat } from './calls.ts';
 
 export interface CompileInput {
@@ -28,7 +29,7 @@ export function compileTypeScript(input: CompileInput): Compilation {
   return {
     code: input.options.emitDecoratorMetadata ? hoistClasses(code) : code,
     format,
-    map: new SourceMap(JSON.parse(map!)),
+    map: new SourceMap(JSON.parse(defined(map, 'the source map'))),
   };
 }
 

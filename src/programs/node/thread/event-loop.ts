@@ -4,6 +4,7 @@
  * loop, so no real I/O callback can run in between.
  */
 import { AsyncResource } from 'node:async_hooks';
+import { defined } from '../../../base/assert.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
 import { memoryMb } from '../channel.ts';
 import { binding, internal, replace, simulator, simulatorOneWay } from './system.ts';
@@ -199,7 +200,7 @@ function poll(): void {
   for (const { task } of pending.splice(0, dueCount)) runTask(task);
   // A synchronous call within a listener may take events from the inbox, or add some.
   for (let left = inbox.length; left > 0 && inbox.length > 0; left--) {
-    const event = inbox.shift()!;
+    const event = defined(inbox.shift(), 'the next event');
     runTask(withAsyncContext(() => listeners.get(event.type)?.(event as never)));
   }
 }

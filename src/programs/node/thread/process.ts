@@ -2,6 +2,7 @@
  * Makes `process` in a worker thread look as on Node's main thread: arguments, environment, standard streams, signals
  * and exit.
  */
+import { defined } from '../../../base/assert.ts';
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import {
   BuiltinModule,
@@ -110,7 +111,7 @@ function receiveSignal(name: string): void {
 }
 
 function dieOf(signal: string): never {
-  exit({ code: exitCodes.signalBase + signalNumbers[signal]!, signal });
+  exit({ code: exitCodes.signalBase + defined(signalNumbers[signal], signal), signal });
 }
 
 const exitCode = (fallback: number): number => Number(process.exitCode ?? fallback) & 0xff;

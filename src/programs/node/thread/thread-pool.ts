@@ -2,6 +2,7 @@
  * Computations that Node and V8 run on other threads: compression, cryptography, WebAssembly. The real code computes
  * the result while virtual time is paused. The program gets it after a seeded delay.
  */
+import { defined } from '../../../base/assert.ts';
 import { beginRealWork, queueWork } from './event-loop.ts';
 import { beforeBindingUse, beforeBuiltinLoads, binding, type NodeInternal, replace } from './system.ts';
 
@@ -58,7 +59,7 @@ function replaceCompression(prototype: NodeInternal): void {
       return init.apply(this, args);
     },
     write(this: NodeInternal, ...args: unknown[]) {
-      const state = states.get(this)!;
+      const state = defined(states.get(this), 'the state of a zlib stream');
       state.isWriting = true;
       queueWork('zlib', () => {
         const failure = tryWrite(this, args);

@@ -2,6 +2,7 @@
  * Virtual time within a process, and blocking. Time passes while the process blocks, and a little while it computes.
  * Events that arrive meanwhile wait in the inbox for the event loop.
  */
+import { defined } from '../../../base/assert.ts';
 import type { ClockReadings, MachineEvent } from '../../machine/guest.ts';
 import { waitForNextEvent } from './system.ts';
 
@@ -49,7 +50,10 @@ export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEv
 export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEvent {
   for (let index = 0; ; index++) {
     while (index === inbox.length) block(Infinity);
-    if (matches(inbox[index]!)) return inbox.splice(index, 1)[0]!;
+    const event = defined(inbox[index], 'the next event');
+    if (!matches(event)) continue;
+    inbox.splice(index, 1);
+    return event;
   }
 }
 

@@ -5,6 +5,7 @@
  * With its default settings, Wireshark reassembles messages correctly only if it gets each byte of a stream once and in
  * order. The capture point gives the order, and a retransmission is captured without its payload.
  */
+import { defined } from '../../../../base/assert.ts';
 import type { NodeId } from '../../../../contract/index.ts';
 import type { TraceEntry, Tracer } from '../../../../simulator/index.ts';
 import { hashText } from '../../../../simulator/random/index.ts';
@@ -55,8 +56,9 @@ export class Capture implements Tracer {
     }
     if (packet.kind === 'syn' && !this.#connections.has(packet.connection))
       this.#connections.set(packet.connection, connectionOf(packet, node, other));
-    const { clientNode, client, server } = this.#connections.get(packet.connection)!;
-    const [from, to] = node === clientNode ? [client, server] : [server, client];
+    const { clientNode, client, server } = defined(this.#connections.get(packet.connection), 'the connection');
+    const from = node === clientNode ? client : server;
+    const to = node === clientNode ? server : client;
     const sent = { packet, comment };
     if (packet.kind !== 'data' && packet.kind !== 'fin') {
       this.#capture(sent, from, to, atUs);
@@ -65,8 +67,10 @@ export class Capture implements Tracer {
     // The trace lacks the packets of a machine that is offline. Data after such a gap waits for the retransmission.
     const { waiting } = from;
     waiting.splice(waiting.findLastIndex((each) => each.packet.sequence <= packet.sequence) + 1, 0, sent);
-    while (waiting.length > 0 && waiting[0]!.packet.sequence <= from.capturedEnd)
-      this.#capture(waiting.shift()!, from, to, atUs);
+    for (let next = waiting[0]; next !== undefined && next.packet.sequence <= from.capturedEnd; next = waiting[0]) {
+      waiting.shift();
+      this.#capture(next, from, to, atUs);
+    }
   }
 
   #capture({ packet, comment }: Sent, from: Sender, to: Sender, atUs: number): void {

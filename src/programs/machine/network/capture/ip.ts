@@ -84,9 +84,7 @@ function transportChecksumOf(from: Endpoint, to: Endpoint, protocol: number, byt
 
 /** The sum of the big-endian 16-bit words. */
 function sumOf(bytes: Uint8Array): number {
-  let sum = 0;
-  for (let at = 0; at < bytes.length; at += 2) sum += (bytes[at]! << 8) + (bytes[at + 1] ?? 0);
-  return sum;
+  return bytes.reduce((sum, byte, index) => sum + (index % 2 === 0 ? byte << 8 : byte), 0);
 }
 
 /** The complement of a positive sum in one's complement arithmetic (RFC 1071). */

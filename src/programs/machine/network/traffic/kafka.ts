@@ -77,7 +77,8 @@ function acksOf(body: string, version: number): number {
 function describeProduceResponse(message: string): string | undefined {
   const isFlexible = message.startsWith('\0\x02', 4);
   const oneItem = isFlexible ? '\x02' : '\0\0\0\x01';
-  const [topicAt, topicLength] = isFlexible ? [7, message.charCodeAt(6) - 1] : [10, integerAt(message, 8, 2)];
+  const topicAt = isFlexible ? 7 : 10;
+  const topicLength = isFlexible ? message.charCodeAt(6) - 1 : integerAt(message, 8, 2);
   const topic = isFlexible || message.startsWith(oneItem, 4) ? nameAt(message, topicAt, topicLength) : undefined;
   if (topic === undefined || !message.startsWith(oneItem, topicAt + topicLength)) return undefined;
   const partition = message.slice(topicAt + topicLength + oneItem.length);

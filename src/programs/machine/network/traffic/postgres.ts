@@ -2,6 +2,7 @@
  * The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html
  * Client and server use some letters for different messages, and the content tells them apart.
  */
+import { defined } from '../../../../base/assert.ts';
 import { type Decoder, integerAt, shorten, textOrSize } from './decoder.ts';
 
 const maxMessageBytes = 1 << 20;
@@ -27,7 +28,7 @@ const messages: Readonly<Record<string, (body: string) => string>> = {
   P: (body) => `Parse ${shorten(stringsOf(body)[1] ?? '', maxStatementCharacters)}`,
   B: (body) => `Bind ${parametersOf(body)}`,
   D: (body) => (/^[SP]/.test(body) ? '' : `DataRow ${valuesOf(body)}`),
-  C: (body) => (/^[A-Z]{2}/.test(body) ? stringsOf(body)[0]! : 'Close'),
+  C: (body) => (/^[A-Z]{2}/.test(body) ? defined(stringsOf(body)[0], 'the command tag') : 'Close'),
   E: (body) => (noticeOf(body) === undefined ? 'Execute' : `Error ${noticeOf(body)}`),
   N: (body) => `Notice ${noticeOf(body)}`,
   A: (body) => `Notification ${stringsOf(body.slice(4)).slice(0, 2).join(' ')}`,

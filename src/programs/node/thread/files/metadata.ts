@@ -1,5 +1,6 @@
 /** The functions of the `fs` binding that read and set the attributes of files. */
 
+import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import type { Attributes } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
@@ -24,7 +25,7 @@ function stat(syscall: 'stat' | 'lstat') {
 /** 1 for a directory, 0 for another file, or an error number. Some versions of Node pass a receiver first. */
 function internalModuleStat(...args: Path[]): FsCoroutine<number> {
   return withoutDiskWait(() => {
-    const status = statusOf(args.at(-1)!, true);
+    const status = statusOf(defined(args.at(-1), 'the path'), true);
     return isFailure(status) ? errorNumberOf(status) : Number(status.kind === 'directory');
   });
 }

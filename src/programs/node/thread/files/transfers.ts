@@ -1,5 +1,6 @@
 /** The functions of the `fs` binding that move bytes. */
 
+import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import { openFlags } from '../../../machine/files/calls.ts';
 import { simulator } from '../system.ts';
@@ -60,7 +61,7 @@ export function readFile(file: Path | number, flags: number): FsCoroutine<Buffer
   return withFile(file, flags, 0o666, function* (fd) {
     const chunks = [yield* read(fd, chunkBytes)];
     while (chunks.at(-1)?.length === chunkBytes) chunks.push(yield* read(fd, chunkBytes));
-    return chunks.length === 1 ? bytesOf(chunks[0]!) : Buffer.concat(chunks);
+    return chunks.length === 1 ? bytesOf(defined(chunks[0], 'the only chunk')) : Buffer.concat(chunks);
   });
 }
 

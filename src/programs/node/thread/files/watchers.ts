@@ -63,7 +63,8 @@ function startPolling(this: NodeInternal, path: Path, intervalMs: number): numbe
   let knownError = 0;
   const poll = () => {
     const status = statusOf(path, true);
-    const [error, fields] = isFailure(status) ? [errorNumberOf(status), zeros] : [0, statFields(status)];
+    const error = isFailure(status) ? errorNumberOf(status) : 0;
+    const fields = isFailure(status) ? zeros : statFields(status);
     if (!active.has(this) || (error === knownError && (error !== 0 || String(fields) === String(known)))) return;
     const both = toStatArray([...fields, ...known], isBigint);
     knownError = error;

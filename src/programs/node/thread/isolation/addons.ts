@@ -30,8 +30,9 @@ export function installAddons(): void {
       const found = findIfUnchanged(file, true);
       const source = found === undefined || isFailure(found) ? undefined : found;
       checkAddon((source && installedNameOf(source.path)) ?? file);
-      if (source === undefined) failToLoad(`${file} is not a file of the project`);
-      dlopen(module, source.realPaths[0]!, ...flags);
+      const realPath = source?.realPaths[0];
+      if (realPath === undefined) failToLoad(`${file} is not a file of the project`);
+      dlopen(module, realPath, ...flags);
       const { exports } = module;
       for (const value of Object.values<NodeInternal>(exports)) if (value?.prototype) wrapMethods(value.prototype);
       wrapMethods(exports);

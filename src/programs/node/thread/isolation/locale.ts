@@ -2,6 +2,7 @@
  * Fixes the time zone to UTC and the locale to `en-US`. ICU shares both among all threads, including tutti's own, so
  * the defaults are replaced in JavaScript.
  */
+import { defined } from '../../../../base/assert.ts';
 import { type NodeInternal, replace } from '../system.ts';
 
 type Global = typeof globalThis;
@@ -44,7 +45,7 @@ export function fixLocale(global: Global): void {
 /** Without a date, a formatter would read the real clock. */
 function formatVirtualNow(global: Global): void {
   const { prototype } = global.Intl.DateTimeFormat;
-  const formatOf = Object.getOwnPropertyDescriptor(prototype, 'format')!.get!;
+  const formatOf = defined(Object.getOwnPropertyDescriptor(prototype, 'format')?.get, 'the getter of format');
   adapt(prototype, 'formatToParts', (date = Date.now()) => [date]);
   Object.defineProperty(prototype, 'format', {
     get() {
@@ -85,7 +86,8 @@ export function fixTimeZone(global: Global): void {
     function format(this: Date) {
       return prototype.toUTCString.call(this).replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, pattern);
     };
-  const [date, time] = ['$1 $3 $2 $4', '$5 GMT+0000 (Coordinated Universal Time)'];
+  const date = '$1 $3 $2 $4';
+  const time = '$5 GMT+0000 (Coordinated Universal Time)';
   replace(prototype, {
     toString: formatAs(`${date} ${time}`),
     toDateString: formatAs(date),

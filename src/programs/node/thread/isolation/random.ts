@@ -17,7 +17,10 @@ import { warnOnUse } from './warnings.ts';
 
 /** PractRand's sfc32. With its 128 bits of state, the sequences of two processes do not overlap. */
 function generator(stream: number): () => number {
-  let [a, b, c, counter] = [stream, processSpec.seed | 0, (processSpec.seed / 2 ** 32) | 0, 1];
+  let a = stream;
+  let b = processSpec.seed | 0;
+  let c = (processSpec.seed / 2 ** 32) | 0;
+  let counter = 1;
   const next = () => {
     const result = (a + b + counter) | 0;
     counter = (counter + 1) | 0;

@@ -105,8 +105,9 @@ export const moduleWrapBinding = {
   }),
   // Cached code may lack the id of its loader (V8's host-defined option). The last argument names the importer.
   setImportModuleDynamicallyCallback(load: (...args: unknown[]) => unknown) {
-    setImportModuleDynamicallyCallback((loaderId: unknown, ...args: string[]) =>
-      load(cache.has(args.at(-1)!) ? defaultImport : loaderId, ...args),
-    );
+    setImportModuleDynamicallyCallback((loaderId: unknown, ...args: string[]) => {
+      const importer = args.at(-1);
+      return load(importer !== undefined && cache.has(importer) ? defaultImport : loaderId, ...args);
+    });
   },
 };

@@ -3,6 +3,7 @@
  * simulated one, with a shortcut for project files that are unchanged since the run began. They follow
  * `src/node_file.cc` and `src/node_modules.cc`.
  */
+import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import { findIfUnchanged } from '../files/source.ts';
 import { internal, simulator } from '../system.ts';
@@ -93,7 +94,7 @@ function legacyMainResolve(location: string, main: string | undefined, base: str
 
 export const fsBinding = {
   // Some versions pass a receiver first.
-  internalModuleStat: (...args: string[]) => moduleStat(args.at(-1)!),
+  internalModuleStat: (...args: string[]) => moduleStat(defined(args.at(-1), 'the path')),
   internalModuleReadJSON: (path: string) => [readManifest(path), true],
   legacyMainResolve,
   getFormatOfExtensionlessFile: () => 0,

@@ -2,6 +2,7 @@
  * The list of an HTTP server's connections (src/node_http_parser.cc). The native one measures `requestTimeout` and
  * `headersTimeout` on the real clock, and sorts idle connections by their addresses in memory.
  */
+import { defined } from '../../../../base/assert.ts';
 import { binding, type NodeInternal, replace } from '../system.ts';
 import { monotonicUs } from '../time.ts';
 
@@ -35,7 +36,7 @@ class ConnectionsList {
   expired(headersMs: number, requestMs: number): object[] {
     if (requestMs > 0 && headersMs > requestMs) return this.expired(requestMs, headersMs);
     return this.active().filter((parser) => {
-      const request = this.requests.get(parser)!;
+      const request = defined(this.requests.get(parser), 'the request of an active parser');
       const limitMs = (request.hasHeaders ? 0 : headersMs) || requestMs;
       request.hasExpired = limitMs > 0 && monotonicUs() - request.startUs > limitMs * 1_000;
       return request.hasExpired;

@@ -1,4 +1,5 @@
 /** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
+import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
@@ -125,7 +126,8 @@ export abstract class SocketHandle extends StreamHandle {
       else this.#read();
       return;
     }
-    if (this.#connecting !== undefined) this.#connected(statusOf(simulator.sockets.takeError(this.socket!)));
+    if (this.#connecting !== undefined)
+      this.#connected(statusOf(simulator.sockets.takeError(defined(this.socket, 'the socket'))));
     this.#continueWrites();
   }
 
@@ -168,8 +170,9 @@ export abstract class SocketHandle extends StreamHandle {
   /** Returns the bytes that did not fit, or the final status. */
   #tryWrite(bytes: Uint8Array): Uint8Array | number {
     for (let offset = 0; offset < bytes.length; offset += maxWriteBytes) {
+      if (this.socket === undefined) return uvError('EBADF');
       const part = bytes.subarray(offset, offset + maxWriteBytes);
-      const count = simulator.sockets.write(this.socket!, part);
+      const count = simulator.sockets.write(this.socket, part);
       if (isFailure(count)) return count.errno === 'EAGAIN' ? bytes.subarray(offset) : statusOf(count);
       if (count < part.length) return bytes.subarray(offset + count);
     }
@@ -194,7 +197,7 @@ export abstract class SocketHandle extends StreamHandle {
     const complete = this.#shuttingDown;
     if (complete === undefined || this.#writes.length > 0 || this.#connecting !== undefined) return;
     this.#shuttingDown = undefined;
-    complete(statusOf(simulator.sockets.shutdown(this.socket!)));
+    complete(this.socket === undefined ? uvError('EBADF') : statusOf(simulator.sockets.shutdown(this.socket)));
   }
 
   #awaitConnect(request: Request): void {
@@ -212,7 +215,7 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   #accept(): void {
-    const socket = simulator.sockets.accept(this.socket!);
+    const socket = simulator.sockets.accept(defined(this.socket, 'the listening socket'));
     if (isFailure(socket)) return;
     const client = this.createAcceptedHandle();
     client.#adopt(socket);
@@ -223,7 +226,7 @@ export abstract class SocketHandle extends StreamHandle {
   #read(): void {
     if (!this.#isReading || !this.#isReadable) return;
     this.#isReadable = false;
-    const result = simulator.sockets.read(this.socket!, this.userBuffer?.length ?? maxReadBytes);
+    const result = simulator.sockets.read(defined(this.socket, 'the socket'), this.userBuffer?.length ?? maxReadBytes);
     if (!isFailure(result) && result.length > 0) this.emitBytes(result);
     else {
       this.readStop();

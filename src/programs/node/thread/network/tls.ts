@@ -98,8 +98,8 @@ class TLSWrap extends StreamHandle {
   /** Each name is prefixed with its length (RFC 7301, 3.1). */
   setALPNProtocols(list: Buffer): void {
     const protocols = [];
-    for (let at = 0; at < list.length; at += 1 + list[at]!) {
-      protocols.push(list.toString('latin1', at + 1, at + 1 + list[at]!));
+    for (let at = 0; at < list.length; at += 1 + list.readUInt8(at)) {
+      protocols.push(list.toString('latin1', at + 1, at + 1 + list.readUInt8(at)));
     }
     this.#protocols = protocols;
   }

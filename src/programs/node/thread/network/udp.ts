@@ -1,5 +1,6 @@
 /** The `UDP` of Node's binding `udp_wrap`, after libuv's src/unix/udp.c. The machine has no multicast. */
 import { AsyncResource } from 'node:async_hooks';
+import { defined } from '../../../../base/assert.ts';
 import { isFailure } from '../../../machine/failure.ts';
 import type { InetAddress, InetFamily, SocketEvent, SocketId } from '../../../machine/network/calls.ts';
 import { keepAlive, queueClose, queueTask, runCatching } from '../event-loop.ts';
@@ -129,7 +130,7 @@ export class UDP {
   /** Each arrival has an event of its own, so one call reads one datagram or error. */
   becameReadable(): void {
     if (!this.#isReading) return;
-    const result = simulator.udp.receive(this.#socket!, false);
+    const result = simulator.udp.receive(defined(this.#socket, 'the readable socket'), false);
     if (isFailure(result) && result.errno === 'EAGAIN') return;
     this.#resource.runInAsyncScope(runCatching, undefined, () => {
       if (isFailure(result)) this.onmessage?.(statusOf(result), this);
