@@ -60,7 +60,7 @@ export class FileTree {
 
   addHardLink(path: string, target: string): void {
     const names = namesOf(target);
-    const inode = this.#at([...this.#resolve(names.slice(0, -1)), ...names.slice(-1)]);
+    const inode = this.#inodeAt([...this.#resolve(names.slice(0, -1)), ...names.slice(-1)]);
     if (inode === undefined || inode.kind === 'directory')
       throw new DamagedImage(`the hard link ${quoted(path)} leads to ${quoted(target)}, which is no file of the image`);
     this.add(path, inode);
@@ -68,7 +68,7 @@ export class FileTree {
 
   /** The real file with the content of a path. */
   contentOf(path: string): string | undefined {
-    const inode = this.#at(this.#resolve(namesOf(path)));
+    const inode = this.#inodeAt(this.#resolve(namesOf(path)));
     return inode?.kind === 'file' ? inode.content : undefined;
   }
 
@@ -97,7 +97,7 @@ export class FileTree {
     for (let name = pending.shift(); name !== undefined; name = pending.shift()) {
       if (name === '..') resolved.pop();
       else if (name !== '' && name !== '.') resolved.push(name);
-      const inode = this.#at(resolved);
+      const inode = this.#inodeAt(resolved);
       if (inode?.kind === 'symlink') {
         symlinks++;
         resolved.splice(inode.target.startsWith('/') ? 0 : -1);
@@ -111,7 +111,7 @@ export class FileTree {
     return resolved;
   }
 
-  #at(names: readonly string[]): Inode | undefined {
+  #inodeAt(names: readonly string[]): Inode | undefined {
     let inode: Inode | undefined = this.#root;
     for (const name of names) inode = inode?.kind === 'directory' ? inode.entries.get(name)?.inode : undefined;
     return inode;

@@ -86,11 +86,11 @@ function descriptorSet(bitCount: number): Codec<number[]> {
   return {
     size: alignUp(bitCount / 8, i64.size),
     alignment: i64.alignment,
-    decode: (bytes, at = 0) =>
-      [...Array(bitCount).keys()].filter((bit) => bytes.readUInt8(at + (bit >> 3)) & (1 << (bit & 7))),
-    encodeInto(bytes, at, members) {
+    decode: (bytes, offset = 0) =>
+      [...Array(bitCount).keys()].filter((bit) => bytes.readUInt8(offset + (bit >> 3)) & (1 << (bit & 7))),
+    encodeInto(bytes, offset, members) {
       for (const bit of members) {
-        const index = at + (bit >> 3);
+        const index = offset + (bit >> 3);
         bytes[index] = bytes.readUInt8(index) | (1 << (bit & 7));
       }
     },

@@ -206,7 +206,7 @@ function accountsOf(words: ReadonlySet<string>) {
     groups: [...standard('group'), ...names.map((name) => `${name}:x:${idOf(name)}:`)],
     // Shell scripts create these, so no list has them.
     serviceDirectories: users.flatMap(([name]) =>
-      ['/run', '/var/lib', '/var/log'].map((at): Directory => [`${at}/${name}`, name, name]),
+      ['/run', '/var/lib', '/var/log'].map((parent): Directory => [`${parent}/${name}`, name, name]),
     ),
   };
 }

@@ -38,7 +38,7 @@ export class Clock {
     this.#words[0] = defined(this.#words[0], 'the monotonic time') + BigInt(durationNs);
   }
 
-  at(dueNs: number, fire: () => void): Timer {
+  setTimer(dueNs: number, fire: () => void): Timer {
     const timer = { dueNs, fire };
     this.#timers.splice(this.#timers.findLastIndex((other) => other.dueNs <= dueNs) + 1, 0, timer);
     return timer;

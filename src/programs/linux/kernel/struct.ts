@@ -28,35 +28,35 @@ function scalar<Value>(
 
 export const u8 = scalar(
   1,
-  (bytes, at) => bytes.readUInt8(at),
-  (bytes, at, value) => bytes.writeUInt8(value & 0xff, at),
+  (bytes, offset) => bytes.readUInt8(offset),
+  (bytes, offset, value) => bytes.writeUInt8(value & 0xff, offset),
 );
 export const u16 = scalar(
   2,
-  (bytes, at) => bytes.readUInt16LE(at),
-  (bytes, at, value) => bytes.writeUInt16LE(value & 0xffff, at),
+  (bytes, offset) => bytes.readUInt16LE(offset),
+  (bytes, offset, value) => bytes.writeUInt16LE(value & 0xffff, offset),
 );
-export const i16 = scalar(2, (bytes, at) => bytes.readInt16LE(at), u16.encodeInto);
+export const i16 = scalar(2, (bytes, offset) => bytes.readInt16LE(offset), u16.encodeInto);
 export const i32 = scalar(
   4,
-  (bytes, at) => bytes.readInt32LE(at),
-  (bytes, at, value) => bytes.writeInt32LE(value | 0, at),
+  (bytes, offset) => bytes.readInt32LE(offset),
+  (bytes, offset, value) => bytes.writeInt32LE(value | 0, offset),
 );
-export const u32 = scalar(4, (bytes, at) => bytes.readUInt32LE(at), i32.encodeInto);
+export const u32 = scalar(4, (bytes, offset) => bytes.readUInt32LE(offset), i32.encodeInto);
 /** `long`, `size_t` and pointers. Exact up to 2^53; all bits set is -1. */
 export const i64 = scalar(
   8,
-  (bytes, at = 0) => bytes.readInt32LE(at + 4) * 2 ** 32 + bytes.readUInt32LE(at),
-  (bytes, at, value) => {
-    bytes.writeInt32LE(value | 0, at);
-    bytes.writeInt32LE(Math.floor(value / 2 ** 32) | 0, at + 4);
+  (bytes, offset = 0) => bytes.readInt32LE(offset + 4) * 2 ** 32 + bytes.readUInt32LE(offset),
+  (bytes, offset, value) => {
+    bytes.writeInt32LE(value | 0, offset);
+    bytes.writeInt32LE(Math.floor(value / 2 ** 32) | 0, offset + 4);
   },
 );
 /** For values that need all 64 bits, such as signal masks and the user data of an epoll event. */
 export const u64 = scalar(
   8,
-  (bytes, at) => bytes.readBigUInt64LE(at),
-  (bytes, at, value) => bytes.writeBigUInt64LE(BigInt.asUintN(64, value), at),
+  (bytes, offset) => bytes.readBigUInt64LE(offset),
+  (bytes, offset, value) => bytes.writeBigUInt64LE(BigInt.asUintN(64, value), offset),
 );
 
 /** `char[size]`, also for padding. A shorter value is filled with zeros. */
@@ -64,8 +64,8 @@ export function chars(size: number): Codec<Buffer, Uint8Array | string> {
   return {
     size,
     alignment: 1,
-    decode: (bytes, at = 0) => Buffer.from(bytes.subarray(at, at + size)),
-    encodeInto: (bytes, at, value) => Buffer.from(value).copy(bytes, at, 0, size),
+    decode: (bytes, offset = 0) => Buffer.from(bytes.subarray(offset, offset + size)),
+    encodeInto: (bytes, offset, value) => Buffer.from(value).copy(bytes, offset, 0, size),
   };
 }
 
@@ -73,9 +73,9 @@ export function array<Value, Input>(type: Codec<Value, Input>, length: number): 
   return {
     size: type.size * length,
     alignment: type.alignment,
-    decode: (bytes, at = 0) => Array.from({ length }, (_, index) => type.decode(bytes, at + index * type.size)),
-    encodeInto(bytes, at, values) {
-      for (const [index, value] of values.entries()) type.encodeInto(bytes, at + index * type.size, value);
+    decode: (bytes, offset = 0) => Array.from({ length }, (_, index) => type.decode(bytes, offset + index * type.size)),
+    encodeInto(bytes, offset, values) {
+      for (const [index, value] of values.entries()) type.encodeInto(bytes, offset + index * type.size, value);
     },
   };
 }
@@ -93,22 +93,22 @@ export function struct<Fields extends Record<string, Codec<unknown, never>>>(
 > {
   let end = 0;
   const members = Object.entries(fields).map(([name, type]) => {
-    const offset = isPacked ? end : alignUp(end, type.alignment);
-    end = offset + type.size;
-    return { name, type, offset };
+    const start = isPacked ? end : alignUp(end, type.alignment);
+    end = start + type.size;
+    return { name, type, start };
   });
   const alignment = isPacked ? 1 : Math.max(...members.map(({ type }) => type.alignment));
   return {
     size: alignUp(end, alignment),
     alignment,
-    decode(bytes, at = 0) {
+    decode(bytes, offset = 0) {
       const value: Record<string, unknown> = {};
-      for (const { name, type, offset } of members) value[name] = type.decode(bytes, at + offset);
+      for (const { name, type, start } of members) value[name] = type.decode(bytes, offset + start);
       return value as never;
     },
-    encodeInto(bytes, at, value) {
-      for (const { name, type, offset } of members) {
-        if (value[name] !== undefined) type.encodeInto(bytes, at + offset, value[name] as never);
+    encodeInto(bytes, offset, value) {
+      for (const { name, type, start } of members) {
+        if (value[name] !== undefined) type.encodeInto(bytes, offset + start, value[name] as never);
       }
     },
   };

@@ -34,7 +34,7 @@ export class Commands implements Subsystem {
     for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)])
       descriptorsOf(process).add(stream);
     let hasTimedOut = false;
-    const timer = clock.at(clock.nowNs + timeoutUs * 1_000, () => {
+    const timer = clock.setTimer(clock.nowNs + timeoutUs * 1_000, () => {
       hasTimedOut = true;
       this.#killSession(process.pid);
     });

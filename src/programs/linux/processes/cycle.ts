@@ -123,7 +123,7 @@ function firstIndexOf(round: readonly Step[]): number {
   return round
     .flatMap(({ isAtomic }, index) => (isAtomic || !hasAtomic ? index : []))
     .reduce((least, index) => {
-      const offset = round.findIndex((_, at) => stateAt(index + at) !== stateAt(least + at));
+      const offset = round.findIndex((_, distance) => stateAt(index + distance) !== stateAt(least + distance));
       return stateAt(index + offset) < stateAt(least + offset) ? index : least;
     });
 }

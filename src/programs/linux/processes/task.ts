@@ -151,7 +151,7 @@ export class Task {
     this.hasWaited = true;
     this.#wait = wait;
     for (const queue of wait.queues) queue.add(this.#onWake);
-    if (wait.deadlineNs !== undefined) this.#timer = clock.at(wait.deadlineNs, this.#onTimeout);
+    if (wait.deadlineNs !== undefined) this.#timer = clock.setTimer(wait.deadlineNs, this.#onTimeout);
     if (wait.interruption === 'none') return;
     this.thread.interrupt = this.#onSignal;
     if (this.#wasStopped && wait.isInterruptedByStop) this.#wake('stop');

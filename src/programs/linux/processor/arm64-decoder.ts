@@ -62,27 +62,27 @@ export function effectsOf(bytes: Buffer, address: number): Effects {
 }
 
 function operandOf(word: number, address: number): { addressIn(values: Buffer): number; size: number } {
-  const at = (offset: number, size: number) => ({
+  const fromBase = (offset: number, size: number) => ({
     addressIn: (values: Buffer) => baseOf(word, values, BigInt(offset)),
     size,
   });
   const sizeBits = field(word, 30, 2);
   const isVector = field(word, 26, 1) === 1;
   // Exclusives, `cas` and `ldar`, or up to four vectors.
-  if (matches(word, 0x3a00_0000, 0x0800_0000)) return at(0, isVector ? 64 : 16);
+  if (matches(word, 0x3a00_0000, 0x0800_0000)) return fromBase(0, isVector ? 64 : 16);
   // A literal.
   if (matches(word, 0x3b00_0000, 0x1800_0000))
     return { addressIn: () => address + instructionBytes * signedField(word, 5, 19), size: 16 };
   // A pair. A post-indexed access adds its offset afterwards.
   if (matches(word, 0x3a00_0000, 0x2800_0000)) {
     const size = 4 << (isVector ? sizeBits : sizeBits >> 1);
-    return at(field(word, 23, 2) === 1 ? 0 : size * signedField(word, 15, 7), 2 * size);
+    return fromBase(field(word, 23, 2) === 1 ? 0 : size * signedField(word, 15, 7), 2 * size);
   }
   const size = isVector && field(word, 23, 1) === 1 ? 16 : 1 << sizeBits;
-  if (matches(word, 0x3b00_0000, 0x3900_0000)) return at(size * field(word, 10, 12), size);
+  if (matches(word, 0x3b00_0000, 0x3900_0000)) return fromBase(size * field(word, 10, 12), size);
   const mode = field(word, 10, 2);
-  if (field(word, 21, 1) === 0) return at(mode === 1 ? 0 : signedField(word, 12, 9), size);
-  if (mode !== 2) return at(0, size);
+  if (field(word, 21, 1) === 0) return fromBase(mode === 1 ? 0 : signedField(word, 12, 9), size);
+  if (mode !== 2) return fromBase(0, size);
   // The offset is a register of 32 or 64 bits, signed or not.
   const extend = field(word, 15, 1) === 1 ? BigInt.asIntN : BigInt.asUintN;
   const bits = field(word, 13, 1) === 1 ? 64 : 32;

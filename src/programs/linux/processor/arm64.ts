@@ -162,7 +162,7 @@ const hiddenFeatures = (1 << 2) | (1 << 11) | (1 << 22) | (3 << 30);
 function realPageBytes(): number {
   const vector = process.arch === 'arm64' && existsSync('/proc/self/auxv') ? readFileSync('/proc/self/auxv') : [];
   const words = array(i64, vector.length / i64.size).decode(Buffer.from(vector));
-  const index = words.findIndex((word, at) => at % 2 === 0 && word === AT_PAGESZ);
+  const index = words.findIndex((word, nth) => nth % 2 === 0 && word === AT_PAGESZ);
   return index < 0 ? 4096 : defined(words[index + 1], 'the page size');
 }
 

@@ -65,7 +65,7 @@ function cachedOffsets(file: number, binary: Binary): readonly number[] {
 function cpuidOffsets(read: ReadFile): readonly number[] {
   const offsets: number[] = [];
   try {
-    for (const { offset, code } of functionsOf(read)) for (const at of findCpuid(code)) offsets.push(offset + at);
+    for (const { offset, code } of functionsOf(read)) for (const index of findCpuid(code)) offsets.push(offset + index);
     return offsets;
   } catch (error) {
     // Linux also runs a binary whose sections are damaged.

@@ -15,8 +15,8 @@ export const AF_NETLINK = 16;
 export const be16: Codec<number> = {
   size: 2,
   alignment: 2,
-  decode: (bytes, at) => bytes.readUInt16BE(at),
-  encodeInto: (bytes, at, value) => bytes.writeUInt16BE(value, at),
+  decode: (bytes, offset) => bytes.readUInt16BE(offset),
+  encodeInto: (bytes, offset, value) => bytes.writeUInt16BE(value, offset),
 };
 
 const ipv6Groups = array(be16, 8);

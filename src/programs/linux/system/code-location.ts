@@ -8,7 +8,7 @@ import { array, chars, i64, struct, u16, u32 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 import { memoryMap } from './memory-map.ts';
 
-const fileHeader = struct({ start: chars(40), sectionsAt: i64, sizes: chars(12), sectionCount: u16 });
+const fileHeader = struct({ start: chars(40), sectionsOffset: i64, sizes: chars(12), sectionCount: u16 });
 const sectionHeader = struct({
   name: u32,
   type: u32,
@@ -46,15 +46,15 @@ function symbolAt(path: string, offset: number): string | undefined {
     return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, position));
   };
   try {
-    const { sectionsAt, sectionCount } = fileHeader.decode(read(0, fileHeader.size));
-    const sections = array(sectionHeader, sectionCount).decode(read(sectionsAt, sectionCount * sectionHeader.size));
+    const { sectionsOffset, sectionCount } = fileHeader.decode(read(0, fileHeader.size));
+    const sections = array(sectionHeader, sectionCount).decode(read(sectionsOffset, sectionCount * sectionHeader.size));
     const code = sections.find((each) => each.flags & SHF_EXECINSTR && offset < each.offset + each.size);
     const table = sections.find(({ type }) => type === SHT_SYMTAB) ?? sections.find(({ type }) => type === SHT_DYNSYM);
     if (code === undefined || table === undefined) return undefined;
     const address = code.address + offset - code.offset;
     const symbols = read(table.offset, table.size);
-    for (let at = 0; at < symbols.length; at += symbolEntry.size) {
-      const symbol = symbolEntry.decode(symbols, at);
+    for (let entryOffset = 0; entryOffset < symbols.length; entryOffset += symbolEntry.size) {
+      const symbol = symbolEntry.decode(symbols, entryOffset);
       if (address < symbol.address || address >= symbol.address + symbol.size) continue;
       const names = defined(sections[table.link], 'the string table');
       const [name] = read(names.offset + symbol.name, maxNameBytes)

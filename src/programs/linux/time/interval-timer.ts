@@ -76,7 +76,7 @@ export class IntervalTimer {
     if (this.#kind === 'processor') return;
     this.#clock.cancel(this.#timer);
     this.#offsetNs = this.#clock.wallOffsetNs;
-    this.#timer = this.#clock.at(dueNs, () => this.#expire(dueNs));
+    this.#timer = this.#clock.setTimer(dueNs, () => this.#expire(dueNs));
   }
 
   #expire(dueNs: number): void {

@@ -108,12 +108,13 @@ export function* functionsOf(read: ReadFile): Generator<{ offset: number; code: 
 /** Linux Standard Base, "Exception Frames". Each range starts relative to the section. */
 function* frameRanges(frames: Buffer): Generator<readonly [start: number, size: number]> {
   const usableCies = new Set<number>();
-  for (let at = 0, length = 0; at < frames.length; at += 4 + length) {
-    length = frames.readUInt32LE(at);
+  for (let offset = 0, length = 0; offset < frames.length; offset += 4 + length) {
+    length = frames.readUInt32LE(offset);
     if (length === 0) continue;
-    const toCie = frames.readUInt32LE(at + 4);
-    if (toCie === 0 && hasRelativeAddresses(frames.subarray(at + 8, at + 4 + length))) usableCies.add(at);
-    if (usableCies.has(at + 4 - toCie)) yield [at + 8 + frames.readInt32LE(at + 8), frames.readUInt32LE(at + 12)];
+    const toCie = frames.readUInt32LE(offset + 4);
+    if (toCie === 0 && hasRelativeAddresses(frames.subarray(offset + 8, offset + 4 + length))) usableCies.add(offset);
+    if (usableCies.has(offset + 4 - toCie))
+      yield [offset + 8 + frames.readInt32LE(offset + 8), frames.readUInt32LE(offset + 12)];
   }
 }
 

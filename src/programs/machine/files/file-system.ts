@@ -156,14 +156,15 @@ export class FileSystem {
     if (!(flags & O_CREAT)) {
       return this.#withNode({ path, follows: !(flags & O_NOFOLLOW) }, (node) => this.#openExisting(node, flags));
     }
-    const at = locate(this.#overlay, path, !(flags & (O_EXCL | O_NOFOLLOW) || path.endsWith('/')));
-    if (isFailure(at)) return at;
-    if (at.hasFinalSlash) return { errno: 'EISDIR' };
-    if (at.node !== undefined) return flags & O_EXCL ? { errno: 'EEXIST' } : this.#openExisting(at.node, flags);
-    if (at.directory.isReadOnly) return { errno: 'EROFS' };
+    const location = locate(this.#overlay, path, !(flags & (O_EXCL | O_NOFOLLOW) || path.endsWith('/')));
+    if (isFailure(location)) return location;
+    if (location.hasFinalSlash) return { errno: 'EISDIR' };
+    if (location.node !== undefined)
+      return flags & O_EXCL ? { errno: 'EEXIST' } : this.#openExisting(location.node, flags);
+    if (location.directory.isReadOnly) return { errno: 'EROFS' };
     return this.#directories.create(
-      at,
-      () => this.#directories.allocate(at, 'file', mode, owner),
+      location,
+      () => this.#directories.allocate(location, 'file', mode, owner),
       (node) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
     );
   }
@@ -229,8 +230,8 @@ export class FileSystem {
 
   /** A file with several links has no single path, so the result comes from the name that was found. */
   #realpath(path: string): string | Failure {
-    const at = locate(this.#overlay, path, true);
-    return isFailure(at) ? at : posix.join(at.directory.path, at.name);
+    const location = locate(this.#overlay, path, true);
+    return isFailure(location) ? location : posix.join(location.directory.path, location.name);
   }
 
   #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | Failure {

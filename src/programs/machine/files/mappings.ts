@@ -78,10 +78,10 @@ export class Mappings {
     if (mapped.equals(cached)) return;
     const { sectorBytes, operations } = this.#device;
     this.#writeBack.addFile(content);
-    for (let at = 0; at < mapped.length; at += sectorBytes) {
-      const sector = mapped.subarray(at, at + sectorBytes);
-      if (sector.equals(cached.subarray(at, at + sectorBytes))) continue;
-      content.write(offset + at, new Uint8Array(sector), operations.nextId('write', 'mapping'));
+    for (let start = 0; start < mapped.length; start += sectorBytes) {
+      const sector = mapped.subarray(start, start + sectorBytes);
+      if (sector.equals(cached.subarray(start, start + sectorBytes))) continue;
+      content.write(offset + start, new Uint8Array(sector), operations.nextId('write', 'mapping'));
     }
   }
 }

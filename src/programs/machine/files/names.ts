@@ -30,70 +30,74 @@ export class DirectoryCalls {
   }
 
   /** Adds a directory entry for the inode that `make` returns. The name must be unused. */
-  create<Value>(at: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
-    return new DiskWork<Value>('create', [pathOf(at)], (operationId) => {
-      if (this.#overlay.isFullFor(at.directory)) return { errno: 'ENOSPC' };
+  create<Value>(location: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
+    return new DiskWork<Value>('create', [pathOf(location)], (operationId) => {
+      if (this.#overlay.isFullFor(location.directory)) return { errno: 'ENOSPC' };
       const node = make();
-      this.#edit(operationId, [{ ...at, node }]);
+      this.#edit(operationId, [{ ...location, node }]);
       return resultOf(node);
     });
   }
 
   mkdir(path: string, mode: number, owner?: Owner): Plan<0> {
-    const at = this.#freeName(path.replace(/(?<=[^/])\/+$/, ''));
-    return isFailure(at) ? at : this.create(at, () => this.allocate(at, 'directory', mode, owner), succeed);
+    const location = this.#freeName(path.replace(/(?<=[^/])\/+$/, ''));
+    return isFailure(location)
+      ? location
+      : this.create(location, () => this.allocate(location, 'directory', mode, owner), succeed);
   }
 
   mkfifo(path: string, mode: number, owner?: Owner): Plan<0> {
-    const at = this.#freeName(path);
-    return isFailure(at) ? at : this.create(at, () => this.allocate(at, 'fifo', mode, owner), succeed);
+    const location = this.#freeName(path);
+    return isFailure(location)
+      ? location
+      : this.create(location, () => this.allocate(location, 'fifo', mode, owner), succeed);
   }
 
   symlink(target: string, path: string, owner?: Owner): Plan<0> {
     if (target === '') return { errno: 'ENOENT' };
-    const at = this.#freeName(path);
-    if (isFailure(at)) return at;
+    const location = this.#freeName(path);
+    if (isFailure(location)) return location;
     const make = () => {
-      const link = this.allocate(at, 'symlink', 0o777, owner);
+      const link = this.allocate(location, 'symlink', 0o777, owner);
       link.target = target;
       link.metadata.size = Buffer.byteLength(target);
       return link;
     };
-    return this.create(at, make, succeed);
+    return this.create(location, make, succeed);
   }
 
   /** bind(2) of a Unix socket. It does not wait for the disk. Returns the inode number. */
   bind(path: string, mode: number, owner?: Owner): number | Failure {
-    const at = this.#freeName(path);
-    if (isFailure(at)) return at.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : at;
-    const node = this.allocate(at, 'socket', mode, owner);
-    this.#edit(this.#overlay.device.operations.nextId('create', 'socket'), [{ ...at, node }]);
+    const location = this.#freeName(path);
+    if (isFailure(location)) return location.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : location;
+    const node = this.allocate(location, 'socket', mode, owner);
+    this.#edit(this.#overlay.device.operations.nextId('create', 'socket'), [{ ...location, node }]);
     return node.metadata.ino;
   }
 
   link(existing: string, path: string): Plan<0> {
     const node = find(this.#overlay, existing, false);
     if (isFailure(node)) return node;
-    const at = this.#freeName(path);
-    if (isFailure(at)) return at;
-    if (areOnDifferentMounts(node, at.directory)) return { errno: 'EXDEV' };
-    return node.kind === 'directory' ? { errno: 'EPERM' } : this.create(at, () => node, succeed);
+    const location = this.#freeName(path);
+    if (isFailure(location)) return location;
+    if (areOnDifferentMounts(node, location.directory)) return { errno: 'EXDEV' };
+    return node.kind === 'directory' ? { errno: 'EPERM' } : this.create(location, () => node, succeed);
   }
 
   unlink(path: string): Plan<0> {
-    const at = locate(this.#overlay, path, false);
-    if (isFailure(at)) return at;
-    if (at.node === undefined) return { errno: 'ENOENT' };
-    if (at.node.kind === 'directory') return { errno: 'EISDIR' };
-    return at.hasFinalSlash ? { errno: 'ENOTDIR' } : this.#change('remove', [{ ...at, node: undefined }]);
+    const location = locate(this.#overlay, path, false);
+    if (isFailure(location)) return location;
+    if (location.node === undefined) return { errno: 'ENOENT' };
+    if (location.node.kind === 'directory') return { errno: 'EISDIR' };
+    return location.hasFinalSlash ? { errno: 'ENOTDIR' } : this.#change('remove', [{ ...location, node: undefined }]);
   }
 
   rmdir(path: string): Plan<0> {
-    const at = locate(this.#overlay, path, false);
-    if (isFailure(at)) return at;
-    if (at.node === undefined) return { errno: 'ENOENT' };
-    if (at.name === '.') return { errno: 'EINVAL' };
-    return this.#checkEmptyDirectory(at.node) ?? this.#change('remove', [{ ...at, node: undefined }]);
+    const location = locate(this.#overlay, path, false);
+    if (isFailure(location)) return location;
+    if (location.node === undefined) return { errno: 'ENOENT' };
+    if (location.name === '.') return { errno: 'EINVAL' };
+    return this.#checkEmptyDirectory(location.node) ?? this.#change('remove', [{ ...location, node: undefined }]);
   }
 
   rename(fromPath: string, toPath: string): Plan<0> {
@@ -125,11 +129,11 @@ export class DirectoryCalls {
   }
 
   #freeName(path: string): Location<Inode> | Failure {
-    const at = locate(this.#overlay, path, false);
-    if (isFailure(at)) return at;
-    if (at.node !== undefined) return { errno: 'EEXIST' };
-    if (at.hasFinalSlash) return { errno: 'ENOENT' };
-    return at.directory.isReadOnly ? { errno: 'EROFS' } : at;
+    const location = locate(this.#overlay, path, false);
+    if (isFailure(location)) return location;
+    if (location.node !== undefined) return { errno: 'EEXIST' };
+    if (location.hasFinalSlash) return { errno: 'ENOENT' };
+    return location.directory.isReadOnly ? { errno: 'EROFS' } : location;
   }
 
   #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): Plan<0> {

@@ -384,9 +384,9 @@ export function childPath(directory: string, name: string): string {
 export function inodeNumberOf(path: string): number {
   let low = 0x811c9dc5;
   let high = low;
-  for (let at = 0; at < path.length; at++) {
-    low = Math.imul(low ^ path.charCodeAt(at), 0x01000193);
-    high = Math.imul(high ^ path.charCodeAt(at), 0x9e3779b1);
+  for (let index = 0; index < path.length; index++) {
+    low = Math.imul(low ^ path.charCodeAt(index), 0x01000193);
+    high = Math.imul(high ^ path.charCodeAt(index), 0x9e3779b1);
   }
   return (1 + (high >>> 16)) * 2 ** 32 + (low >>> 0);
 }

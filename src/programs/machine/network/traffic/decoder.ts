@@ -23,7 +23,7 @@ export function textOrSize(bytes: string): string {
 /** An unsigned big-endian integer. NaN beyond the end. */
 export function integerAt(bytes: string, offset: number, size: number): number {
   let value = 0;
-  for (let at = offset; at < offset + size; at++) value = value * 256 + bytes.charCodeAt(at);
+  for (let index = offset; index < offset + size; index++) value = value * 256 + bytes.charCodeAt(index);
   return value;
 }
 

@@ -44,11 +44,11 @@ export function describeBytes({ buffer, byteOffset, length }: Uint8Array, limit 
 function describeMessages(bytes: string, candidates: readonly Decoder[], limit = maxCharacters): string | undefined {
   for (const decode of candidates) {
     let text = '';
-    for (let at = 0; at < bytes.length && text.length < limit; ) {
-      const message = decode(bytes.slice(at));
+    for (let offset = 0; offset < bytes.length && text.length < limit; ) {
+      const message = decode(bytes.slice(offset));
       if (message === undefined) break;
       text += text !== '' && message.text !== '' ? `; ${message.text}` : message.text;
-      at += message.length;
+      offset += message.length;
     }
     if (text !== '') return text;
   }

@@ -35,8 +35,8 @@ function documentOf(opcode: number, body: string): string {
 function describeReply(firstField: string, document: string): string {
   if (firstField === 'cursor') return 'reply with a cursor';
   const field = `${bsonString}errmsg\0`;
-  const at = document.indexOf(field);
-  return at < 0 ? 'reply ok' : `error ${stringOf(document.slice(at + field.length))}`;
+  const offset = document.indexOf(field);
+  return offset < 0 ? 'reply ok' : `error ${stringOf(document.slice(offset + field.length))}`;
 }
 
 function stringOf(value: string): string {

@@ -44,10 +44,10 @@ export const decodeMqtt: Decoder = (bytes) => {
 /** Seven bits in each byte, the lowest first. Returns the start of the body, and the length of the whole packet. */
 function readRemainingLength(bytes: string): { readonly start: number; readonly length: number } {
   let size = 0;
-  for (let at = 1; ; at++) {
-    const byte = bytes.charCodeAt(at);
-    size += (byte % continuationBit) * continuationBit ** (at - 1);
-    if ((byte & continuationBit) === 0) return { start: at + 1, length: at + 1 + size };
+  for (let offset = 1; ; offset++) {
+    const byte = bytes.charCodeAt(offset);
+    size += (byte % continuationBit) * continuationBit ** (offset - 1);
+    if ((byte & continuationBit) === 0) return { start: offset + 1, length: offset + 1 + size };
   }
 }
 

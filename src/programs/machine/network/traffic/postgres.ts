@@ -59,11 +59,11 @@ function parametersOf(body: string): string {
 
 function valuesOf(list: string): string {
   const values: string[] = [];
-  for (let at = 2; values.length < integerAt(list, 0, 2) && at < list.length; ) {
-    const length = integerAt(list, at, 4);
-    const end = at + 4 + (length === nullLength ? 0 : length);
-    values.push(length === nullLength ? 'NULL' : textOrSize(list.slice(at + 4, end)));
-    at = end;
+  for (let offset = 2; values.length < integerAt(list, 0, 2) && offset < list.length; ) {
+    const length = integerAt(list, offset, 4);
+    const end = offset + 4 + (length === nullLength ? 0 : length);
+    values.push(length === nullLength ? 'NULL' : textOrSize(list.slice(offset + 4, end)));
+    offset = end;
   }
   return `(${values.join(', ')})`;
 }

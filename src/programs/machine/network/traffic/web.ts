@@ -54,6 +54,6 @@ function readFrame(bytes: string): { readonly payload: string; readonly length: 
   const start = maskAt + (isMasked ? maskBytes : 0);
   const length = start + (lengthBytes === 0 ? shortLength : integerAt(bytes, 2, lengthBytes));
   const payload = Buffer.from(bytes.slice(start, length), 'latin1');
-  if (isMasked) payload.set(payload.map((byte, at) => byte ^ bytes.charCodeAt(maskAt + (at % maskBytes))));
+  if (isMasked) payload.set(payload.map((byte, index) => byte ^ bytes.charCodeAt(maskAt + (index % maskBytes))));
   return { payload: payload.toString('latin1'), length };
 }

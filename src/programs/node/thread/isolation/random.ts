@@ -52,7 +52,7 @@ export function seedMath(global: typeof globalThis): void {
 }
 
 function fill(bytes: Uint8Array): Uint8Array {
-  for (let at = 0; at < bytes.length; at++) bytes[at] = nextForBytes();
+  for (let index = 0; index < bytes.length; index++) bytes[index] = nextForBytes();
   return bytes;
 }
 

@@ -98,8 +98,8 @@ class TLSWrap extends StreamHandle {
   /** Each name is prefixed with its length (RFC 7301, 3.1). */
   setALPNProtocols(list: Buffer): void {
     const protocols = [];
-    for (let at = 0; at < list.length; at += 1 + list.readUInt8(at)) {
-      protocols.push(list.toString('latin1', at + 1, at + 1 + list.readUInt8(at)));
+    for (let offset = 0; offset < list.length; offset += 1 + list.readUInt8(offset)) {
+      protocols.push(list.toString('latin1', offset + 1, offset + 1 + list.readUInt8(offset)));
     }
     this.#protocols = protocols;
   }
