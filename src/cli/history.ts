@@ -9,7 +9,7 @@ import type { Terminal } from './terminal.ts';
 export function historyLines(options: RunOptions): Iterable<string> {
   const events: HistoryEvent[] = [];
   const onHistoryEvent = (event: HistoryEvent) => {
-    // A run starts over if the host machine was suspended.
+    // A run starts over if the real machine was suspended.
     events.length = event.at;
     events.push(event);
   };

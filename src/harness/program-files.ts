@@ -3,7 +3,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { itemAt } from '../base/lists.ts';
 import { kindOf, readFolder } from '../files/read.ts';
-import { findBinary, hostDirectoryOf, installationRemedy, whyLinuxIsUnavailable } from '../programs/index.ts';
+import { cwdOnRealMachine, findBinary, installationRemedy, whyLinuxIsUnavailable } from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../values/wording.ts';
 
@@ -17,7 +17,7 @@ interface MissingPart {
 export function missingPartOf(program: ProgramPlan, folder: string): MissingPart | undefined {
   const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
   const remedy = `paths start in the folder of the scenario, ${folder}`;
-  const directory = hostDirectoryOf(program, folder);
+  const directory = cwdOnRealMachine(program, folder);
   if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
   if (run !== undefined)
     return kindOf(resolve(folder, run)) === 'file'

@@ -35,7 +35,7 @@ export function isInstalled(binary: string): boolean {
 
 /** Maps each command name in `exec`, `setup`, `ready` and `commands` to its installed binary. */
 export function binariesOf(program: ProgramPlan, scenarioFolder: string): ReadonlyMap<string, string> {
-  const cwd = hostDirectoryOf(program, scenarioFolder);
+  const cwd = cwdOnRealMachine(program, scenarioFolder);
   return new Map(
     commandsOf(program).flatMap(([name = '']) => {
       const path = findBinary(name, cwd);
@@ -75,11 +75,11 @@ function headOf(path: string): string {
 }
 
 /** The real folder in which the paths of `commandsOf` start. */
-export function hostDirectoryOf({ image, cwd = '.' }: ProgramPlan, scenarioFolder: string): string {
+export function cwdOnRealMachine({ image, cwd = '.' }: ProgramPlan, scenarioFolder: string): string {
   return resolve(scenarioFolder, image === undefined ? cwd : '.');
 }
 
-/** The commands that name files of the host. */
+/** The commands that name files of the real machine. */
 export function commandsOf({ image, exec, setup, ready, commands }: ProgramPlan): readonly (readonly string[])[] {
   if (image !== undefined) return [];
   const check = ready?.kind === 'command' ? ready.command : undefined;

@@ -1,4 +1,4 @@
-export { binariesOf, commandsOf, findBinary, hostDirectoryOf, installationRemedy, isInstalled } from './binaries.ts';
+export { binariesOf, commandsOf, cwdOnRealMachine, findBinary, installationRemedy, isInstalled } from './binaries.ts';
 export { imageOfProgram } from './container.ts';
 export { identityOf } from './images/store.ts';
 export { whyLinuxIsUnavailable } from './linux/availability.ts';

@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { defined } from '../base/assert.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
-import { basePythonOf, binariesOf, commandsOf, hostDirectoryOf, withInterpreters } from './binaries.ts';
+import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
 import type { ProcessSpec } from './machine/guest.ts';
 
 /** Fixed, so that a run does not depend on the folder of the project. */
@@ -56,9 +56,9 @@ function locateModule(program: ProgramPlan, run: string, scenarioFolder: string)
   };
 }
 
-/** For a Linux program. One with an image has no commands on the host, so only its project counts. */
+/** For a Linux program. One with an image has no commands on the real machine, so only its project counts. */
 function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
-  const cwd = realpathSync(hostDirectoryOf(program, scenarioFolder));
+  const cwd = realpathSync(cwdOnRealMachine(program, scenarioFolder));
   const pathsAboveCwd = commandsOf(program)
     .flat()
     .filter((word) => word.startsWith('../'))

@@ -230,8 +230,8 @@ function withUser(
   const { system, initialFiles } = diskImage;
   if (system === undefined) return { processSpec, diskImage };
   const accounts = new Accounts([...system.files, ...initialFiles]);
-  const onHost = () => (user === undefined ? defaultAccount : accounts.resolve(user));
-  const account = unpacked === undefined ? onHost() : containerAccount(program, unpacked, diskImage);
+  const withoutImage = () => (user === undefined ? defaultAccount : accounts.resolve(user));
+  const account = unpacked === undefined ? withoutImage() : containerAccount(program, unpacked, diskImage);
   const env = { ...processSpec.env };
   if (!('HOME' in program.env)) env.HOME = unpacked?.config.env.HOME ?? account.home;
   return {

@@ -135,7 +135,7 @@ export function joinTracers(one: Tracer | undefined, other: Tracer | undefined):
 }
 
 /**
- * Executes a run, from its start until something ends it. Starts over if the host machine was overloaded or suspended.
+ * Executes a run, from its start until something ends it. Starts over if the real machine was overloaded or suspended.
  * The tracer then gets only the entries that it has not seen yet.
  */
 export function execute(options: RunOptions, executionOptions: ExecutionOptions): Execution {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `npm run test:arm64 [-- COMMAND]`: boots Debian for arm64 under QEMU, and runs the tests of Linux programs or a command
-# in a copy of this checkout. It needs a Debian or Ubuntu host. `CPU=cortex-a72` selects a processor without LSE atomics.
+# in a copy of this checkout. It needs Debian or Ubuntu. `CPU=cortex-a72` selects a processor without LSE atomics.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 PATH=$PATH:/usr/sbin:/sbin
@@ -17,7 +17,7 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/tutti/arm64-$(cat package-lock.json <(echo
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# The packages are only unpacked, because the host cannot run their scripts.
+# The packages are only unpacked, because the real machine cannot run their scripts.
 build_system() {
   local root=$work/root boot=$cache/boot
   mkdir -p "$root" "$boot"

@@ -86,7 +86,7 @@ describeLinux('an installed package', ['nginx', 'mosquitto', 'redis-server'], ()
 });
 
 describeLinux('a package that generates its configuration', ['pg_conftool'], () => {
-  it('sees that configuration, but not the clusters of the host', () => {
+  it('sees that configuration, but not the clusters of the real machine', () => {
     const file = '/etc/postgresql-common/createcluster.conf';
     const { lines } = execute(project(), `pg_conftool >/dev/null 2>&1 || find /etc/postgresql; cat ${file}`);
     expect(lines).toEqual(['/etc/postgresql', ...linesOf(readFileSync(file, 'utf8'))]);

@@ -1,6 +1,6 @@
 /**
  * The files of an image while its layers are applied, by the rules of the OCI image specification. The tree is in
- * memory and links are resolved in it, so the host never follows a path that a layer has chosen.
+ * memory and links are resolved in it, so the real machine never follows a path that a layer has chosen.
  */
 import { linkSync, mkdirSync, symlinkSync } from 'node:fs';
 import { posix } from 'node:path';

@@ -14,7 +14,7 @@ export type ImageSource = string | ImageBuild;
 export interface Image {
   /** `sha256:…` of the configuration, which covers the layers. It is Docker's image ID, however the image came here. */
   readonly digest: string;
-  /** A real folder with the flattened layers. Its symbolic links are the image's: never let the host follow them. */
+  /** A real folder with the flattened layers. The real kernel must never follow its symbolic links. */
   readonly root: string;
   /** By absolute path in the image, without symbolic links; also `/`. Devices and FIFOs are left out. */
   readonly files: ReadonlyMap<string, FileAttributes>;

@@ -1,4 +1,4 @@
-/** Pulls, builds and exports images with the container tools of the host. tutti has no registry client. */
+/** Pulls, builds and exports images with the container tools of the real machine. tutti has no registry client. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -135,10 +135,10 @@ export interface ProcessSpec {
   readonly cpus: number;
   /** The machine's IP address. */
   readonly address: string;
-  /** The directory of the user's project on the host, which the guest sees at `mountPoint`. It is never written. */
+  /** The user's project on the real machine, which the guest sees at `mountPoint`. It is never written. */
   readonly sourceRoot: string;
   readonly mountPoint: string;
-  /** Binaries outside of the project, whose installed files a Linux guest sees at the same paths as on the host. */
+  /** Binaries outside of the project, whose installed files a Linux guest sees where the real machine has them. */
   readonly binaries: readonly string[];
   /** The real folder with the files of the guest's image. The guest then sees neither the project nor `binaries`. */
   readonly imageRoot?: string | undefined;

@@ -15,7 +15,9 @@ const warn = (draft: Draft, _: unknown, key: string) => draft.warnings.push(`${k
 
 const prebuilt = unsupported('build the image yourself, and name it with `image` in place of `build`');
 const useNames = unsupported('remove the key, and use the names of services or their `aliases`');
-const needsHost = unsupported(`a simulated machine has no access to the host; remove the key, or ${leaveOut}`);
+const needsRealMachine = unsupported(
+  `a simulated machine has no access to the real machine; remove the key, or ${leaveOut}`,
+);
 const ownMachine = unsupported(`each service has a machine of its own; remove the key, or ${leaveOut}`);
 
 export const serviceRules: Rules<Service> = {
@@ -56,7 +58,7 @@ export const serviceRules: Rules<Service> = {
       applyRules(draft, attachment ?? {}, attachmentRules, `networks.${name}.`);
   },
   extra_hosts(draft, entries, key) {
-    // Many files name the host for a debugger. A lookup of the name fails, and has a warning of its own.
+    // Many files name the real machine for a debugger. A lookup of the name fails, and has a warning of its own.
     if (!entries.every((entry) => entry.endsWith('host-gateway'))) useNames(draft, entries, key);
   },
   network_mode(draft, mode) {
@@ -95,7 +97,7 @@ export const serviceRules: Rules<Service> = {
   // Compose has applied these.
   env_file: ignore,
   ...ignored('extends profiles label_file'),
-  // These concern the host and the tools of the engine.
+  // These concern the real machine and the tools of the engine.
   ports: ignore,
   expose: ignore,
   ...ignored(`labels annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
@@ -112,10 +114,10 @@ export const serviceRules: Rules<Service> = {
   group_add: warn,
 
   external_links: useNames,
-  devices: needsHost,
-  device_cgroup_rules: needsHost,
-  gpus: needsHost,
-  use_api_socket: needsHost,
+  devices: needsRealMachine,
+  device_cgroup_rules: needsRealMachine,
+  gpus: needsRealMachine,
+  use_api_socket: needsRealMachine,
   runtime: unsupported(`only Linux programs run here; remove the key, or ${leaveOut}`),
   ipc: ownMachine,
   pid: ownMachine,

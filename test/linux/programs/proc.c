@@ -1,4 +1,4 @@
-// The contents of /proc differ between hosts, so this prints whether they agree with the system calls.
+// The contents of /proc differ between real machines, so this prints whether they agree with the system calls.
 #include "expression.h"
 #include <arpa/inet.h>
 #include <fcntl.h>

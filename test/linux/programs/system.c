@@ -1,4 +1,4 @@
-// Facts about the machine differ between hosts, so this prints whether their sources agree.
+// These facts differ between real machines, so this prints whether their sources agree.
 #include "expression.h"
 #include <glob.h>
 #include <sys/prctl.h>

@@ -1,4 +1,4 @@
-// Runs as root. Hosts give root different capabilities, so this prints only those that it uses.
+// Runs as root. Real machines give root different capabilities, so this prints only those that it uses.
 #include "expression.h"
 #include <fcntl.h>
 #include <grp.h>

@@ -48,9 +48,13 @@ describeLinux('servers', [], () => {
 });
 
 describeLinux('ejabberd', [], () => {
-  it.runIf(process.env.TUTTI_ALL_SERVERS && findBinary('ejabberdctl', '.'))('gets no private file of the host', () => {
-    const exec = 'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
-    const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
-    expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
-  });
+  it.runIf(process.env.TUTTI_ALL_SERVERS && findBinary('ejabberdctl', '.'))(
+    'gets no private file of the real machine',
+    () => {
+      const exec =
+        'true || ejabberdctl; cd /etc/ejabberd; cmp ejabberd.yml /usr/share/ejabberd/ejabberd.yml.example; ls';
+      const { lines } = runAlone(temporaryFolder({ 'package.json': '{}' }), '', { key: 'exec', program: { exec } });
+      expect(lines).toEqual(['ejabberd.yml', 'ejabberdctl.cfg', 'inetrc', 'modules.d']);
+    },
+  );
 });

@@ -111,7 +111,7 @@ describe('a hostile layer', () => {
   it.each<[string, TarEntry[][], RegExp]>([
     ['a path with ..', [[file('a/../../b')]], /leads out/],
     ['a hard link with ..', [[hardLink('a', '../../etc/passwd')]], /leads out/],
-    ['a hard link to the host', [[hardLink('a', '/etc/passwd')]], /hard link/],
+    ['a hard link to the real machine', [[hardLink('a', '/etc/passwd')]], /hard link/],
     ['a hard link through a symbolic link', [[symlink('e', '/etc')], [hardLink('a', 'e/passwd')]], /hard link/],
     ['a hard link to a directory', [[file('d/a'), hardLink('d/loop', 'd')]], /hard link/],
     ['a loop of links', [[symlink('a', 'b'), symlink('b', 'a'), file('a/c')]], /symbolic links/],

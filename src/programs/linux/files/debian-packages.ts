@@ -1,7 +1,7 @@
 /**
  * Finds what the Debian packages of a program's binaries add outside /usr: configuration, empty directories and
- * accounts. Everything comes from the lists and scripts of those packages, so the host's data and its other packages
- * have no effect. Without dpkg the result is empty.
+ * accounts. Everything comes from the lists and scripts of those packages, so the real machine's data and its other
+ * packages have no effect. Without dpkg the result is empty.
  */
 import { createHash } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
@@ -184,8 +184,8 @@ function declaredDirectories(file: string): readonly Directory[] {
 }
 
 /**
- * The accounts that every Debian has, and the host's system accounts that are among the `words` of the packages'
- * scripts. The latter get new ids, because their real ids depend on other packages.
+ * The accounts that every Debian has, and the real machine's system accounts that are among the `words` of the
+ * packages' scripts. The latter get new ids, because their real ids depend on other packages.
  */
 function accountsOf(words: ReadonlySet<string>) {
   const standard = (name: string) =>

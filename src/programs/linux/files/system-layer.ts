@@ -1,7 +1,7 @@
 /**
- * The files of the operating system that a Linux program sees: those of its image, or else the host's. It gets only
- * those parts of the real /etc that libraries need, and the configuration of its own packages, because the rest may
- * hold secrets and differs between real machines.
+ * The files of the operating system that a Linux program sees: those of its image, or else the real machine's. It
+ * gets only those parts of the real /etc that libraries need, and the configuration of its own packages, because the
+ * rest may hold secrets and differs between real machines.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -30,7 +30,7 @@ const pythonLibrary = shippedPath('src/user/tutti.py');
 
 const knownMounts = new Map<string, readonly string[]>();
 
-/** Host paths to mount at the same place for the program. Some are symbolic links. None lies within another. */
+/** Paths of the real machine, mounted at the same place. Some are symbolic links. None lies within another. */
 export function systemMounts(binaries: readonly string[]): readonly string[] {
   return getOrCreate(knownMounts, binaries.join('\0'), () => findMounts(binaries));
 }

@@ -1,4 +1,4 @@
-/** Resource limits. Their initial values are fixed, not taken from the host. Only `RLIMIT_NOFILE` is enforced. */
+/** Resource limits. Their initial values do not depend on the real machine. Only `RLIMIT_NOFILE` is enforced. */
 
 import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';

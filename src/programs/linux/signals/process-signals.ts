@@ -1,5 +1,5 @@
 /**
- * Emulates the signals of one process: actions, masks and pending signals. The host's kernel only builds signal frames,
+ * Emulates the signals of one process: actions, masks and pending signals. The real kernel only builds signal frames,
  * and no signal is blocked there. The reason: tutti makes `rdtsc` raise SIGSEGV in order to emulate it, and if SIGSEGV
  * were blocked, the kernel would reset the program's handler for it.
  */

@@ -1,5 +1,5 @@
 /**
- * The read-only mounts of a program's sandbox. File system calls are emulated, so the host's kernel needs these mounts
+ * The read-only mounts of a program's sandbox. File system calls are emulated, so the real kernel needs these mounts
  * only to map and execute files.
  */
 import { lstatSync, readlinkSync } from 'node:fs';

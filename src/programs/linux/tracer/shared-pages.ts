@@ -15,7 +15,7 @@ const PROT_EXEC = 4;
 const MAP_SHARED = 1;
 const MAP_FIXED_NOREPLACE = 0x100000;
 
-/** The descriptor of the pages in each tracee, in the host's kernel and not the simulated one. */
+/** The descriptor of the pages in each tracee, in the real kernel and not the simulated one. */
 export const sharedDescriptor = 3;
 
 const argumentsOffset = 2 * clockOffset;

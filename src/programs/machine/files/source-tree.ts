@@ -24,7 +24,7 @@ export interface RealFiles {
 
 /** The operating system's files. */
 export interface SystemLayer {
-  /** If undefined, `mounts` are those of the host. */
+  /** If undefined, `mounts` are those of the real machine. */
   readonly image?: {
     readonly root: string;
     readonly files: ReadonlyMap<string, Owner & { readonly mode: number; readonly mtimeMs: number }>;

@@ -34,8 +34,8 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
   };
   try {
     const value = compute();
-    const hostFile = findIfUnchanged(path, true);
-    const realPath = hostFile === undefined || isFailure(hostFile) ? undefined : hostFile.realPaths[0];
+    const unchanged = findIfUnchanged(path, true);
+    const realPath = unchanged === undefined || isFailure(unchanged) ? undefined : unchanged.realPaths[0];
     if (!hasWarned) simulatorOneWay.modules.saveLookup(key, value, realPath);
     return value;
   } finally {
