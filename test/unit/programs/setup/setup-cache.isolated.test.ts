@@ -31,7 +31,7 @@ it.each([
   'simulator/simulator.ts',
   'simulator/random/index.ts',
   'contract/bytes/index.ts',
-  'contract/maps.ts',
+  'base/maps.ts',
 ])('a setup runs again after a change of %s', async (file) => {
   vi.stubEnv('XDG_CACHE_HOME', temporaryFolder());
   expect([await runsSetup(), await runsSetup()]).toEqual([true, false]);
