@@ -3,7 +3,7 @@
 import type { Failure } from '../failures/failure.ts';
 import { Deadline } from '../harness/deadline.ts';
 import type { Batch } from '../run/index.ts';
-import type { ExploredScenario } from '../search/mutation-check.ts';
+import type { ExploredScenario } from '../search/explore.ts';
 import type { PlannedRun } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import {
@@ -116,7 +116,7 @@ function explorationOf(summary: ExplorationSummary): Exploration {
   const batches = summary.batches.map(({ batch }) => batch);
   const isInterrupted = ended === 'interrupted' || runsCutOff.length + runsNotStarted > 0;
   return {
-    // A missed mutation check leaves scenarios without a batch.
+    // A scenario has no batch if none of its runs has a result.
     asExpected: !isInterrupted && batches.length === testCases.length && batches.every(({ asExpected }) => asExpected),
     isInterrupted,
     batches,

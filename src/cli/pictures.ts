@@ -5,9 +5,9 @@ import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
 import { requireWritable, writeAtomically } from '../files/write.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import { perfettoChunks, shivizChunks } from '../report/pictures/exports.ts';
 import type { Overview } from '../report/pictures/overview.ts';
 import { type PicturedRun, pageOf } from '../report/pictures/page.ts';
+import { perfettoChunks } from '../report/pictures/perfetto.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
 import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
@@ -20,7 +20,6 @@ export const pictureOptions = {
   html: { value: 'file', help: 'draw the run in a web page that needs no server' },
   svg: { value: 'file', help: 'draw its main events in a small picture' },
   perfetto: { value: 'file', help: 'export the run for ui.perfetto.dev' },
-  shiviz: { value: 'file', help: 'export the run for ShiViz' },
   history: { value: 'file', help: 'export its messages and faults as a log for tutti check' },
 } as const;
 
@@ -36,7 +35,6 @@ const formats: Readonly<
   html: [pageLimits, (run) => [pageOf([run])]],
   svg: [pageLimits, ({ timeline }) => [svgOf(timeline).text]],
   perfetto: [{ entries: 500_000, nodes: 1_000 }, ({ timeline }) => perfettoChunks(timeline)],
-  shiviz: [pageLimits, ({ timeline }) => shivizChunks(timeline)],
 };
 
 export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {

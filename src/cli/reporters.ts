@@ -22,7 +22,6 @@ import {
   runLine,
 } from '../report/index.ts';
 import { formatError } from '../scenario/index.ts';
-import { isMissed } from '../search/mutation-check.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
 import { type ExplorationSummary, summarize } from '../search/summary.ts';
@@ -135,9 +134,6 @@ function explorationPage(
   const notes = [
     ...errors.map(({ file, message }) => `${file}: ${message}`),
     ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
-    ...results.mutationChecks
-      .filter(isMissed)
-      .map(({ mutant, description }) => `The known bug ${mutant} was not found: ${description}`),
   ];
   const runs = failures
     .filter(({ isShown }) => isShown)
@@ -184,36 +180,19 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
 }
 
 /** A scenario without any run has not passed. */
-function isOutOfTime({
-  seeds,
-  ended,
-  testCases,
-  runs,
-  runsWithoutResult,
-  errors,
-  bug,
-  mutationChecks,
-}: ExplorationResults): boolean {
-  if (
-    seeds !== undefined ||
-    ended !== 'done' ||
-    errors.length > 0 ||
-    bug !== undefined ||
-    mutationChecks.some(isMissed)
-  )
-    return false;
+function isOutOfTime({ seeds, ended, testCases, runs, runsWithoutResult, errors, bug }: ExplorationResults): boolean {
+  if (seeds !== undefined || ended !== 'done' || errors.length > 0 || bug !== undefined) return false;
   const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
   return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }
 
-function explorationExitCode({ results, batches, coverage }: ExplorationSummary, problems: number): ExitCode {
-  const { errors, bug, ended, runsWithoutResult, mutationChecks, wantsCoverage } = results;
-  const hasCoverageGaps = [...coverage.protocols, ...coverage.scenarios].some(({ never }) => never.length > 0);
+function explorationExitCode({ results, batches }: ExplorationSummary, problems: number): ExitCode {
+  const { errors, bug, ended, runsWithoutResult } = results;
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
-    runsWithoutResult.length > 0 || mutationChecks.some(isMissed) ? ExitCode.notAsExpected : ExitCode.asExpected,
-    (wantsCoverage && hasCoverageGaps) || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
+    runsWithoutResult.length > 0 ? ExitCode.notAsExpected : ExitCode.asExpected,
+    isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }
 
@@ -223,44 +202,20 @@ export interface ShardOption {
   readonly from: string;
 }
 
-/** Environment variables of job schedulers. `first` is the lowest index, or the variable that has it. */
-const jobSchedulers: readonly {
-  readonly index: string;
-  readonly count: string;
-  readonly first: string | number;
-}[] = [
-  // Kubernetes has no variable for the count.
-  { index: 'JOB_COMPLETION_INDEX', count: 'TUTTI_SHARDS', first: 0 },
-  { index: 'AWS_BATCH_JOB_ARRAY_INDEX', count: 'AWS_BATCH_JOB_ARRAY_SIZE', first: 0 },
-  { index: 'SLURM_ARRAY_TASK_ID', count: 'SLURM_ARRAY_TASK_COUNT', first: 'SLURM_ARRAY_TASK_MIN' },
-];
-
 /** The shard from `--shard` or the environment. Undefined: run all seeds. @throws InputError for a wrong shard. */
 export function readShardOption(option: string | undefined, environment: Environment): ShardOption | undefined {
   if (option !== undefined) return { shard: parseShard(option, '--shard'), from: '--shard' };
-  const set = (name: string) => (environment[name] === '' ? undefined : environment[name]);
-  const ownVariable = set('TUTTI_SHARD');
-  if (ownVariable !== undefined) return { shard: parseShard(ownVariable, 'TUTTI_SHARD'), from: 'TUTTI_SHARD' };
-  for (const { index, count, first } of jobSchedulers) {
-    const at = set(index);
-    const of = set(count);
-    if (at === undefined || of === undefined) continue;
-    const lowest = typeof first === 'number' ? first : Number(set(first) ?? 0);
-    const from = `${index} and ${count}`;
-    return { shard: parseShard(`${Number(at) - lowest + 1}/${of}`, from), from };
-  }
-  return undefined;
+  const { TUTTI_SHARD: shard, JOB_COMPLETION_INDEX: podIndex, TUTTI_SHARDS: pods } = environment;
+  if (shard) return { shard: parseShard(shard, 'TUTTI_SHARD'), from: 'TUTTI_SHARD' };
+  if (!podIndex || !pods) return undefined;
+  const from = 'JOB_COMPLETION_INDEX and TUTTI_SHARDS';
+  return { shard: parseShard(`${Number(podIndex) + 1}/${pods}`, from), from };
 }
 
-/** A warning if a job scheduler sets the index of the shard, but not the count. */
+/** A warning for an indexed job of Kubernetes, which gives a pod its index, but not the number of pods. */
 export function missingShardVariable(environment: Environment): string | undefined {
-  const isSet = (name: string) => (environment[name] ?? '') !== '';
-  if (isSet('TUTTI_SHARD')) return undefined;
-  const incomplete = jobSchedulers.find(({ index, count }) => isSet(index) && !isSet(count));
-  return (
-    incomplete &&
-    `${incomplete.index} is set but ${incomplete.count} is not, so this machine runs all seeds; set ${incomplete.count}`
-  );
+  if (!environment.JOB_COMPLETION_INDEX || environment.TUTTI_SHARDS || environment.TUTTI_SHARD) return undefined;
+  return 'JOB_COMPLETION_INDEX is set but TUTTI_SHARDS is not, so this machine runs all seeds; set TUTTI_SHARDS';
 }
 
 function parseShard(text: string, source: string): Shard {

@@ -137,8 +137,6 @@ export interface Mutant<Packet extends AnyPacket> {
   readonly summary: string;
   /** Properties of which at least one must be violated. */
   readonly breaks: readonly string[];
-  /** A scenario and a seed that catch it. Exploration runs them first, to show that it can find a bug. */
-  readonly failsIn?: { readonly scenario: string; readonly seed: string };
   /** `protocol` is the correct one. */
   apply(protocol: Protocol<Packet>): Protocol<Packet>;
 }

@@ -355,7 +355,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
     result: {
       ...result,
       generatedScenario: prepared.isGenerated ? prepared.data : null,
-      notes: [...result.notes, ...ignored.map((name) => `${system.name} ignores ${name}`)],
+      notes: ignored.map((name) => `${system.name} ignores ${name}`),
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },

@@ -31,7 +31,6 @@ const commands = z.array(line.or(command)).refine((all) => {
 
 const mutant = z.object({
   breaks: lines,
-  failsIn: z.object({ scenario: line, seed: line }).optional(),
   apply: callable,
 });
 
@@ -68,7 +67,7 @@ const protocolSchema = z.object({
     z.array(z.object({ name: line, checks: z.object(), create: callable })),
     'a list of { name, summary, checks, create }',
   ),
-  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, failsIn?, apply }'),
+  mutants: optional(z.record(name, mutant), 'mutants by name, each { summary, breaks, apply }'),
 } satisfies Record<keyof Protocol, z.ZodType>);
 
 function optional(schema: z.ZodType, requirement: string): z.ZodType {

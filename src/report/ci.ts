@@ -1,6 +1,6 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one test case, with a batch of runs. So is each mutant that the checker must catch.
+ * one test case, with a batch of runs.
  */
 import type { ExplorationSummary } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -134,7 +134,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
   const of = (scenario: string, protocol: string) =>
-    problems.filter((one) => one.scenario === scenario && one.protocol === protocol && one.title !== 'mutation check');
+    problems.filter((one) => one.scenario === scenario && one.protocol === protocol);
   const cases: JUnitCase[] = batches.map(({ testCase, batch }) => ({
     name: testCase.name,
     classname: protocolLabel(testCase),
@@ -146,13 +146,6 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     const all = ran.has(testCase) ? [] : of(testCase.name, protocolLabel(testCase));
     if (all.length > 0)
       cases.push({ name: testCase.name, classname: protocolLabel(testCase), wallMs: 0, problems: all });
-  }
-  for (const { protocol, mutant, scenario } of results.mutationChecks) {
-    // The protocol has no mutation check.
-    if (mutant === null) continue;
-    const classname = `${protocol}+${mutant}`;
-    const own = problems.filter((one) => one.title === 'mutation check' && one.protocol === classname);
-    cases.push({ name: `mutation check in ${scenario}`, classname, wallMs: 0, problems: own });
   }
   for (const { file, message } of errors) {
     const problem = { file, scenario: file, protocol: 'tutti', title: 'no result', description: message, details: [] };
@@ -209,14 +202,13 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario or the regression; undefined for a mutation check. */
+  /** The scenario or the regression. */
   readonly file: string | undefined;
   readonly scenario: string;
   /** The name of the protocol, and `+` and its mutant if there is one. */
   readonly protocol: string;
   /**
-   * The title of a failure, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`,
-   * `mutation check`.
+   * The title of a failure, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`.
    */
   readonly title: string;
   readonly description: string;
@@ -230,7 +222,7 @@ function replayLine(file: string): string {
   return commandLine({ command: 'replay', file });
 }
 
-/** In the order of the scenarios; mutation checks last. */
+/** In the order of the scenarios. */
 function problemsOf(exploration: ExplorationSummary, out: string): readonly Problem[] {
   const { batches, failures, results } = exploration;
   const problems: Problem[] = [];
@@ -266,12 +258,6 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
     if (testCase === undefined) continue;
     const of = { file: testCase.file, scenario: testCase.name, protocol: protocolLabel(testCase) };
     problems.push({ ...of, title: 'no result', description: `seed ${seed} has no result: ${why}`, details: [] });
-  }
-  for (const { protocol, mutant, scenario, seed, isCaught, description } of results.mutationChecks) {
-    if (mutant === null || isCaught) continue;
-    const of = { file: undefined, scenario: scenario ?? '', protocol: `${protocol}+${mutant}` };
-    const text = `the mutant was not caught in ${scenario} with seed ${seed}: ${description}`;
-    problems.push({ ...of, title: 'mutation check', description: text, details: [] });
   }
   return problems;
 }

@@ -123,7 +123,6 @@ function summaryLines(
     ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
     ...section('never', never, colors.warn),
-    ...section('mutant', mutationCheckLines(exploration), colors.strong),
     ...section('shard', shard === undefined ? [] : [`${shard.index} of ${shard.of}`], colors.strong),
     ...section('slow', slownessLines(runsWithoutTable), colors.warn),
     ...section(
@@ -143,16 +142,4 @@ function summaryLines(
 function neverLines(prefix: string, names: readonly string[]): string[] {
   const rest = names.length > maxNames ? [`and ${names.length - maxNames} more`] : [];
   return wrapItems([...names.slice(0, maxNames), ...rest].map((name, nth) => (nth === 0 ? `${prefix} ${name}` : name)));
-}
-
-function mutationCheckLines({ results: { mutationChecks, runs, testCases } }: ExplorationSummary): string[] {
-  const isMissed = mutationChecks.some(({ mutant, isCaught }) => mutant !== null && !isCaught);
-  const isUnexplored = isMissed && runs.every(({ testCase }) => testCases[testCase]?.isRegression === true);
-  const lines = mutationChecks.flatMap(({ protocol, mutant, scenario, seed, isCaught, description }) => {
-    if (mutant === null) return [];
-    return `${protocol}+${mutant} ${isCaught ? 'was' : 'was NOT'} caught in ${scenario} with seed ${seed}: ${description}`;
-  });
-  return isUnexplored
-    ? [...lines, 'no seed was run, because checks that miss a known bug would miss others too']
-    : lines;
 }

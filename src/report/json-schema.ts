@@ -49,15 +49,6 @@ const coverageSchema = z.strictObject({
     .describe('scenarios whose `sometimes` was not reached by any seed'),
 });
 
-const mutationCheckSchema = z.strictObject({
-  protocol: z.string(),
-  mutant: z.string().nullable().describe('null if the protocol has no mutation check'),
-  scenario: z.string().nullable(),
-  seed: z.string().nullable(),
-  isCaught: z.boolean(),
-  description: z.string(),
-});
-
 const survivalSchema = z.strictObject({
   scenario: z.string(),
   rows: z.array(
@@ -92,7 +83,6 @@ const explorationFields = {
     .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
   survival: z.array(survivalSchema).optional().describe('under `chaos`: findings by class of faults'),
   coverage: coverageSchema.optional(),
-  mutationChecks: z.array(mutationCheckSchema).optional().describe('known bugs that the checks must find'),
   runsWithoutResult: z
     .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
     .optional()

@@ -126,7 +126,7 @@ export interface ReportContext {
 
 export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
   const { results, batches, failures, coverage } = exploration;
-  const { toolVersion, ended, testCases, runsWithoutResult, mutationChecks, shard } = results;
+  const { toolVersion, ended, testCases, runsWithoutResult, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
     return { scenario: name, protocol, mutant };
@@ -161,7 +161,6 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
         notReached: [...never],
       })),
     },
-    mutationChecks: [...mutationChecks],
     runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => ({
       ...scenarioFieldsOf(testCase),
       seed,
@@ -192,7 +191,7 @@ export function failureJson(
   };
 }
 
-/** Includes the time for mutation checks and shrinking. */
+/** Includes the time for shrinking. */
 function explorationTiming({ results }: ExplorationSummary): NonNullable<Report['measured']> {
   const { timing, runs } = results;
   const events = runs.reduce((total, { result }) => total + result.events, 0);

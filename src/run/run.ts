@@ -7,7 +7,6 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
-import { notesOnUnusedSettings } from './unused-notes.ts';
 import { boundsOf } from './verdict/bounds.ts';
 import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
 
@@ -103,7 +102,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     skippedChecks: checker.skippedChecks,
     // The caller fills this in if the scenario was generated at random.
     generatedScenario: null,
-    notes: notesOnUnusedSettings(scenario, options.system, simulator.nodes),
+    notes: [],
     timeline: [],
     copiesBeforeLoss: null,
   };

@@ -160,22 +160,6 @@ const defaultLink = {
   bandwidth: undefined,
 };
 
-const linkKeys: readonly (readonly [string, keyof LinkPlan])[] = [
-  ['latency', 'latency'],
-  ['loss', 'lossPpm'],
-  ['duplicate', 'duplicatePpm'],
-  ['reorder', 'reorderPpm'],
-  ['straggle', 'stragglePpm'],
-  ['corrupt', 'corruptPpm'],
-  ['bandwidth', 'bandwidth'],
-];
-
-/** Keys of `network:` that are set for this pair of roles, but not for all. */
-export function perLinkKeys(network: NetworkPlan, link: RolePair): readonly string[] {
-  const isSet = (key: keyof LinkPlan) => (of: RolePair) => network[of][key] !== defaultLink[key];
-  return linkKeys.filter(([, key]) => isSet(key)(link) && !rolePairs.every(isSet(key))).map(([name]) => name);
-}
-
 /** Names of preset latencies. `zone` is the latency between availability zones. */
 export const linkLatencies: readonly string[] = ['lan', 'zone', 'wan', 'mobile'];
 

@@ -1,27 +1,19 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * Regressions run first, then one mutant of each protocol, which the checker must catch. Then all scenarios run with
- * the first seed, all with the second, and so on. Failures are saved and shown as they are found. Only then are the
- * shown ones executed again, to shrink them or to check that they repeat. With a fixed number of seeds, the runs and
- * their failures do not depend on the number of workers.
+ * Regressions run first. Then all scenarios run with the first seed, all with the second, and so on. Failures are saved
+ * and shown as they are found. Only then are the shown ones executed again, to shrink them or to check that they
+ * repeat. With a fixed number of seeds, the runs and their failures do not depend on the number of workers.
  */
 
 import { type Regression, regressionExpectation } from '../failures/file.ts';
-import { type Deadline, nowMs } from '../harness/deadline.ts';
+import { nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
+import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
 import { toolVersion } from '../installation/version.ts';
-import {
-  type ExploredScenario,
-  evaluateMutationCheck,
-  isMissed,
-  type PlannedMutationCheck,
-  planMutationChecks,
-} from './mutation-check.ts';
 import {
   type ExplorationResults,
   isInShard,
-  type MutationCheck,
   type PlannedRun,
   type Shard,
   type TestCase,
@@ -31,10 +23,14 @@ import {
 import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
-import { uncoveredTestCases } from './summary.ts';
-import { openPool, type Pool, type PoolOptions } from './workers/pool.ts';
+import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
+
+export interface ExploredScenario {
+  readonly input: ScenarioInput;
+  readonly prepared: PreparedScenario;
+}
 
 export interface ExplorePlan {
   readonly regressions: readonly Regression[];
@@ -48,11 +44,8 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions {
   readonly firstSeed?: number | undefined;
   /** Shortens the deadline. Includes shrinking. A run that is still in progress then is aborted. */
   readonly forMs: number | undefined;
-  /** Repeats rounds of `seeds` until every coverage point was reached. */
-  readonly untilCovered: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
-  readonly runsMutationChecks: boolean;
   /** The most runs for shrinking one failure; 0 does not shrink. */
   readonly shrinkRuns: number;
   readonly listener: SeedListener & ShrinkListener;
@@ -62,21 +55,16 @@ export const defaultOptions = {
   toolVersion,
   seeds: 100,
   forMs: undefined,
-  untilCovered: false,
   shard: undefined,
   selfCheckPpm: 20_000,
   stopOnFirst: false,
   buildsTimelines: false,
-  runsMutationChecks: true,
   shrinkRuns: 2_000,
   workers: 0,
   heartbeatTimeoutMs: 120_000,
   memoryMb: undefined,
   listener: {},
 } satisfies Omit<ExplorationOptions, 'deadline'>;
-
-/** The most rounds for `untilCovered`. */
-const maxRounds = 20;
 
 /** Even a very short time limit allows each scenario one run of this length. */
 const firstRunMs = 5_000;
@@ -94,12 +82,10 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   const { shard = unsharded, deadline } = options;
   const testCases = testCasesOf(plan);
   const isFirstShard = shard.index === 1;
-  const mutationChecks = isFirstShard && options.runsMutationChecks ? planMutationChecks(plan.scenarios) : [];
-  const pool = openPool(sourcesOf(plan, mutationChecks, options.workers), options);
+  const pool = openPool(sourcesOf(plan, options.workers), options);
   const loop = new SeedLoop(testCases, pool, options);
-  // `forMs` ends no regression and no mutation check.
+  // `forMs` ends no regression.
   const untimed = given.deadline;
-  let mutationCheckResults: readonly MutationCheck[] = [];
   try {
     const regressions = plan.regressions.map((_, testCase) => ({
       testCase,
@@ -108,8 +94,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
       deadline: untimed,
     }));
     if (isFirstShard) await loop.run(regressions.values());
-    mutationCheckResults = await runMutationChecks(mutationChecks, testCases.length, pool, untimed);
-    if (!mutationCheckResults.some(isMissed)) await runSeeds(loop, options);
+    await runSeeds(loop, options);
     const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
     if (options.shrinkRuns > 0) await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
     // Shrinking has repeated the others.
@@ -120,24 +105,19 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
   const missing = missingRuns(plan, options, loop);
   const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
-  const hasError = bug !== undefined || setupErrors.size > 0 || mutationCheckResults.some(isMissed);
+  const hasError = bug !== undefined || setupErrors.size > 0;
   return {
     toolVersion: options.toolVersion,
     plan: explorationFingerprint(plan, options),
     testCases,
     seeds: missing > 0 ? undefined : seedCount(options),
     shard: options.shard,
-    wantsCoverage: options.untilCovered,
     runs,
     runsWithoutResult,
     runsCutOff,
     runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
     recorded: loop.recorded,
-    mutationChecks: mutationCheckResults,
-    errors: [
-      ...mutationChecks.flatMap(({ error }) => error ?? []),
-      ...[...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
-    ],
+    errors: [...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
     bug,
     ended,
@@ -145,22 +125,15 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   };
 }
 
-/** In the order of the test cases, followed by the mutation checks that can run. Worker threads get only text. */
-function sourcesOf(
-  { regressions, scenarios }: ExplorePlan,
-  mutationChecks: readonly PlannedMutationCheck[],
-  workers: number,
-): readonly TestCaseSource[] {
+/** In the order of the test cases. Worker threads get only text. */
+function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): readonly TestCaseSource[] {
   const toLoad = ({ input, prepared }: ExploredScenario): TestCaseSource => {
     return { kind: 'scenario', input, protocol: workers === 0 ? prepared.chosen : prepared.protocolSpecifier };
   };
-  const mutants = mutationChecks.flatMap(({ source }) => (source === undefined ? [] : toLoad(source)));
-  if (workers === 0)
-    return [...[...regressions, ...scenarios].map((testCase) => ({ kind: 'loaded', testCase }) as const), ...mutants];
+  if (workers === 0) return [...regressions, ...scenarios].map((testCase) => ({ kind: 'loaded', testCase }) as const);
   return [
     ...regressions.map(({ failureFile: { file, text } }) => ({ kind: 'regression', file, text }) as const),
     ...scenarios.map(toLoad),
-    ...mutants,
   ];
 }
 
@@ -179,8 +152,8 @@ function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, run
 
 /** A hash of scenarios, code and options. Shards with the same hash belong together. */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
-  const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered } = options;
-  const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst, untilCovered });
+  const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
+  const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
   const texts = [
     ...regressions.map(({ failureFile, prepared }) => [failureFile.text, prepared.fingerprint]),
     ...scenarios.map(({ input, prepared }) => [
@@ -209,36 +182,9 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
   ];
 }
 
-/** `firstSource`: the index of the first mutation check in the sources of the pool. */
-async function runMutationChecks(
-  planned: readonly PlannedMutationCheck[],
-  firstSource: number,
-  pool: Pool,
-  deadline: Deadline,
-): Promise<readonly MutationCheck[]> {
-  const results: MutationCheck[] = [];
-  let next = firstSource;
-  for (const plannedMutationCheck of planned) {
-    const { mutationCheck, source } = plannedMutationCheck;
-    if (source === undefined || mutationCheck.seed === null || deadline.isInterrupted) {
-      results.push(mutationCheck);
-      continue;
-    }
-    const reply = await pool.run(
-      { kind: 'run', testCase: next++, seedIndex: 0, seed: mutationCheck.seed, deadline },
-      0,
-    );
-    if (reply.kind === 'ran') results.push(evaluateMutationCheck(plannedMutationCheck, reply.result));
-    else if (reply.kind === 'worker-died') results.push({ ...mutationCheck, description: reply.why });
-    else if (reply.kind === 'setup-error') results.push({ ...mutationCheck, description: reply.error.message });
-    else if (reply.kind === 'bug') results.push({ ...mutationCheck, description: reply.message });
-    else results.push(mutationCheck);
-  }
-  return results;
-}
-
 /** The choice of seeds for one test case. `order` has learned from the first `learnedRuns` of the `requests`. */
 interface Search {
+  readonly testCase: number;
   readonly order: SeedOrder;
   readonly requests: RunRequest[];
   learnedRuns: number;
@@ -260,18 +206,20 @@ async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<vo
   const { firstSeed = 1, shard = unsharded, forMs, deadline, shrinkRuns } = options;
   const seeds = seedCount(options) ?? Number.POSITIVE_INFINITY;
   const givenRuns = typeof options.seeds === 'object' ? options.seeds : undefined;
-  const searches = testCases.map(
-    (testCase): Search => ({ order: new SeedOrder(testCase, firstSeed, shard), requests: [], learnedRuns: 0 }),
+  const searches = testCases.flatMap((explored, testCase): Search[] =>
+    explored.isRegression
+      ? []
+      : [{ testCase, order: new SeedOrder(explored, firstSeed, shard), requests: [], learnedRuns: 0 }],
   );
   // Reserves time for shrinking the failures found so far.
   const leftMs = () =>
     deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
-  function* requests(from: number, to: number, indexes: ReadonlySet<number>): Generator<RunRequest | Promise<unknown>> {
-    for (let seedIndex = from; seedIndex < to; seedIndex++) {
+  function* requests(): Generator<RunRequest | Promise<unknown>> {
+    for (let seedIndex = 0; seedIndex < seeds; seedIndex++) {
       if (!isInShard(seedIndex, shard)) continue;
-      if ([...indexes].every((testCase) => loop.setupErrors.has(testCase))) return;
-      for (const testCase of indexes) {
-        const search = searches[testCase]!;
+      if (searches.every(({ testCase }) => loop.setupErrors.has(testCase))) return;
+      for (const search of searches) {
+        const { testCase } = search;
         yield* learn(search, loop);
         const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
@@ -282,11 +230,5 @@ async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<vo
       }
     }
   }
-  const scenarios = new Set([...testCases.entries()].flatMap(([at, { isRegression }]) => (isRegression ? [] : [at])));
-  await loop.run(requests(0, seeds, scenarios));
-  for (let round = 1; options.untilCovered && round < maxRounds && !loop.isInterrupted; round++) {
-    const testCaseIndexes = uncoveredTestCases({ testCases, runs: loop.runs });
-    if (testCaseIndexes.size === 0) return;
-    await loop.run(requests(round * seeds, (round + 1) * seeds, testCaseIndexes));
-  }
+  await loop.run(requests());
 }

@@ -111,18 +111,6 @@ export interface RecordedFailure extends ExplainedFailure {
   readonly cell: Cell | undefined;
 }
 
-/** The result of running a mutant that the checks must catch, or why a protocol has none. */
-export interface MutationCheck {
-  readonly protocol: string;
-  /** Null if the protocol has no mutation check. */
-  readonly mutant: string | null;
-  readonly scenario: string | null;
-  readonly seed: string | null;
-  readonly isCaught: boolean;
-  /** The check that caught it, or why it was not caught or run. */
-  readonly description: string;
-}
-
 /** Real time, which differs between executions. */
 export interface Timing {
   readonly wallMs: number;
@@ -139,8 +127,6 @@ export interface ExplorationResults {
   readonly seeds: number | undefined;
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;
-  /** `--until-covered`: seeds are added until every expected coverage point is reached. */
-  readonly wantsCoverage: boolean;
   /** In order of test case and seed index. */
   readonly runs: readonly RunRecord[];
   /** Runs without a result, because their worker died or they hang. They fail the exploration. */
@@ -151,7 +137,6 @@ export interface ExplorationResults {
   readonly runsNotStarted: number;
   /** The failures that have a file, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
-  readonly mutationChecks: readonly MutationCheck[];
   readonly errors: readonly ScenarioError[];
   /** The indexes of the test cases whose runs one of the `errors` has ended. */
   readonly testCasesEndedByError: readonly number[];

@@ -9,14 +9,7 @@ import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { savedFailures } from './failure-groups.ts';
-import type {
-  ExplorationResults,
-  MutationCheck,
-  RecordedFailure,
-  RunRecord,
-  RunWithoutResult,
-  Shard,
-} from './results.ts';
+import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Shard } from './results.ts';
 
 export interface ShardFile {
   readonly file: string;
@@ -60,7 +53,7 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
 
 function joinResults(
   all: readonly ExplorationResults[],
-  { testCases, toolVersion, plan, seeds, wantsCoverage }: ExplorationResults,
+  { testCases, toolVersion, plan, seeds }: ExplorationResults,
   isPartial: boolean,
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
@@ -74,13 +67,11 @@ function joinResults(
     testCases,
     seeds,
     shard: undefined,
-    wantsCoverage,
     runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
     runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
     recorded: savedFailures(all.flatMap(({ recorded }) => recorded)),
-    mutationChecks: all.flatMap(({ mutationChecks }): readonly MutationCheck[] => mutationChecks),
     errors: [...errors.values()],
     testCasesEndedByError: [...new Set(all.flatMap(({ testCasesEndedByError }) => testCasesEndedByError))],
     bug: all.find(({ bug }) => bug !== undefined)?.bug,

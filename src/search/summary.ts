@@ -169,16 +169,3 @@ export function coverageOf({ testCases, runs }: Pick<ExplorationResults, 'testCa
   }
   return { protocols: [...protocols.values()], scenarios };
 }
-
-/** Test cases that may still reach something new. */
-export function uncoveredTestCases(results: Pick<ExplorationResults, 'testCases' | 'runs'>): ReadonlySet<number> {
-  const { protocols, scenarios } = coverageOf(results);
-  const incompleteProtocols = new Set(
-    protocols.filter(({ never }) => never.length > 0).map(({ protocol, mutant }) => `${protocol} ${mutant}`),
-  );
-  const incompleteTestCases = new Set(scenarios.map(({ testCase }) => testCase));
-  const uncovered = [...results.testCases.entries()].filter(([index, { protocol, mutant, isRegression }]) => {
-    return !isRegression && (incompleteTestCases.has(index) || incompleteProtocols.has(`${protocol} ${mutant}`));
-  });
-  return new Set(uncovered.map(([index]) => index));
-}

@@ -5,8 +5,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { planScenarios } from '../../src/cli/inputs.ts';
 import { readFailure } from '../../src/failures/file.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
 import { type Report, reportSchema } from '../../src/report/index.ts';
+import { defaultOptions, explore as explorePlan } from '../../src/search/explore.ts';
 import { type CommandResult, tutti } from '../support/command.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
@@ -83,19 +86,18 @@ describe('an exploration with worker threads', () => {
       'hoards.ts': odd('hoards', 'const kept: unknown[] = []; for (;;) kept.push(new Array(100_000).fill({}));'),
       'hangs.ts': odd('hangs', 'for (;;) Math.imul(3, 3);'),
     });
-    const explore = (protocol: string, ...words: readonly string[]) =>
-      tutti(folder, ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', `./${protocol}.ts`, ...words]);
-    const hanging = await explore('hangs', '--patience', '1s');
+    const plan = planScenarios([join(folder, 'a.yaml')], { protocol: join(folder, 'hangs.ts') });
+    const options = { ...defaultOptions, seeds: 3, workers: 1, heartbeatTimeoutMs: 1_000, deadline: new Deadline() };
+    const hanging = await explorePlan(plan, options);
+    expect(hanging.runsWithoutResult).toMatchObject([{ seed: '2', why: 'no sign of life for 1s' }]);
+    expect(hanging.runs.map(({ result }) => result.seed)).toEqual(['1', '3']);
     // Slow, because a thread collects garbage for long before it gives up.
-    const hoarding = await explore('hoards', '--memory', '64');
-    for (const ended of [hanging, hoarding]) {
-      const { runs, runsWithoutResult, exitCode } = reportOf(ended);
-      const why = exitCode === 1 && runsWithoutResult?.map(({ seed, why }) => [seed, why]);
-      expect(why).toEqual([
-        ['2', expect.stringMatching(/^(out of memory, with 64 MB of heap|no sign of life for 1s)$/)],
-      ]);
-      expect(runs.map(({ seed }) => seed)).toEqual(['1', '3']);
-    }
+    const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts', '--memory', '64'];
+    expect(reportOf(await tutti(folder, words))).toMatchObject({
+      exitCode: 1,
+      runs: [{ seed: '1' }, { seed: '3' }],
+      runsWithoutResult: [{ seed: '2', why: 'out of memory, with 64 MB of heap' }],
+    });
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('leaves complete reports and failure files at %s', async (signal) => {

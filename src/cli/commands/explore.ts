@@ -15,7 +15,6 @@ import type { ExitCode } from '../exit-codes.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {
-  conflictError,
   defaultFolder,
   defineCommand,
   maxSeeds,
@@ -49,7 +48,6 @@ const exploreOptions = {
   ...runAndExploreOptions,
   ...optionGroup('Seeds:', {
     for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
-    untilCovered: { help: 'continue until every event listed under `sometimes` has happened' },
     stopOnFirst: { help: 'end with the first failure' },
     shard: { value: 'i/n', help: 'run only the i-th of n parts of the seeds (default: TUTTI_SHARD)' },
     selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat and compare (default: 2%)' },
@@ -60,7 +58,6 @@ const exploreOptions = {
     workers: workersOption,
     memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
     timeout: { value: 'time', help: 'give up a seed that runs for so long (default: 5m for programs)' },
-    patience: { value: 'time', help: 'give up a seed if its worker is silent for so long (default: 2m)' },
   }),
   ...exhaustiveOptions,
 } as const;
@@ -73,7 +70,7 @@ export const exploreCommand = defineCommand({
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:
   0    as expected
-  1    not as expected, a run has no result, or a known bug (mutation check) was not found
+  1    not as expected, or a run has no result
   2    wrong options, scenario or protocol, or a report could not be written
   3    too little happened to mean anything, or a limit cut a run short
   4    a repeated run differs from the first one
@@ -158,15 +155,10 @@ type ExploreSettings = Omit<ExplorationOptions, 'deadline' | 'seeds'> & {
 
 /** @throws InputError for a wrong value, or for options that exclude each other. */
 function readExploreOptions(request: ExploreRequest, environment: Environment): ExploreSettings {
-  const { untilCovered = false, stopOnFirst = false, shrink = true } = request;
+  const { stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
   const forMs = request.for === undefined ? undefined : parseMs('--for', request.for);
   const seeds = request.seeds ?? (forMs === undefined ? String(defaultOptions.seeds) : undefined);
-  if (untilCovered && forMs !== undefined)
-    throw conflictError('--until-covered', '--for', 'set the number of seeds in each round instead: --seeds 50');
-  if (untilCovered && shardOption !== undefined) {
-    throw conflictError('--until-covered', shardOption.from, 'a shard does not know what the others have covered');
-  }
   return {
     ...defaultOptions,
     shardOption,
@@ -177,12 +169,9 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
     selfCheckPpm:
       request.selfCheck === undefined ? defaultOptions.selfCheckPpm : parsePpm('--self-check', request.selfCheck),
-    heartbeatTimeoutMs:
-      request.patience === undefined ? defaultOptions.heartbeatTimeoutMs : parseMs('--patience', request.patience),
     timeoutMs: request.timeout === undefined ? undefined : parseMs('--timeout', request.timeout),
     shrinkRuns: shrink ? defaultOptions.shrinkRuns : 0,
     memoryMb: request.memory === undefined ? undefined : parseCount('--memory', request.memory, 16, 1_000_000),
-    untilCovered,
     stopOnFirst,
   };
 }

@@ -212,7 +212,6 @@ function runScenario(
     ...defaultOptions,
     seeds: runs,
     shrinkRuns: 0,
-    runsMutationChecks: false,
     buildsTimelines: true,
     // The smallest fraction repeats only the first run.
     selfCheckPpm: runs.length > 1 ? 1 : 0,

@@ -44,7 +44,6 @@ export const chatServer: Protocol<Packet> = {
     'ack-before-sync': {
       summary: 'The server acknowledges and shows a message once it is written, and syncs it later.',
       breaks: ['persisted', 'all-or-nothing'],
-      failsIn: { scenario: 'chat-server-forgets', seed: '1' },
       // Without the disk reader, the checker finds the mistake as users do: when a message is gone.
       apply: ({ diskReader: _, ...protocol }) => ({
         ...protocol,

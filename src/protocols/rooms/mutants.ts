@@ -30,7 +30,7 @@ import type { Packet, PacketOf } from './wire/packets.ts';
 
 type Boot = NodeSpec<Packet>['boot'];
 
-interface MutantEntry extends Pick<Mutant<Packet>, 'summary' | 'failsIn'> {
+interface MutantEntry extends Pick<Mutant<Packet>, 'summary'> {
   /** The bug must violate at least one of these guarantees. Default: `lossProperties`. */
   readonly breaks?: readonly string[];
   readonly rules?: Partial<Rules>;
@@ -207,7 +207,6 @@ const table: Readonly<Record<string, MutantEntry>> = {
   'counts-before-own-sync': {
     summary: 'The leader counts its own copy of an entry before it is synced.',
     rules: { leaderMatchIndex: (_durable, last) => last },
-    failsIn: { scenario: 'leader-crash', seed: '1' },
   },
   'acknowledges-before-sync': {
     summary: 'A follower acknowledges entries before they are synced.',

@@ -23,14 +23,6 @@ describe('explore()', () => {
     expect(failures.map((failure) => replay(failure).outcome)).toEqual(failures.map(() => 'reproduced'));
   });
 
-  it('runs no seed if the checks miss a known bug of the protocol', async () => {
-    const failsIn = { scenario: 'talk', seed: '1' };
-    const harmless = { summary: 'Changes nothing.', breaks: ['ordered'], failsIn, apply: () => relay };
-    const talk = { name: 'talk', protocol: relay.name, topology: { clients: 2 }, workload: { broadcasts: 5 } };
-    const explored = await explore(talk, { protocol: { ...relay, mutants: { harmless } } });
-    expect(explored).toMatchObject({ asExpected: false, batches: [] });
-  });
-
   it('loads a protocol from its file', async () => {
     const protocol = new URL('../../fixtures/protocols/sound-relay.ts', import.meta.url);
     const talk = {

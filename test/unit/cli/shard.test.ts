@@ -2,14 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { missingShardVariable, readShardOption } from '../../../src/cli/reporters.ts';
 
 describe('a shard', () => {
-  const aws = { AWS_BATCH_JOB_ARRAY_INDEX: '3', AWS_BATCH_JOB_ARRAY_SIZE: '4' };
-  const slurm = { SLURM_ARRAY_TASK_ID: '7', SLURM_ARRAY_TASK_COUNT: '4', SLURM_ARRAY_TASK_MIN: '5' };
-
   it.each<readonly [Record<string, string>, number, number, string]>([
     [{ TUTTI_SHARD: '2/4' }, 2, 4, 'TUTTI_SHARD'],
     [{ JOB_COMPLETION_INDEX: '0', TUTTI_SHARDS: '8' }, 1, 8, 'JOB_COMPLETION_INDEX and TUTTI_SHARDS'],
-    [aws, 4, 4, 'AWS_BATCH_JOB_ARRAY_INDEX and AWS_BATCH_JOB_ARRAY_SIZE'],
-    [slurm, 3, 4, 'SLURM_ARRAY_TASK_ID and SLURM_ARRAY_TASK_COUNT'],
   ])('is read from the variables of a batch system: %o', (environment, index, of, from) => {
     expect(readShardOption(undefined, environment)).toEqual({ shard: { index, of }, from });
   });

@@ -17,7 +17,6 @@ import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../
 import { resultWith, violationOf } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
-const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 const reachable = ['leader-changed', 'torn'];
 
@@ -27,14 +26,9 @@ const bad: Partial<ExplorationResults> = {
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   recorded: [recordedAt(failing, ['crash-leader #1'])],
   runsWithoutResult: [{ testCase: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
-  mutationChecks: [
-    { ...mutationCheck, isCaught: false, description: 'persisted should have been violated, and the run held' },
-  ],
 };
 const strange = summarize(explorationWith(bad));
-const fine = summarize(
-  explorationWith({ mutationChecks: [{ ...mutationCheck, isCaught: true, description: 'caught by persisted' }] }),
-);
+const fine = summarize(explorationWith());
 const errors = [{ file: 'a,b:c.yaml', line: 3, column: 7, message: '100%\nwrong', remedy: null }];
 
 function text(exploration: typeof fine, unwritten: readonly string[] = []): string {
@@ -100,21 +94,12 @@ describe('an exploration as text', () => {
   faults      crash 9, drop 636
   sometimes   leader-changed 3
   never       rooms: torn
-  mutant      rooms+forgets was NOT caught in steady with seed 1: persisted should have been violated, and the run held
   no result   steady seed 2: out of memory, with 64 MB of heap
 
   ✗ leader-crash  rooms
   ✗ steady  rooms
 0 scenarios as expected, 2 not, 3 runs, 2s`.slice(1),
     );
-  });
-
-  it('says that no seeds were run if the mutation check was missed', () => {
-    const { mutationChecks = [] } = bad;
-    expect(text(summarize(explorationWith({ mutationChecks, runs: [] })))).toContain(
-      '\n              no seed was run, because ',
-    );
-    expect(text(strange)).not.toContain('no seed was run');
   });
 
   it('gives another command if no file could be written', () => {
@@ -152,7 +137,7 @@ describe('an exploration as JSON', () => {
 });
 
 describe('an exploration for JUnit', () => {
-  it('has a case for each scenario and mutation check, and escapes what XML must not hold', () => {
+  it('has a case for each scenario, and escapes what XML must not hold', () => {
     const description = 'a < b & "c" \u0007\ud800';
     const violated = failingAt(0, 'ordered/gap', 9);
     const [violation] = violated.result.violations;
@@ -178,11 +163,10 @@ npx tutti replay f/leader-crash-rooms-ordered-1-0c9a1f.json</failure>
 
   it('reports lost seeds and wrong files as errors, not as failures', () => {
     const lines = junitText(strange, errors, 'f').split('\n');
-    expect(lines[1]).toContain('tests="4" failures="2" errors="2"');
+    expect(lines[1]).toContain('tests="3" failures="1" errors="2"');
     expect(lines.filter((line) => line.includes('<testcase')).map((line) => /name="([^"]*)"/.exec(line)?.[1])).toEqual([
       'leader-crash',
       'steady',
-      'mutation check in steady',
       'a,b:c.yaml',
     ]);
     expect(lines.filter((line) => line.includes('<error'))).toHaveLength(2);
@@ -192,7 +176,7 @@ npx tutti replay f/leader-crash-rooms-ordered-1-0c9a1f.json</failure>
 
 describe('an exploration for GitHub', () => {
   it('annotates files, escaped as the runner unescapes it', () => {
-    const [wrong, failure, lost, missed] = annotations(strange, errors, 'f');
+    const [wrong, failure, lost] = annotations(strange, errors, 'f');
     expect(wrong).toBe('::error file=a%2Cb%3Ac.yaml,line=3,col=7,title=tutti::100%25%0Awrong');
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
@@ -202,7 +186,6 @@ describe('an exploration for GitHub', () => {
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',
     );
     expect(lost).toContain('title=steady%3A no result::seed 2 has no result: out of memory');
-    expect(missed).toContain('::error title=steady%3A mutation check::the mutant was not caught');
     expect(annotations(fine, [], 'f')).toEqual([]);
   });
 

@@ -25,10 +25,9 @@ const hostile = 'a < b & "c" \'d\' ]]> <![CDATA[ <!-- \u0000\u0007\u001b[31m\u00
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 const told = recordedAt(failing, [`crash-${hostile} #1`, 'pause-leader #1']);
-const mutationCheck = { protocol: 'rooms', mutant: 'forgets', scenario: 'steady', seed: '1' };
 
 /**
- * Scenarios that hold, fail, are lost and cannot be run, a mutation check that was missed, and text that means harm.
+ * Scenarios that hold, fail, are lost and cannot be run, and text that means harm.
  */
 const everything: Partial<ExplorationResults> = {
   testCases: [testCaseWith({ name: hostile, file: hostile }), testCaseWith({ name: 'steady' }), testCaseWith()],
@@ -38,7 +37,6 @@ const everything: Partial<ExplorationResults> = {
     { testCase: 1, seedIndex: 2, seed: '3', why: hostile },
     { testCase: 2, seedIndex: 0, seed: '1', why: 'out of memory' },
   ],
-  mutationChecks: [{ ...mutationCheck, isCaught: false, description: hostile }],
 };
 const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: null }];
 

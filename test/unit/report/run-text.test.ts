@@ -107,11 +107,11 @@ describe('a batch that held', () => {
       faults: new Map(),
       sometimes: new Map(),
       unreachedCoveragePoints: [],
-      notes: ['newsfeed ignores topology.shards (3)'],
+      notes: ['newsfeed ignores settings.batchUs'],
     });
     const told = text(evaluateBatch(held, [run]), { detail: 'full' });
     expect(told).toContain('\n  faults      none\n');
-    expect(told).toContain('\n  note        newsfeed ignores topology.shards (3)\n');
+    expect(told).toContain('\n  note        newsfeed ignores settings.batchUs\n');
     expect(told).not.toContain('never');
   });
 

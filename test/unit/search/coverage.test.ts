@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { coverageOf, uncoveredTestCases } from '../../../src/search/summary.ts';
+import { coverageOf } from '../../../src/search/summary.ts';
 import { ranAt, testCaseWith } from '../../support/exploration-results.ts';
 
 const saw = (...names: readonly string[]) => ({ sometimes: new Map(names.map((name) => [name, 3])) });
@@ -34,17 +34,10 @@ describe('coverage', () => {
     ];
     const runs = [ranAt(0, saw('b')), ranAt(0, saw('a', 'c'), 1)];
     expect(coverageOf({ testCases, runs }).scenarios).toEqual([{ testCase: 0, never: ['a'] }]);
-    expect([...uncoveredTestCases({ testCases, runs })]).toEqual([0]);
-  });
-
-  it('is incomplete for all scenarios of a protocol until the protocol is covered', () => {
-    const testCases = [testCaseWith({ reachable }), testCaseWith({ reachable }), testCaseWith({ protocol: 'other' })];
-    expect([...uncoveredTestCases({ testCases, runs: [ranAt(0, saw('a', 'b'))] })]).toEqual([0, 1]);
   });
 
   it('ignores regressions', () => {
     const testCases = [testCaseWith({ reachable, isRegression: true })];
     expect(coverageOf({ testCases, runs: [ranAt(0, saw('a'))] })).toEqual({ protocols: [], scenarios: [] });
-    expect(uncoveredTestCases({ testCases, runs: [] }).size).toBe(0);
   });
 });

@@ -2,16 +2,15 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
-import { protocolSystem } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
 import { optionsWith, planOf, runExploration } from '../../support/exploration.ts';
-import { ackBeforeSync, failing, forgets, powerLoss, prepareText, protocolOfScenario } from '../../support/failures.ts';
+import { ackBeforeSync, failing, forgets, powerLoss, prepareText } from '../../support/failures.ts';
 import { stopRealTime } from '../../support/real-time.ts';
-import { resultWith, violationOf } from '../../support/results.ts';
+import { resultWith } from '../../support/results.ts';
 
 /** What is said of the runs of some tests in place of running them. */
 const stand = vi.hoisted(
@@ -99,48 +98,6 @@ describe('an exploration', () => {
     ).toEqual(['0:1', '1:1']);
   });
 
-  it('continues with the uncovered scenarios, in turns, until everything is covered', async () => {
-    const plan = planOf({ a: 'protocol: rooms\nsometimes: [torn-tail-cut]' });
-    stand.in = (task) => {
-      const seed = task.kind === 'run' ? task.seed : '';
-      const names = plan.scenarios[0]?.prepared.system.sometimes ?? [];
-      const sometimes = new Map(seed === '5' ? names.map((name) => [name, 1]) : []);
-      // The second test case is the mutation check.
-      const violations = task.testCase === 1 ? [violationOf('persisted/lost')] : [];
-      return { kind: 'ran', result: resultWith({ seed, sometimes, violations }), failures: [] };
-    };
-    const results = await runExploration(plan, { seeds: 2, untilCovered: true });
-    stand.in = undefined;
-    expect(results.runs).toHaveLength(6);
-  });
-
-  it('runs no seeds if the mutation check is missed', async () => {
-    const heldAll = (task: Task) => (task.kind === 'run' ? held(task.seed) : undefined);
-    stand.in = heldAll as (task: Task) => TaskResult;
-    const results = await runExploration(planOf({ a: 'protocol: chat-server' }));
-    stand.in = undefined;
-    expect(results.runs).toEqual([]);
-    expect(results.mutationChecks).toMatchObject([
-      { mutant: 'ack-before-sync', isCaught: false, description: expect.stringContaining('should be violated') },
-    ]);
-  });
-
-  it('refuses a mutation check whose scenario is missing', async () => {
-    const plan = planOf({ board: 'protocol: chat-server' });
-    const scenarios = plan.scenarios.map(({ input, prepared }) => {
-      const protocol = protocolOfScenario(prepared);
-      const [[name, mutant] = []] = Object.entries(protocol.mutants ?? {});
-      if (name === undefined || mutant === undefined) throw new Error('it has mutants');
-      const mutants = { [name]: { ...mutant, failsIn: { scenario: 'baord', seed: '1' } } };
-      return { input, prepared: { ...prepared, system: protocolSystem({ ...protocol, mutants }) } };
-    });
-    const results = await runExploration({ ...plan, scenarios });
-    expect(results.runs).toEqual([]);
-    expect(results.errors).toMatchObject([
-      { file: 'chat-server', message: expect.stringMatching(/there is no scenario "baord"; did you mean "board"\?$/) },
-    ]);
-  });
-
   it('reports a bug in tutti, and the results before it', async () => {
     const results = await exploredWith((task) => {
       if (task.kind !== 'run') return undefined;
@@ -217,7 +174,6 @@ describe('an exploration', () => {
       seeds: 2,
       shrinkRuns,
       selfCheckPpm: 0,
-      runsMutationChecks: false,
       listener,
     });
     expect(heard.slice(0, 5)).toEqual(['run', 'saves', 'shows', 'run', repetition]);
@@ -321,10 +277,9 @@ describe('regressions', () => {
 
 describe('parts', () => {
   it('merge to the results of the whole, apart from real time', async () => {
-    // The mutation check of the chat server runs in the scenario of this name.
-    const mutationCheck =
+    const powerLoss =
       'protocol: chat-server\nfaults: [{ after: { sent: ack }, nth: 3, power-loss: it, restart: 10ms }]';
-    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', 'chat-server-forgets': mutationCheck });
+    const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }', b: powerLoss });
     const given = { seeds: 4, selfCheckPpm: 300_000, shrinkRuns: 40 };
     const parts = [1, 2].map(async (index) => {
       return { file: `${index}`, results: await explore(plan, optionsWith({ ...given, shard: { index, of: 2 } })) };
@@ -340,8 +295,8 @@ describe('parts', () => {
 
 /** All that is concluded, without real time. */
 function told({ results, ...concluded }: ReturnType<typeof summarize>): unknown {
-  const { mutationChecks, errors, ended } = results;
-  const text = JSON.stringify({ ...concluded, mutationChecks, errors, ended }, (key, value: unknown) => {
+  const { errors, ended } = results;
+  const text = JSON.stringify({ ...concluded, errors, ended }, (key, value: unknown) => {
     return key === 'wallMs' ? undefined : value instanceof Map ? [...value] : value;
   });
   return JSON.parse(text);

@@ -64,12 +64,11 @@ describe('tutti explore', () => {
     }
   });
 
-  it('exits with 3 if too little happened or the wanted coverage was not reached', async () => {
+  it('exits with 3 if too little happened, but not for a coverage point that no scenario expects', async () => {
     expect((await explored(`${small}at-least: { drop: 1 }`)).code).toBe(3);
     const relay = resolve('test/fixtures/protocols/relay.ts');
     const rare = `import { relay } from '${relay}';\nexport default { ...relay('rare'), sometimes: ['never'] };`;
     const protocol = join(temporaryFolder({ 'rare.ts': rare }), 'rare.ts');
-    expect((await explored(small, { protocol, seeds: '1', untilCovered: true })).code).toBe(3);
     expect((await explored(small, { protocol, seeds: '1' })).code).toBe(0);
   });
 
@@ -148,7 +147,6 @@ describe('tutti explore', () => {
     ['no seeds', { seeds: '0' }, 'expected a number from 1 to 1000000, found "0"'],
     ['too many workers', { workers: '257' }, 'expected a number from 0 to 256, found "257"'],
     ['a part that is none', { shard: '5/4' }, 'there is no shard 5/4'],
-    ['a part of what is covered', { untilCovered: true, shard: '1/4' }, 'cannot go with --shard'],
     ['a share that is none', { selfCheck: '2' }, '2 has no unit'],
     ['a reporter that is none', { reporter: ['text,juni'] }, 'there is no "juni"; did you mean "junit"?'],
   ])('refuses %s', async (_, request, message) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
-import { perfettoChunks, shivizChunks } from '../../../../src/report/pictures/exports.ts';
+import { perfettoChunks } from '../../../../src/report/pictures/perfetto.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
 import { mainRows } from '../../../../src/report/pictures/svg.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
@@ -94,19 +94,4 @@ it('the Perfetto file has complete slices, and each flow has one start before it
   expect([...flows.keys()].filter((id) => /^0x[\da-f]+$/.test(id))).toHaveLength(
     rows.filter(({ text }) => /^\S+ receives/.test(text)).length,
   );
-});
-
-it('each entry of the ShiViz file matches its pattern, and has a true vector clock', () => {
-  const hostile = { ...timeline, rows: rows.map((row) => ({ ...row, label: `${row.label}\nc1 {"c1":9}` })) };
-  const [pattern = '', delimiter, ...lines] = [...shivizChunks(hostile)].join('').trimEnd().split('\n');
-  const entries = [...lines.join('\n').matchAll(new RegExp(pattern, 'g'))].map(({ groups }) => groups ?? {});
-  expect([delimiter, entries.length, lines.length]).toEqual(['', rows.length, 2 * rows.length]);
-  const counts = new Map<string, number>();
-  const clocks = entries.map(({ clock = '' }): Record<string, number> => JSON.parse(clock));
-  for (const [nth, { host = '' }] of entries.entries()) {
-    counts.set(host, (counts.get(host) ?? 0) + 1);
-    expect(clocks[nth]?.[host]).toBe(counts.get(host));
-    const sent = rows[nth]?.kind === 'packet' ? clocks[rows[nth].sentIn ?? -1] : {};
-    for (const [name, count] of Object.entries(sent ?? {})) expect(clocks[nth]?.[name]).toBeGreaterThanOrEqual(count);
-  }
 });

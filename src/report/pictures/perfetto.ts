@@ -1,6 +1,5 @@
-/** Exports the rows of a diagram in the formats of other tools. Both functions yield the chunks of a file. */
+/** Exports the rows of a diagram for Perfetto, as the chunks of a file. */
 import { getOrCreate } from '../../base/maps.ts';
-import { formatTime } from './diagram.ts';
 import type { DiagramData, Row } from './diagram-data.ts';
 
 /** The pseudo-node for events of no single node, such as a partition. Real node names have no parentheses. */
@@ -35,27 +34,6 @@ export function* perfettoChunks({ nodes, rows, omitted }: DiagramData): Generato
     }
   }
   yield `\n],"otherData":${JSON.stringify({ omitted: omitted.join(' ') })}}\n`;
-}
-
-/** A log with vector clocks, for ShiViz (Beschastnikh et al., TOSEM 2020). The first line is the entries' pattern. */
-export function* shivizChunks({ nodes, rows }: DiagramData): Generator<string> {
-  yield '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n';
-  type Clock = ReadonlyMap<string, number>;
-  const latest = new Map<string, Clock>();
-  const senders = new Set(rows.map(({ sentIn }) => sentIn));
-  const sent = new Map<number, Clock>();
-  for (const [index, row] of rows.entries()) {
-    const host = nodes[ownerOf(row, rows)] ?? environment;
-    const clock = new Map(latest.get(host));
-    for (const [name, count] of (hasArrived(row) && sent.get(row.sentIn)) || []) {
-      clock.set(name, Math.max(count, clock.get(name) ?? 0));
-    }
-    latest.set(host, clock.set(host, (clock.get(host) ?? 0) + 1));
-    if (senders.has(index)) sent.set(index, clock);
-    // With braces, an event could look like a clock.
-    const event = row.label.replace(/\s/g, ' ').replaceAll('{', '(').replaceAll('}', ')');
-    yield `${formatTime(row.atUs)} ${event}\n${host} ${JSON.stringify(Object.fromEntries(clock))}\n`;
-  }
 }
 
 function hasArrived(row: Row): row is Row & { readonly sentIn: number } {
