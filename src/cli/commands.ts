@@ -31,11 +31,6 @@ const clusterCommands: readonly CommandEntry[] = [
     summary: 'chat in the terminal',
     load: async () => (await import('./commands/cluster/chat.ts')).chatCommand,
   },
-  {
-    name: 'soak',
-    summary: 'kill, pause and partition the servers of a local cluster, and check what its clients saw',
-    load: async () => (await import('./commands/cluster/soak.ts')).soakCommand,
-  },
 ];
 
 /** In the order of `--help`. */

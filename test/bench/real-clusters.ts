@@ -9,7 +9,7 @@ import { connect as connectToNats } from '@nats-io/transport-node';
 import { connect } from '../../src/server/client/index.ts';
 import { readConfig, urlOf } from '../../src/server/config.ts';
 import { ensureLocalCluster, localPortCount, spawnServer } from '../../src/server/local.ts';
-import { freePorts } from '../../src/server/soak/cluster.ts';
+import { freePorts } from '../support/free-ports.ts';
 
 export interface RealCluster {
   /** Returns a function that sends a text, and resolves when it is accepted. */

@@ -36,7 +36,7 @@ export const checkCommand = defineCommand({
 const exitCodes = { held: ExitCode.asExpected, violated: ExitCode.notAsExpected, vacuous: ExitCode.vacuous } as const;
 
 /** @throws InputError or FileError if a file is no history. */
-export function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
+function checkFiles(files: readonly string[], options: CheckOptions, terminal: Terminal): CheckResult {
   const recording = new Recording();
   for (const file of files) {
     terminal.progress(`reading ${file}`);

@@ -8,8 +8,8 @@ import { type ChatMessage, type ConnectOptions, connect } from '../../../src/ser
 import { clusterOf, readConfig, urlOf } from '../../../src/server/config.ts';
 import { initFolder } from '../../../src/server/data-folder.ts';
 import { type ServeOptions, serve } from '../../../src/server/server.ts';
-import { freePorts } from '../../../src/server/soak/cluster.ts';
 import { type CommandOptions, startTutti } from '../../support/command.ts';
+import { freePorts } from '../../support/free-ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Only a failing test waits so long. */

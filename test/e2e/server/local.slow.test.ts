@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lockFolder } from '../../../src/server/lock.ts';
-import { freePorts } from '../../../src/server/soak/cluster.ts';
+import { freePorts } from '../../support/free-ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { spawnTutti, until } from './cluster.ts';
 

@@ -1,12 +1,13 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { tutti } from '../../support/command.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { minFaults, soak } from './soak/soak.ts';
 
-/** A file of the only soak in the folder. Empty until it exists. */
+/** Empty until the file exists. */
 function read(folder: string, name: string): string {
-  const path = join(folder, readdirSync(folder)[0] ?? '', name);
+  const path = join(folder, name);
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
@@ -15,32 +16,35 @@ const matches = (text: string, pattern: RegExp) => Array.from(text.matchAll(patt
 const shownTo = (node: string, history: string) =>
   matches(history, new RegExp(`"delivered","node":"${node}".*"message":"(.+?)"`, 'g'));
 
-const repeat = (folder: string, out: string) => tutti(folder, matches(out, /repeat +tutti (.*)/g)[0]!.split(' '));
+const forMs = 1_000 * Number(process.env.TUTTI_SOAK_SECONDS ?? 3);
 
-describe('tutti cluster soak', () => {
-  it('holds under each kind of fault, and a new client reads every accepted message', async () => {
+describe('a real cluster under kills, pauses and partitions', { timeout: forMs + 400_000 }, () => {
+  it('holds, and a new client reads every accepted message', async () => {
     const folder = temporaryFolder();
-    const { code, out, err } = await tutti(folder, ['cluster', 'soak', '--for', '3s', '--out', '.']);
+    const result = await soak({ folder, forMs });
+    expect(result, read(folder, 'soak.log')).toMatchObject({ problems: [], isFinished: true });
+    for (const count of Object.values(result.faults)) expect(count).toBeGreaterThanOrEqual(minFaults(forMs));
+    const { code, out, err } = await tutti(folder, ['check', result.history]);
     expect(code, out + err).toBe(0);
-    expect(out).toMatch(/[1-9] kills?, [1-9] pauses?, [1-9] cuts?/);
     const history = read(folder, 'history.jsonl');
     const accepted = matches(history, /"accepted","message":"(.+?)"/g);
     expect(accepted).not.toEqual([]);
     for (const node of ['newcomer', 's1r.']) expect(shownTo(node, history)).toEqual(expect.arrayContaining(accepted));
-    expect((await repeat(folder, out)).code).toBe(0);
   });
 
-  it('reports a mutant after SIGTERM, and leaves no process', async () => {
+  it('fails with a mutant, and leaves no process', async () => {
     const folder = temporaryFolder();
-    const interruptAt = () => {
+    const hasDuplicateAndPause = () => {
       const shown = shownTo('ann', read(folder, 'cluster/clients.jsonl'));
       return new Set(shown).size < shown.length && read(folder, 'soak.log').includes('pause of');
     };
-    const words = ['cluster', 'soak', '--mutant', 'applies-repeats', '--out', '.'];
-    const { code, out, err } = await tutti(folder, words, { interruptAt, signal: 'SIGTERM' });
-    expect(code, out + err).toBe(130);
+    const stop = new AbortController();
+    const soaking = soak({ folder, forMs: 60_000, mutant: 'applies-repeats', signal: stop.signal });
+    await vi.waitUntil(hasDuplicateAndPause, { timeout: 180_000 }).finally(() => stop.abort());
+    const { history } = await soaking;
+    const { code, out, err } = await tutti(folder, ['check', history, '--unfinished']);
+    expect(code, out + err).toBe(1);
     expect(out).toContain('✗ duplicated');
-    expect((await repeat(folder, out)).code).toBe(1);
     const pids = matches(read(folder, 'soak.log'), /runs as process (\d+)/g);
     expect(pids.length).toBeGreaterThanOrEqual(5);
     for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');

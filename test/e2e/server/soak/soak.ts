@@ -6,40 +6,32 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Outcome } from '../../contract/index.ts';
-import { exists, readCompleteLines } from '../../files/read.ts';
-import { appendText, writeAtomically } from '../../files/write.ts';
-import { rooms } from '../../protocols/rooms/index.ts';
-import { type Config, readConfig } from '../config.ts';
-import { privateFileMode } from '../disk.ts';
-import { HistoryFile } from '../history.ts';
-import { ensureLocalCluster } from '../local.ts';
+import { exists, readCompleteLines } from '../../../../src/files/read.ts';
+import { appendText, writeAtomically } from '../../../../src/files/write.ts';
+import { rooms } from '../../../../src/protocols/rooms/index.ts';
+import { type Config, readConfig } from '../../../../src/server/config.ts';
+import { privateFileMode } from '../../../../src/server/disk.ts';
+import { HistoryFile } from '../../../../src/server/history.ts';
+import { ensureLocalCluster } from '../../../../src/server/local.ts';
+import { freePorts } from '../../../support/free-ports.ts';
 import { SoakClients } from './clients.ts';
-import { freePorts, SoakCluster } from './cluster.ts';
+import { SoakCluster } from './cluster.ts';
 import { type FaultKind, faults, pickVictim } from './faults.ts';
 
 export interface SoakOptions {
   /** Must be new or empty. */
   readonly folder: string;
+  /** At most 30 minutes, or the rooms exceed their retention and drop messages. */
   readonly forMs: number;
   /** The name of a mutant, to run in place of the correct protocol. */
-  readonly mutant: string | undefined;
-  readonly signal: AbortSignal;
-  readonly onProgress: (stats: SoakStats) => void;
+  readonly mutant?: string;
+  readonly signal?: AbortSignal;
 }
 
-export interface SoakStats {
+export interface SoakResult {
   /** A fault counts once a message that was sent after its end is accepted. */
   readonly faults: Readonly<Record<FaultKind, number>>;
-  /** For how long faults were injected. */
-  readonly faultsMs: number;
-  readonly outcomes: Readonly<Record<Outcome, number>>;
-  readonly elections: number;
-}
-
-export interface SoakResult extends SoakStats {
   readonly history: string;
-  readonly log: string;
   /** Whether the clients had time to read everything after the restart. */
   readonly isFinished: boolean;
   /** Failures that a history cannot show, such as a crashed server. */
@@ -50,8 +42,6 @@ export interface SoakResult extends SoakStats {
 export const minFaults = (forMs: number): number => Math.ceil(forMs / 3_000);
 
 const sendEveryMs = 10;
-/** In a longer test, the rooms would exceed their retention and drop messages. */
-export const maxSoakMinutes = 30;
 /** A slow machine gets this much more time to reach `minFaults`. */
 const maxOvertimeMs = 30_000;
 /** The longest wait without any progress. */
@@ -108,16 +98,11 @@ class Soak {
     const history = join(this.#options.folder, 'history.jsonl');
     writeAtomically(history, this.#allLines(), privateFileMode);
     const problems = [...this.#cluster.crashes, ...this.#problems];
-    return { ...this.#stats, history, log: this.#log, isFinished, problems };
+    return { faults: this.#faults, history, isFinished, problems };
   }
 
   get #isStopped(): boolean {
-    return this.#options.signal.aborted || this.#hasHistoryFailed || this.#cluster.crashes.length > 0;
-  }
-
-  get #stats(): SoakStats {
-    const { outcomes } = this.#clients;
-    return { faults: this.#faults, faultsMs: this.#faultsMs, outcomes, elections: this.#cluster.leaders.length };
+    return this.#options.signal?.aborted || this.#hasHistoryFailed || this.#cluster.crashes.length > 0;
   }
 
   /** Starts all servers, and connects these users. */
@@ -134,7 +119,7 @@ class Soak {
 
   /** Each kind of fault has its own random schedule, so faults can overlap. */
   async #sendUnderFaults(): Promise<void> {
-    const { forMs, onProgress } = this.#options;
+    const { forMs } = this.#options;
     const startMs = performance.now();
     const sendTimer = setInterval(() => {
       this.#faultsMs = performance.now() - startMs;
@@ -149,7 +134,6 @@ class Soak {
         if (isAhead || this.#faultsMs < dueMs || !(await this.#inject(kind))) continue;
         this.#faults[kind]++;
         dueMs += randomInt(1_500, 3_500);
-        onProgress(this.#stats);
       }
     };
     await Promise.all((Object.keys(faults) as FaultKind[]).map(repeat)).finally(() => clearInterval(sendTimer));

@@ -1,9 +1,9 @@
 /** The clients of a soak test. They share a process and a history file, so their lines are in real-time order. */
 import { randomInt } from 'node:crypto';
-import { makeMessage, type Protocol } from '../../contract/index.ts';
-import { type ChatClient, connect } from '../client/index.ts';
-import type { Config } from '../config.ts';
-import type { HistoryFile } from '../history.ts';
+import { makeMessage, type Protocol } from '../../../../src/contract/index.ts';
+import { type ChatClient, connect } from '../../../../src/server/client/index.ts';
+import type { Config } from '../../../../src/server/config.ts';
+import type { HistoryFile } from '../../../../src/server/history.ts';
 
 const textOf = (user: string) => `Hello from ${user}`;
 

@@ -1,16 +1,9 @@
-/**
- * The servers of a soak test, one process each. Each reads its own copy of the configuration, in which proxies replace
- * the addresses of all other servers. Clients connect through proxies too.
- */
-import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
-import { readText } from '../../files/read.ts';
-import { writeAtomically } from '../../files/write.ts';
-import { InputError } from '../../scenario/errors.ts';
-import type { Config } from '../config.ts';
-import { privateFileMode } from '../disk.ts';
-import { localPortCount, type ServerProcess, spawnServer } from '../local.ts';
+import { readText } from '../../../../src/files/read.ts';
+import { writeAtomically } from '../../../../src/files/write.ts';
+import type { Config } from '../../../../src/server/config.ts';
+import { privateFileMode } from '../../../../src/server/disk.ts';
+import { type ServerProcess, spawnServer } from '../../../../src/server/local.ts';
 import { TcpProxy } from './proxy.ts';
 
 export class SoakCluster {
@@ -99,18 +92,3 @@ export class SoakCluster {
 
 /** Exit codes and signals that are no crash. A terminal sends its signals to the servers too. */
 const expectedExits: readonly (number | string)[] = [0, 'SIGKILL', 'SIGINT', 'SIGTERM', 'SIGHUP'];
-
-/** Consecutive free ports below the ephemeral range, so that no other socket gets the port of a killed server. */
-export async function freePorts(count = localPortCount): Promise<readonly number[]> {
-  const ports: number[] = [];
-  for (let port = randomInt(10_000, 30_000); ports.length < count; port++) {
-    if (port === 32_768) throw InputError.of('127.0.0.1', `cannot listen on ${count} ports below ${port}`);
-    const isFree = await new Promise((resolve) => {
-      const server = createServer().on('error', () => resolve(false));
-      server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-    });
-    if (isFree) ports.push(port);
-    else ports.length = 0;
-  }
-  return ports;
-}
