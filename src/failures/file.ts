@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { type Node as JsonNode, parseTree } from 'jsonc-parser';
 import { z } from 'zod';
 import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
 import {
@@ -273,81 +274,42 @@ function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioEr
 /** From the root: keys of objects, indices of lists. */
 type JsonPath = readonly (string | number)[];
 
-/** Offsets of a value's first character and of the character after its last. */
-interface Span {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** The position of the value at a path, or of the nearest enclosing value that exists. The text must be valid JSON. */
 export function locationOfValue(text: string, file: string, path: JsonPath): SourceLocation {
-  let span = rootSpan(text);
+  let node = treeOf(text);
   for (const step of path) {
-    const inner = childrenOf(text, span).findLast(([key]) => key === step);
-    if (inner === undefined) break;
-    span = inner[1];
+    const child = childOf(node, step);
+    if (child === undefined) break;
+    node = child;
   }
-  const before = text.slice(0, span.from).split('\n');
+  const before = text.slice(0, node?.offset ?? 0).split('\n');
   return { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
 }
 
 /** Replaces everything but the value of one top-level key with spaces, so that line numbers stay right. */
 export function blankAllButValue(text: string, key: string): string {
-  const { from, to } = childrenOf(text, rootSpan(text)).findLast(([name]) => name === key)?.[1] ?? { from: 0, to: 0 };
+  const { offset: from = 0, length = 0 } = childOf(treeOf(text), key) ?? {};
+  const to = from + length;
   const blank = (part: string) => part.replace(/[^\r\n]/g, ' ');
   return blank(text.slice(0, from)) + text.slice(from, to) + blank(text.slice(to));
 }
 
-function rootSpan(text: string): Span {
-  const from = skipSpace(text, 0);
-  return { from, to: endOfValue(text, from) };
-}
-
-/** The members of an object or a list by key or index; empty for other values. */
-function childrenOf(text: string, { from, to }: Span): (readonly [string | number, Span])[] {
-  const isObject = text[from] === '{';
-  if (!isObject && text[from] !== '[') return [];
-  const children: (readonly [string | number, Span])[] = [];
-  let at = skipSpace(text, from + 1);
-  while (at < to - 1) {
-    let key: string | number = children.length;
-    if (isObject) {
-      const end = endOfValue(text, at);
-      key = JSON.parse(text.slice(at, end)) as string;
-      at = skipSpace(text, skipSpace(text, end) + 1);
-    }
-    const end = endOfValue(text, at);
-    children.push([key, { from: at, to: end }]);
-    at = skipSpace(text, skipSpace(text, end) + 1);
+/** Undefined if the text is nested so deeply that the parser overflows the stack. */
+function treeOf(text: string): JsonNode | undefined {
+  try {
+    return parseTree(text);
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
   }
-  return children;
 }
 
-function skipSpace(text: string, at: number): number {
-  return matchEnd(/[ \t\r\n]*/y, text, at);
-}
-
-const stringPattern = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
-const scalarPattern = new RegExp(`${stringPattern}|[^\\s,:\\]}]+`, 'y');
-const tokenPattern = new RegExp(String.raw`${stringPattern}|[{}[\]]|[^"{}[\]]+`, 'y');
-
-/** The offset after the value that starts at `from`. */
-function endOfValue(text: string, from: number): number {
-  if (text[from] !== '{' && text[from] !== '[') return matchEnd(scalarPattern, text, from);
-  let depth = 0;
-  let at = from;
-  do {
-    if (text[at] === '{' || text[at] === '[') depth++;
-    else if (text[at] === '}' || text[at] === ']') depth--;
-    at = matchEnd(tokenPattern, text, at);
-  } while (depth > 0);
-  return at;
-}
-
-function matchEnd(pattern: RegExp, text: string, at: number): number {
-  pattern.lastIndex = at;
-  if (!pattern.test(text)) throw new Error(`JSON goes on at offset ${at}: ${text.slice(at, at + 20)}`);
-  return pattern.lastIndex;
+/** If a key is repeated, the last one counts, as in `JSON.parse`. The library's own lookup takes the first. */
+function childOf(node: JsonNode | undefined, step: string | number): JsonNode | undefined {
+  if (node?.type === 'array') return typeof step === 'number' ? node.children?.[step] : undefined;
+  const properties = node?.children?.map(({ children = [] }) => children);
+  const [, value] = properties?.findLast(([key]) => key?.value === step) ?? [];
+  return value;
 }
 
 /** A failure with its file, for errors that name a line. */

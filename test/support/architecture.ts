@@ -68,6 +68,7 @@ export function importsByFolder(files: readonly SourceFile[]): Map<string, Set<s
 /** Package → where it may be imported: folders, or single files. */
 const packages: ReadonlyMap<string, readonly string[]> = new Map([
   ['seedrandom', ['simulator/random/hash.ts']],
+  ['jsonc-parser', ['failures/file.ts']],
   ['yaml', ['scenario']],
   [
     'zod',

@@ -46,4 +46,9 @@ describe('a value of a JSON text', () => {
   it('is the last one of a repeated key, as for JSON.parse', () => {
     expect(locationOfValue('{"a":1,"a":2}', 'f', ['a']).column).toBe(12);
   });
+
+  it('is the start of the file if the nesting is too deep to parse', () => {
+    const deep = `{"a":${'['.repeat(100_000)}${']'.repeat(100_000)}}`;
+    expect(locationOfValue(deep, 'f', ['a'])).toEqual({ file: 'f', line: 1, column: 1 });
+  });
 });
