@@ -98,6 +98,8 @@ export interface Setting {
   readonly default: number;
   readonly min: number;
   readonly max: number;
+  /** Shrinking scales the settings of a huge cluster down, except for durations. */
+  readonly isDuration?: boolean;
   /** Narrower bounds for `chaos: everything`. The protocol must work with any mix of these values and defaults. */
   readonly chaos?: { readonly min: number; readonly max: number };
 }

@@ -14,7 +14,7 @@ const bounds = z.object({ min: z.int(), max: z.int() });
 
 /** `chaos` is a narrower range for generated scenarios. */
 const setting = bounds
-  .extend({ summary: line, default: z.int(), chaos: bounds.optional() })
+  .extend({ summary: line, default: z.int(), isDuration: z.boolean().optional(), chaos: bounds.optional() })
   .refine(({ min, max, default: value }) => min <= value && value <= max)
   .refine(({ min, max, chaos = { min, max } }) => min <= chaos.min && chaos.min <= chaos.max && chaos.max <= max);
 

@@ -2,6 +2,8 @@
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
  * one test case, with a batch of runs.
  */
+
+import type { TestCase } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
 import { colorsAt, pluralize } from './format.ts';
@@ -17,8 +19,11 @@ export function annotations(
   errors: readonly ErrorJson[],
   out: string,
 ): readonly string[] {
-  const problemCommands = problemsOf(exploration, out).map(({ file, scenario, title, description, details }) => {
-    return workflowCommand({ file, title: `${scenario}: ${title}` }, [description, ...details].join('\n'));
+  const problemCommands = problemsOf(exploration, out).map(({ testCase, title, description, details }) => {
+    return workflowCommand(
+      { file: testCase.file, title: `${testCase.name}: ${title}` },
+      [description, ...details].join('\n'),
+    );
   });
   const errorCommands = errors.map(({ file, line, column, message, remedy }) => {
     const hasLocation = line !== null;
@@ -83,8 +88,9 @@ function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): st
   ];
 }
 
-function problemMarkdown({ scenario, protocol, title, description, details }: Problem): string[] {
-  const lines = ['', `### ${escapeMarkdown(`${scenario}, ${protocol}: ${title}`)}`, '', escapeMarkdown(description)];
+function problemMarkdown({ testCase, title, description, details }: TestCaseProblem): string[] {
+  const heading = `${testCase.name}, ${protocolLabel(testCase)}: ${title}`;
+  const lines = ['', `### ${escapeMarkdown(heading)}`, '', escapeMarkdown(description)];
   return details.length === 0 ? lines : [...lines, '', '```text', ...details.map(escapeFence), '```'];
 }
 
@@ -133,22 +139,21 @@ interface JUnitCase {
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
   const { batches, results } = exploration;
   const problems = problemsOf(exploration, out);
-  const of = (scenario: string, protocol: string) =>
-    problems.filter((one) => one.scenario === scenario && one.protocol === protocol);
+  const of = (testCase: TestCase) => problems.filter((one) => one.testCase === testCase);
   const cases: JUnitCase[] = batches.map(({ testCase, batch }) => ({
     name: testCase.name,
     classname: protocolLabel(testCase),
     wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
-    problems: of(testCase.name, protocolLabel(testCase)),
+    problems: of(testCase),
   }));
   const ran = new Set(batches.map(({ testCase }) => testCase));
   for (const testCase of results.testCases) {
-    const all = ran.has(testCase) ? [] : of(testCase.name, protocolLabel(testCase));
+    const all = ran.has(testCase) ? [] : of(testCase);
     if (all.length > 0)
       cases.push({ name: testCase.name, classname: protocolLabel(testCase), wallMs: 0, problems: all });
   }
   for (const { file, message } of errors) {
-    const problem = { file, scenario: file, protocol: 'tutti', title: 'no result', description: message, details: [] };
+    const problem = noResult(message);
     cases.push({ name: file, classname: 'tutti', wallMs: 0, problems: [problem] });
   }
   return documentOf(cases, results.timing.wallMs);
@@ -173,7 +178,7 @@ function caseLines({ name, classname, wallMs, problems }: JUnitCase): string[] {
   const head = `    <testcase name="${escapeXml(name)}" classname="${escapeXml(classname)}" time="${seconds(wallMs)}"`;
   const first = problems.find(hasNoResult) ?? problems[0];
   if (first === undefined) return [`${head}/>`];
-  const element = hasNoResult(first) ? 'error' : 'failure';
+  const element = first.kind;
   const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
   return [
     `${head}>`,
@@ -182,8 +187,8 @@ function caseLines({ name, classname, wallMs, problems }: JUnitCase): string[] {
   ];
 }
 
-function hasNoResult({ title }: Problem): boolean {
-  return title === 'no result';
+function hasNoResult({ kind }: Problem): boolean {
+  return kind === 'error';
 }
 
 function seconds(ms: number): string {
@@ -202,18 +207,20 @@ function escapeXml(text: string): string {
 
 /** One thing that is not as expected. */
 interface Problem {
-  /** The scenario or the regression. */
-  readonly file: string | undefined;
-  readonly scenario: string;
-  /** The name of the protocol, and `+` and its mutant if there is one. */
-  readonly protocol: string;
-  /**
-   * The title of a failure, or the kind of problem: `vacuous`, `self-check` (a repeated run differs), `no result`.
-   */
+  /** A `failure` is an unexpected result, and an `error` left no result. */
+  readonly kind: 'failure' | 'error';
   readonly title: string;
   readonly description: string;
   /** The shrunk failure, and the command that repeats it. */
   readonly details: readonly string[];
+}
+
+interface TestCaseProblem extends Problem {
+  readonly testCase: TestCase;
+}
+
+function noResult(description: string): Problem {
+  return { kind: 'error', title: 'no result', description, details: [] };
 }
 
 const noColors = colorsAt(0);
@@ -223,12 +230,10 @@ function replayLine(file: string): string {
 }
 
 /** In the order of the scenarios. */
-function problemsOf(exploration: ExplorationSummary, out: string): readonly Problem[] {
+function problemsOf(exploration: ExplorationSummary, out: string): readonly TestCaseProblem[] {
   const { batches, failures, results } = exploration;
-  const problems: Problem[] = [];
+  const problems: TestCaseProblem[] = [];
   for (const { testCase, batch } of batches) {
-    const { file, name } = testCase;
-    const of = { file, scenario: name, protocol: protocolLabel(testCase) };
     const own = failures.filter((failure) => failure.testCase === testCase && failure.isShown);
     for (const { report, description, seeds, file: failureFile } of own) {
       const replayLines = [replayLine(pathInFolder(out, failureFile.name))];
@@ -237,7 +242,8 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
       const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
       problems.push({
-        ...of,
+        testCase,
+        kind: 'failure',
         title: failureTitle(report),
         description,
         details: [failing, ...reportLines, ...replayLines],
@@ -249,15 +255,14 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Prob
       // Each run without a result is reported below.
       if (kind === 'unfinished') continue;
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
-      const replayLines = testCase.isRegression ? [replayLine(file)] : [];
-      problems.push({ ...of, title, description, details: replayLines });
+      const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
+      problems.push({ testCase, kind: 'failure', title, description, details: replayLines });
     }
   }
   for (const { testCase: index, seed, why } of results.runsWithoutResult) {
     const testCase = results.testCases[index];
     if (testCase === undefined) continue;
-    const of = { file: testCase.file, scenario: testCase.name, protocol: protocolLabel(testCase) };
-    problems.push({ ...of, title: 'no result', description: `seed ${seed} has no result: ${why}`, details: [] });
+    problems.push({ testCase, ...noResult(`seed ${seed} has no result: ${why}`) });
   }
   return problems;
 }

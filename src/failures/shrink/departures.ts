@@ -61,8 +61,8 @@ export function withSameDepartures(smaller: Schedule, original: Schedule, depart
   return { ...smaller, operations, healAtUs: Math.max(healAtUs, operations.at(-1)?.atUs ?? 0) };
 }
 
-/** The start of a name for the event in which a message leaves its client. Only trials know these names. */
-const departureOf = 'departure of ';
+/** The name of the event in which a message leaves its client. Only trials know these names. */
+const departureOf = (id: MessageId) => `departure of ${id}`;
 
 /** The time of a fault at `atUs`, relative to the last departure of these messages before it. */
 export function afterDeparture(
@@ -71,7 +71,7 @@ export function afterDeparture(
   departures: Departures,
 ): FaultTime | undefined {
   const [nearest] = messages
-    .map((id) => ({ after: departureOf + id, delayUs: atUs - (departures.get(id)?.atUs ?? Number.POSITIVE_INFINITY) }))
+    .map((id) => ({ after: departureOf(id), delayUs: atUs - (departures.get(id)?.atUs ?? Number.POSITIVE_INFINITY) }))
     .filter(({ delayUs }) => delayUs > 0)
     .sort((one, other) => one.delayUs - other.delayUs);
   return nearest;
@@ -82,11 +82,13 @@ export class DepartureWatch {
   readonly #awaited: Set<MessageId>;
   #departed: MessageId | undefined;
 
-  constructor({ faults = [] }: Schedule) {
-    const events = faults.flatMap(({ when }) =>
-      'after' in when && when.after.startsWith(departureOf) ? when.after : [],
+  constructor({ faults = [], operations = [] }: Schedule) {
+    const messages = operations.flatMap(({ operation }) =>
+      operation.kind === 'broadcast' ? operation.message.id : [],
     );
-    this.#awaited = new Set(events.map((event) => event.slice(departureOf.length)));
+    const messageByEvent = new Map(messages.map((id) => [departureOf(id), id]));
+    const events = faults.flatMap(({ when }) => ('after' in when ? when.after : []));
+    this.#awaited = new Set(events.flatMap((event) => messageByEvent.get(event) ?? []));
   }
 
   record({ what, detail }: TraceEntry): void {
@@ -96,7 +98,7 @@ export class DepartureWatch {
   /** The name of the latest event, if it is an awaited departure. Only the first call after the event gets it. */
   takeEventName(): string | undefined {
     return this.#departed !== undefined && this.#awaited.delete(this.#departed)
-      ? departureOf + this.#departed
+      ? departureOf(this.#departed)
       : undefined;
   }
 }

@@ -1,8 +1,10 @@
 /** The one representation of all that shrinking tries. Any edits of a run can be combined into one candidate. */
+
+import { defined } from '../../base/assert.ts';
 import type { RoomSpec } from '../../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
-import { clientName } from '../../scenario/index.ts';
+import { clientName, type FaultRule, targetsOf } from '../../scenario/index.ts';
 import { type FaultId, faultName, isOfFault, ruleName, type Schedule } from '../../simulator/random/index.ts';
 import { afterDeparture, withSameDepartures } from './departures.ts';
 import { withoutElements } from './elements.ts';
@@ -57,10 +59,20 @@ function withFaultsAfterMessages(run: FailingRun, removed: ReadonlySet<string>):
   return { ...schedule, faults };
 }
 
+function ruleOf({ prepared: { scenario } }: FailingRun, fault: FaultId): FaultRule {
+  const index = ruleIdsOf(scenario.faults).map(ruleName).indexOf(ruleName(fault));
+  return defined(scenario.faults[index], 'the rule of a fault');
+}
+
 /** Whether the rule of the fault waits for an event. */
-export function hasTrigger({ prepared: { scenario } }: FailingRun, fault: FaultId): boolean {
-  const rule = ruleIdsOf(scenario.faults).map(ruleName).indexOf(ruleName(fault));
-  return scenario.faults[rule]?.timing.kind === 'after';
+export function hasTrigger(run: FailingRun, fault: FaultId): boolean {
+  return ruleOf(run, fault).timing.kind === 'after';
+}
+
+/** Whether the target of the fault depends on `it`, the node of the awaited event. */
+export function needsEventNode(run: FailingRun, fault: FaultId): boolean {
+  const rule = ruleOf(run, fault);
+  return targetsOf(rule).some(([target, [key]]) => key === rule.verb && target.kind === 'it');
 }
 
 export function sectionOf(data: ScenarioData, section: string): ScenarioData {

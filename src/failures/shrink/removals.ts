@@ -5,7 +5,7 @@
 import { getOrCreate } from '../../base/maps.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
-import { type Edit, hasTrigger, type Pass } from './edit.ts';
+import { type Edit, hasTrigger, needsEventNode, type Pass } from './edit.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
 import type { FailingRun } from './trials.ts';
 
@@ -133,10 +133,10 @@ function widestDataLoss({ schedule }: FailingRun): readonly Edit[] {
   return [{ name: 'widest data loss', ...loosening, change }];
 }
 
-/** A fault that waits for an event keeps the elements that cause this event. One that hits `it` needs the event's node. */
+/** A fault that waits for an event keeps the elements that cause this event. */
 function faultsAtFixedTimes(run: FailingRun): readonly Edit[] {
   const waiting = (run.schedule.faults ?? []).flatMap(({ fault, when }) =>
-    'after' in when && hasTrigger(run, fault) && !fault.target.split('-').includes('it') ? faultName(fault) : [],
+    'after' in when && hasTrigger(run, fault) && !needsEventNode(run, fault) ? faultName(fault) : [],
   );
   const change: Edit['change'] = (draft) => {
     const faults = (draft.schedule.faults ?? []).map(({ fault, when }) => {

@@ -43,7 +43,7 @@ function defaultDetails({ schedule: { overrides } }: FailingRun): readonly Edit[
   const names = overrides.map(({ decision }) => elementOf(decision).name);
   return overrides.flatMap(({ decision }, nth) => {
     const isShared = names.some((name, other) => other !== nth && name === names[nth]);
-    if (decision.about === 'fault' ? decision.what.startsWith('target') : !isShared) return [];
+    if (decision.about === 'fault' ? decision.what === 'target' : !isShared) return [];
     const id = idOf(decision);
     return detail(id, (schedule) => ({ overrides: schedule.overrides.filter((one) => idOf(one.decision) !== id) }));
   });

@@ -150,9 +150,8 @@ export function* smallClusters(huge: PreparedScenario): Generator<Candidate> {
     const rooms = topology.rooms
       .slice(0, clients)
       .map(({ name, members }) => ({ name, members: members.filter((client) => client <= clients) }));
-    // Names of settings end with their unit.
     const sizes = Object.entries(huge.system.settings ?? {})
-      .filter(([name]) => !/(Us|Ms|Seconds)$/.test(name))
+      .filter(([, setting]) => !setting.isDuration)
       .map(([name, setting]) => [name, Math.max(setting.min, scaled(settings[name] ?? setting.default))]);
     let data = withKeys(withRooms(huge.data, rooms, huge), 'topology', { clients });
     // Clients need a second gateway to reconnect to.

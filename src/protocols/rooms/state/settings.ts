@@ -6,6 +6,7 @@ import { InvalidTopologyError, type RoomId, type Setting, type Topology } from '
 export const settingDefinitions = {
   heartbeatUs: {
     summary: 'Interval between heartbeats of a leader.',
+    isDuration: true,
     default: 100_000,
     min: 1_000,
     max: 10_000_000,
@@ -13,6 +14,7 @@ export const settingDefinitions = {
   },
   electionUs: {
     summary: 'Shortest election timeout of a replica; the longest is twice that.',
+    isDuration: true,
     default: 300_000,
     min: 10_000,
     max: 60_000_000,
@@ -20,6 +22,7 @@ export const settingDefinitions = {
   },
   batchUs: {
     summary: 'Pause of a leader between two batches, unless one fills a packet. Saves packets in very large rooms.',
+    isDuration: true,
     default: 0,
     min: 0,
     max: 1_000_000,
@@ -82,6 +85,7 @@ export const settingDefinitions = {
   storeBytes: { summary: 'Size at which such a client compacts its store.', default: 16_384, min: 64, max: 1 << 28 },
   helloUs: {
     summary: 'Interval between keep-alive packets (hellos) of a client to its gateway.',
+    isDuration: true,
     default: 1_000_000,
     min: 10_000,
     max: 60_000_000,
@@ -89,6 +93,7 @@ export const settingDefinitions = {
   },
   retryUs: {
     summary: 'Time after which a client repeats an unanswered request.',
+    isDuration: true,
     default: 150_000,
     min: 1_000,
     max: 60_000_000,
