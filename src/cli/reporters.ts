@@ -1,6 +1,6 @@
 /**
- * Writes the reports of an exploration: text or JSON to stdout, annotations for GitHub, and other reports as files in
- * the folder of the failure files. Also finds out which shard of the seeds this machine runs.
+ * Writes the reports of `run`, `explore` and `merge`: text or JSON to stdout, annotations for GitHub, and other reports
+ * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
@@ -41,7 +41,7 @@ export const reporterOption = {
   help: `also write these reports: ${reporters.filter((name) => name !== 'text').join(', ')}`,
 } as const;
 
-type Reporter = (typeof reporters)[number];
+export type Reporter = (typeof reporters)[number];
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -65,16 +65,54 @@ export interface ReportRequest {
   readonly showsFailures?: boolean;
 }
 
-/** Returns the exit code. */
-export function writeReports(results: ExplorationResults, request: ReportRequest): ExitCode {
-  const { output, terminal, json, knownErrors = [], environment } = request;
+/** The reports for people, which differ between commands. */
+export interface Presentation {
+  printText(): void;
+  htmlPage(errors: readonly string[]): string;
+}
+
+/** Saves the failures and writes the reports. Returns the exit code. */
+export function reportExploration(results: ExplorationResults, request: ReportRequest): ExitCode {
+  const { output } = request;
   const exploration = summarize(results, (name, failure) => saveFailure(output, name, failure));
-  const { failures, batches } = exploration;
-  const names = new Set(failures.map(({ file }) => file.name));
-  output.removeCreatedExcept(names);
+  output.removeCreatedExcept(new Set(exploration.failures.map(({ file }) => file.name)));
+  return writeReports(exploration, request, {
+    printText: () => printExploration(exploration, request),
+    htmlPage: (errors) => explorationPage(exploration, errors, output.path),
+  });
+}
+
+function printExploration(exploration: ExplorationSummary, { terminal, output, showsFailures }: ReportRequest): void {
+  const { results, batches } = exploration;
+  const { colors } = terminal;
+  // Without any run, the summary is still useful, unless an error explains it.
+  if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
+    const options = { colors, out: output.path, unwritten: output.failedFiles };
+    if (showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
+    terminal.print(explorationText(exploration, options));
+  }
+  if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
+  if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
+  for (const error of results.errors) terminal.log(formatError(error));
+}
+
+/** Returns the exit code. */
+export function writeReports(
+  exploration: ExplorationSummary,
+  request: ReportRequest,
+  presentation: Presentation,
+): ExitCode {
+  const { output, terminal, json, knownErrors = [], environment } = request;
+  const { results } = exploration;
   const bug = results.bug === undefined ? [] : [usageError('tutti', bugReport(results.bug))];
   const errors = () => [...knownErrors, ...[...results.errors, ...output.problems, ...bug].map(errorJson)];
-  const report = () => explorationReport(exploration, { exitCode: exitCode(), errors: errors(), out: output.path });
+  const report = () =>
+    explorationReport(exploration, {
+      exitCode: exitCode(),
+      errors: errors(),
+      out: output.path,
+      unwritten: output.failedFiles,
+    });
   const exitCode = () => explorationExitCode(exploration, knownErrors.length + output.problems.length);
   writeFiles(exploration, request, () => reportChunks(report()), errors);
 
@@ -83,17 +121,8 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
     for (const line of annotationLines) terminal.log(line);
     for (const piece of reportChunks(report())) terminal.print(piece);
   } else {
-    const { colors } = terminal;
-    // Without any run, the summary is still useful, unless an error explains it.
-    if (batches.length > 0 || (results.errors.length === 0 && results.bug === undefined)) {
-      const options = { colors, out: output.path, unwritten: output.failedFiles };
-      if (request.showsFailures) for (const text of foundTexts(exploration, options)) terminal.print(text);
-      terminal.print(explorationText(exploration, options));
-    }
-    if (isOutOfTime(results)) terminal.print('time ran out before each scenario had a result; raise --for');
-    if (results.ended === 'interrupted') terminal.print('interrupted while running seeds or shrinking failures');
+    presentation.printText();
     for (const line of annotationLines) terminal.print(line);
-    for (const error of results.errors) terminal.log(formatError(error));
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
   const summary = environment.GITHUB_STEP_SUMMARY ?? '';
@@ -102,8 +131,9 @@ export function writeReports(results: ExplorationResults, request: ReportRequest
   }
   // Last, because its pictures execute the failures again.
   if (request.reporters.has('html')) {
-    const page = reportFileName('report', 'html', results.shard);
-    output.write(page, explorationPage(exploration, errors(), output.path));
+    const page = reportFiles(results.shard).html;
+    const errorTexts = errors().map(({ file, message }) => `${file}: ${message}`);
+    output.write(page, presentation.htmlPage(errorTexts));
     if (!output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   }
   return exitCode();
@@ -116,25 +146,21 @@ function writeFiles(
   errors: () => readonly ErrorJson[],
 ): void {
   const { results } = exploration;
-  const { shard } = results;
-  if (wanted.has('blob')) output.writeChunks(blobName(shard ?? unsharded), joinLines(blobLines(results)));
-  if (wanted.has('ndjson')) output.writeChunks(runsFileName(shard), joinLines(runLines(exploration)));
-  if (wanted.has('junit'))
-    output.write(reportFileName('junit', 'xml', shard), junitText(exploration, errors(), output.path));
+  const files = reportFiles(results.shard);
+  if (wanted.has('blob')) output.writeChunks(files.blob, joinLines(blobLines(results)));
+  if (wanted.has('ndjson')) output.writeChunks(files.ndjson, joinLines(runLines(exploration)));
+  if (wanted.has('junit')) output.write(files.junit, junitText(exploration, errors(), output.path));
   // Last, because it lists files that could not be written.
-  if (wanted.has('json')) output.writeChunks(reportFileName('report', 'json', shard), json());
+  if (wanted.has('json')) output.writeChunks(files.json, json());
 }
 
 /** `out` is the folder of failure files. */
 function explorationPage(
   { batches, failures, results, survival }: ExplorationSummary,
-  errors: readonly ErrorJson[],
+  errors: readonly string[],
   out: string,
 ): string {
-  const notes = [
-    ...errors.map(({ file, message }) => `${file}: ${message}`),
-    ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`),
-  ];
+  const notes = [...errors, ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`)];
   const runs = failures
     .filter(({ isShown }) => isShown)
     .flatMap(({ file: saved }) => {
@@ -161,14 +187,18 @@ function* runLines({ results }: ExplorationSummary): Generator<string> {
   for (const { result } of results.runs) yield runLine(result);
 }
 
-/** The file with one line for each run. Lines are in order once the exploration is done. */
-export function runsFileName(shard: Shard | undefined): string {
-  return reportFileName('runs', 'ndjson', shard);
-}
-
-/** Shards may share a folder, so their files have different names. */
-function reportFileName(stem: string, ending: string, shard: Shard | undefined): string {
-  return shard === undefined ? `${stem}.${ending}` : `${stem}-${shard.index}-of-${shard.of}.${ending}`;
+/** The file of each reporter. Shards may share a folder, so their files have different names. */
+export function reportFiles(shard?: Shard) {
+  const suffix = shard === undefined ? '' : `-${shard.index}-of-${shard.of}`;
+  return {
+    text: undefined,
+    github: undefined,
+    json: `report${suffix}.json`,
+    html: `report${suffix}.html`,
+    junit: `junit${suffix}.xml`,
+    ndjson: `runs${suffix}.ndjson`,
+    blob: blobName(shard ?? unsharded),
+  };
 }
 
 function appendSummary(path: string, text: string, terminal: Terminal): void {

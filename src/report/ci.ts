@@ -166,7 +166,7 @@ function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="tutti" ${counts} time="${seconds(wallMs)}">`,
-    `  <testsuite name="tutti explore" ${counts} skipped="0" time="${seconds(wallMs)}">`,
+    `  <testsuite name="tutti" ${counts} skipped="0" time="${seconds(wallMs)}">`,
     ...cases.flatMap(caseLines),
     '  </testsuite>',
     '</testsuites>',

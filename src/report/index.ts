@@ -6,7 +6,7 @@ export { type CommandCall, commandLine, pathInFolder } from './command.ts';
 export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaustive-text.ts';
 export { explorationText, foundText, foundTexts } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
-export { explorationReport, failureJson, joinLines, reportChunks, reportOf, runLine } from './json.ts';
+export { explorationReport, joinLines, reportChunks, reportOf, runLine } from './json.ts';
 export { type ErrorJson, type Report, reportJsonSchema, reportSchema } from './json-schema.ts';
 export { ExplorationProgress, RunProgress } from './progress.ts';
 export { replayText, shrinkText } from './replay-text.ts';

@@ -75,7 +75,7 @@ const survivalSchema = z.strictObject({
     .describe('the settings under which these runs pass; null if there are none'),
 });
 
-/** Only in reports of `explore`, and of `merge`, which joins explorations. `run` has `failures` too. */
+/** Only in reports of `run`, `explore` and `merge`. */
 const explorationFields = {
   failures: z
     .array(failureSchema)

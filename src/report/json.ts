@@ -122,9 +122,12 @@ export interface ReportContext {
   readonly errors: readonly ErrorJson[];
   /** The folder of failure files. */
   readonly out: string;
+  /** Names of failure files that could not be written. */
+  readonly unwritten?: ReadonlySet<string>;
 }
 
-export function explorationReport(exploration: ExplorationSummary, { exitCode, errors, out }: ReportContext): Report {
+export function explorationReport(exploration: ExplorationSummary, context: ReportContext): Report {
+  const { exitCode, errors, out } = context;
   const { results, batches, failures, coverage } = exploration;
   const { toolVersion, ended, testCases, runsWithoutResult, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
@@ -140,7 +143,7 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
   });
   return {
     ...report,
-    failures: failures.map((failure) => failureJson(failure, out)),
+    failures: failures.map((failure) => failureJson(failure, context)),
     survival: exploration.survival.map((survival) => ({
       scenario: survival.testCase.name,
       rows: survival.rows.map((row) => ({
@@ -173,10 +176,9 @@ export function explorationReport(exploration: ExplorationSummary, { exitCode, e
   };
 }
 
-/** `out` is the folder of failure files. */
-export function failureJson(
+function failureJson(
   { testCase, signature, description, seed, seeds, file }: FoundFailure,
-  out: string,
+  { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   return {
     scenario: testCase.name,
@@ -186,7 +188,7 @@ export function failureJson(
     description,
     seed,
     seeds: [...seeds],
-    file: pathInFolder(out, file.name),
+    file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),
   };
 }

@@ -34,11 +34,11 @@ import {
   type Environment,
   missingShardVariable,
   readShardOption,
+  reportExploration,
   reporterOption,
   reportersOf,
-  runsFileName,
+  reportFiles,
   type ShardOption,
-  writeReports,
 } from '../reporters.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
@@ -129,7 +129,7 @@ export async function exploreScenarios(
         onRunStart: (run, testCase) => progress.startRun(runName(run, testCase)),
         onRunEnd: (run, testCase) => progress.endRun(runName(run, testCase)),
         onRun: ({ result }) => {
-          if (reporters.has('ndjson')) output.append(runsFileName(shardOption?.shard), runLine(result));
+          if (reporters.has('ndjson')) output.append(reportFiles(shardOption?.shard).ndjson, runLine(result));
           progress.addResult(result);
           show();
         },
@@ -137,7 +137,7 @@ export async function exploreScenarios(
     });
     // Pictures take long, and a signal must end them. After an interrupt there are none, and npx repeats the signal.
     if (results.ended !== 'interrupted' && reporters.has('html')) interrupts.stop();
-    return writeReports(results, { reporters, json, output, terminal, environment });
+    return reportExploration(results, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();

@@ -13,22 +13,21 @@ import {
   batchWidths,
   type CommandCall,
   commandLine,
-  failureJson,
   formatCount,
   pluralize,
-  reportOf,
   shortDuration,
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
 import { type Batch, nodeNamesOf, type RunResult, signatureOf, withEachKindFirst } from '../../run/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
+import { joinSummaries } from '../../search/join-summaries.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
-import { type FoundFailure, summarize } from '../../search/summary.ts';
+import { type ExplorationSummary, type FoundFailure, summarize } from '../../search/summary.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { bugReport, errorJson, fileProblem, pickOne, usageError } from '../errors.ts';
-import { batchExitCode, type ExitCode } from '../exit-codes.ts';
+import { errorJson, fileProblem } from '../errors.ts';
+import type { ExitCode } from '../exit-codes.ts';
 import { rerunWithMoreHeap } from '../heap.ts';
 import { orDefaultScenarios, planScenarios } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
@@ -51,8 +50,17 @@ import {
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
+import {
+  type Environment,
+  type Presentation,
+  type Reporter,
+  reporterOption,
+  reportersOf,
+  reportFiles,
+  writeReports,
+} from '../reporters.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
-import { type Terminal, toolVersion } from '../terminal.ts';
+import type { Terminal } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
@@ -61,7 +69,7 @@ const runOptions = {
   ...runAndExploreOptions,
   ...optionGroup('Output:', {
     verbose: { short: 'v', help: 'print all details, also of scenarios that hold' },
-    reporter: { short: 'r', value: 'name', help: 'html: write report.html, with a picture of each failure' },
+    reporter: reporterOption,
   }),
   ...optionGroup('Runs:', {
     everySync: { help: 'make one run per disk sync, in which the node loses power just before the sync is reported' },
@@ -88,18 +96,15 @@ export const runCommand = defineCommand({
   4    a failure or the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,
-  action: (files, request, terminal) => runScenarios(files, request, terminal, rerunWithMoreHeap),
+  action: (files, request, terminal) => runScenarios(files, request, terminal, process.env, rerunWithMoreHeap),
 });
-
-const reportName = 'report.html';
 
 /** The results so far. */
 interface RunOutcome {
-  readonly batches: Batch[];
-  readonly failures: FoundFailure[];
+  readonly summaries: ExplorationSummary[];
   readonly toDraw: RunToDraw[];
+  /** Traces and pictures that could not be written. */
   readonly errors: ScenarioError[];
-  bug: ExplorationResults['bug'];
   /** The virtual time at which an interrupt ended a run. */
   reachedUs: number;
 }
@@ -112,34 +117,41 @@ export async function runScenarios(
   files: readonly string[],
   options: RunRequest,
   terminal: Terminal,
+  environment: Environment = {},
   rerun: () => Promise<ExitCode | undefined> = async () => undefined,
 ): Promise<ExitCode> {
+  const { json = false } = options;
+  const reporters = reportersOf(options.reporter ?? [], environment);
   const plan = planScenarios(orDefaultScenarios(files), options);
   const isLarge = [...plan.regressions, ...plan.scenarios].some(({ prepared }) => prepared.scenario.large === true);
   const rerunExitCode = isLarge ? await rerun() : undefined;
   if (rerunExitCode !== undefined) return rerunExitCode;
   const scenarios = planRuns(plan, options);
-  const runs = scenarios.reduce((total, one) => total + one.runs.length, 0);
-  const outcome: RunOutcome = { batches: [], failures: [], toDraw: [], errors: [], bug: undefined, reachedUs: 0 };
+  const runs = countRuns(scenarios);
+  const outcome: RunOutcome = { summaries: [], toDraw: [], errors: [], reachedUs: 0 };
   const addError = (error: ScenarioError | undefined) => {
     if (error === undefined) return;
     outcome.errors.push(error);
-    if (!options.json) terminal.log(formatError(error));
+    if (!json) terminal.log(formatError(error));
   };
   const projects = scenarios.flatMap(({ prepared }) => prepared.system.projects ?? []);
-  const output = new OutputFolder(options.out ?? defaultFolder, addError, projects);
-  checkOutputs(scenarios, runs, options, output);
+  const output = new OutputFolder(
+    options.out ?? defaultFolder,
+    (problem) => terminal.log(formatError(problem)),
+    projects,
+  );
+  checkOutputs(scenarios, runs, options, reporters, output);
   for (const [, file] of [...traceFiles(options), ...pictureFiles(options)]) markOutputFile(file, projects);
   const trace = scenarios[0] && openTrace(options, scenarios[0].prepared.system);
-  if (plan.skippedNote !== undefined && options.json !== true) terminal.log(plan.skippedNote);
+  if (plan.skippedNote !== undefined && !json) terminal.log(plan.skippedNote);
   const interrupts = await watchInterruptsDuringRuns();
   const startedMs = performance.now();
-  const print = options.json ? undefined : batchPrinter(scenarios, options, output, terminal);
-  const isDrawing = options.reporter !== undefined || pictureFiles(options).length > 0;
+  const print = json ? undefined : batchPrinter(scenarios, options, output, terminal);
+  const isDrawing = reporters.has('html') || pictureFiles(options).length > 0;
   const { deadline, withInterrupts } = interrupts;
   const onReached = (virtualUs: number) => (outcome.reachedUs = virtualUs);
   const context = { terminal, trace, keepGoing: options.keepGoing, onReached };
-  const listener = watchFailures(output, terminal, options.json);
+  const listener = watchFailures(output, terminal, json);
   try {
     for (const planned of scenarios) {
       const results = await runScenario(planned, {
@@ -148,15 +160,14 @@ export async function runScenarios(
         listener,
         wrapTask: watchRuns(planned, context),
       });
-      const { batches, failures } = summarize(results, (name, failure) => saveFailure(output, name, failure));
-      for (const error of results.errors) addError(error);
-      outcome.bug = results.bug;
-      outcome.failures.push(...failures);
-      output.removeCreatedExcept(new Set(outcome.failures.map(({ file }) => file.name)));
-      for (const { batch } of batches) {
-        outcome.batches.push(batch);
+      const summary = summarize(results, (name, failure) => saveFailure(output, name, failure));
+      if (!json) for (const error of results.errors) terminal.log(formatError(error));
+      outcome.summaries.push(summary);
+      const failures = outcome.summaries.flatMap((each) => each.failures);
+      output.removeCreatedExcept(new Set(failures.map(({ file }) => file.name)));
+      for (const { batch } of summary.batches) {
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, failures);
+        print?.(batch, planned, summary.failures);
       }
       if (deadline.isInterrupted || results.bug !== undefined) break;
     }
@@ -170,38 +181,39 @@ export async function runScenarios(
   } catch (error) {
     addError(fileProblem(error));
   }
-  if (options.reporter !== undefined) writeReportPage(outcome, isInterrupted, output, terminal);
-  const exitCode = batchExitCode(outcome, isInterrupted);
-  const { batches, bug } = outcome;
-  if (options.json) {
-    terminal.print(outcomeJson(outcome, exitCode, isInterrupted, output));
-    return exitCode;
-  }
-  if (isInterrupted) terminal.print(interruptedLine(outcome, runs));
-  if (scenarios.length > 1 && batches.length > 0)
-    terminal.print(batchesSummary(batches, performance.now() - startedMs, terminal.colors));
-  if (bug !== undefined) terminal.log(bugReport(bug));
-  return exitCode;
+  const timing = { wallMs: performance.now() - startedMs, workers: 0 };
+  const joined = joinSummaries(outcome.summaries, { ended: isInterrupted ? 'interrupted' : 'done', timing });
+  const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
+  return writeReports(joined, request, presentationOf(joined, outcome, scenarios, terminal));
 }
 
-function interruptedLine({ batches, reachedUs }: RunOutcome, runs: number): string {
-  const made = batches.reduce((total, batch) => total + batch.runs.length, 0);
+/** The text has only the last lines, because each scenario was printed when it was done. */
+function presentationOf(
+  summary: ExplorationSummary,
+  { toDraw, reachedUs }: RunOutcome,
+  scenarios: readonly ScenarioRuns[],
+  terminal: Terminal,
+): Presentation {
+  const { ended, timing } = summary.results;
+  const isInterrupted = ended === 'interrupted';
+  const batches = summary.batches.map(({ batch }) => batch);
+  return {
+    printText() {
+      if (isInterrupted) terminal.print(interruptedLine(batches, countRuns(scenarios), reachedUs));
+      if (scenarios.length > 1 && batches.length > 0)
+        terminal.print(batchesSummary(batches, timing.wallMs, terminal.colors));
+    },
+    htmlPage: (notes) => reportPage(toDraw, { batches, notes }, isInterrupted),
+  };
+}
+
+function countRuns(scenarios: readonly (ScenarioRuns | Batch)[]): number {
+  return scenarios.reduce((total, { runs }) => total + runs.length, 0);
+}
+
+function interruptedLine(batches: readonly Batch[], runs: number, reachedUs: number): string {
   const within = reachedUs ? `; the next run had reached ${shortDuration(reachedUs)} of virtual time` : '';
-  return `interrupted after ${made} of ${pluralize(runs, 'run')}${within}`;
-}
-
-function outcomeJson(
-  { batches, failures, errors, bug }: RunOutcome,
-  exitCode: ExitCode,
-  interrupted: boolean,
-  output: OutputFolder,
-): string {
-  const allErrors = bug === undefined ? errors : [...errors, usageError('tutti', bugReport(bug))];
-  const report = reportOf({ toolVersion, exitCode, interrupted, errors: allErrors.map(errorJson), batches });
-  const saved = failures.map((failure) => {
-    return { ...failureJson(failure, output.path), file: writtenFiles([failure], output)[0] ?? null };
-  });
-  return JSON.stringify({ ...report, failures: saved }, undefined, 2);
+  return `interrupted after ${countRuns(batches)} of ${pluralize(runs, 'run')}${within}`;
 }
 
 function runScenario(
@@ -229,9 +241,14 @@ function writtenFiles(failures: readonly FoundFailure[], output: OutputFolder): 
  * @throws InputError if an output file holds one run and the command makes several, or if it would overwrite another
  * file.
  */
-function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: RunRequest, output: OutputFolder): void {
+function checkOutputs(
+  planned: readonly ScenarioRuns[],
+  runs: number,
+  options: RunRequest,
+  reporters: ReadonlySet<Reporter>,
+  output: OutputFolder,
+): void {
   if (options.out !== undefined) output.requireWritable();
-  if (options.reporter !== undefined) pickOne('--reporter', options.reporter, ['html']);
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   const [option] = outputs[0] ?? [];
   if (option !== undefined && runs !== 1) {
@@ -242,8 +259,9 @@ function checkOutputs(planned: readonly ScenarioRuns[], runs: number, options: R
       `give one scenario and one seed${option === 'html' ? ', or use --reporter html' : ''}`,
     );
   }
+  const reports = [...reporters].flatMap((reporter) => reportFiles()[reporter] ?? []);
   requireDistinctFiles(
-    options.reporter === undefined ? outputs : [...outputs, ['reporter', output.pathOf(reportName)]],
+    [...outputs, ...reports.map((name) => ['reporter', output.pathOf(name)] as const)],
     planned.flatMap(({ prepared }) => inputFilesOf(prepared)),
   );
 }
@@ -263,16 +281,6 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const command = commandLine(rerunOf(one, result, request));
     return { options, involvedNodes, signature, command, isExpected: result.asExpected };
   });
-}
-
-function writeReportPage(
-  { toDraw, batches, errors }: RunOutcome,
-  isInterrupted: boolean,
-  output: OutputFolder,
-  terminal: Terminal,
-): void {
-  output.write(reportName, reportPage(toDraw, { batches, notes: errors.map(formatError) }, isInterrupted));
-  if (!output.failedFiles.has(reportName)) terminal.log(`wrote ${output.pathOf(reportName)}`);
 }
 
 function rerunOf(

@@ -146,7 +146,7 @@ describe('an exploration for JUnit', () => {
       `
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="tutti" tests="1" failures="1" errors="0" time="2.000">
-  <testsuite name="tutti explore" tests="1" failures="1" errors="0" skipped="0" time="2.000">
+  <testsuite name="tutti" tests="1" failures="1" errors="0" skipped="0" time="2.000">
     <testcase name="leader-crash" classname="rooms" time="0.140">
       <failure message="a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD" type="ordered/gap">ordered/gap: a &lt; b &amp; &quot;c&quot; \uFFFD\uFFFD
 fails with 1 of 1 seeds

@@ -4,6 +4,7 @@ import { isMainThread } from 'node:worker_threads';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { replay } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
+import { mergeReports } from '../../../../src/cli/commands/merge.ts';
 import { type RunRequest, runScenarios } from '../../../../src/cli/commands/run.ts';
 import { type Report, reportSchema } from '../../../../src/report/index.ts';
 import { forgets, powerLoss } from '../../../support/failures.ts';
@@ -99,6 +100,24 @@ describe('tutti run', () => {
     expect(printed).toHaveLength(1);
     const report: Report = reportSchema.parse(JSON.parse(printed[0] ?? ''));
     expect(report.runs.map(({ seed }) => seed)).toEqual(['1', '2']);
+  });
+
+  it('writes the reports of explore, each with all scenarios', async () => {
+    const folder = temporaryFolder({ 'a.yaml': small, 'b.yaml': `${small}expect: stuck` });
+    const out = temporaryFolder();
+    const read = (name: string) => readFileSync(join(out, name), 'utf8');
+    const { terminal, printed } = fakeTerminal();
+    const request = { out, seeds: '2', reporter: ['junit,json', 'ndjson', 'blob', 'github'] };
+    expect(await runScenarios([folder], request, terminal, { GITHUB_STEP_SUMMARY: join(out, 'job.md') })).toBe(1);
+    expect(read('junit.xml')).toContain('tests="2" failures="1" errors="0"');
+    expect(read('runs.ndjson').trimEnd().split('\n')).toHaveLength(4);
+    expect(read('job.md')).toContain('| ❌ | b |');
+    expect(printed.at(-1)).toMatch(/^::error file=.*b\.yaml/);
+    const { scenarios } = reportSchema.parse(JSON.parse(read('report.json')));
+    expect(scenarios).toMatchObject([{ asExpected: true }, { asExpected: false }]);
+    const merged = fakeTerminal();
+    await mergeReports(out, { out, json: true }, merged.terminal, {});
+    expect(JSON.parse(merged.printed.join(''))).toMatchObject({ exitCode: 1, scenarios });
   });
 
   it('exits with 4 if the first of several seeds gives another result when repeated', async () => {
@@ -256,6 +275,7 @@ describe('tutti run', () => {
 
   it.each([
     ['a trace of many', { trace: 'x', seeds: '2' }, 'a trace holds one run, and this command makes 2'],
+    ['a trace in the file of a report', { trace: 'failures/junit.xml', reporter: ['junit'] }, '--reporter'],
     ['a trace nowhere', { trace: '/nowhere/x' }, '/nowhere/x: cannot be written: there is no such file or folder'],
     ['no such protocol', { protocol: 'chat-sever' }, 'there is no protocol "chat-sever"; did you mean "chat-server"?'],
     ['no such mutant', { mutant: 'ack-before-sink' }, 'no mutant "ack-before-sink"; did you mean "ack-before-sync"?'],
