@@ -94,8 +94,8 @@ export function writeFailureFile(failure: Failure, folder: string, preferredName
 }
 
 function prepareFailure(failure: Failure, { protocol }: FailureOptions): PreparedScenario {
-  const refusal =
-    protocol === undefined && isProtocolFile(failure.protocol ?? '') && refusalOfProtocol(failure.protocol!);
+  const named = failure.protocol ?? '';
+  const refusal = protocol === undefined && isProtocolFile(named) && refusalOfProtocol(named);
   if (refusal) throw InputError.of('failure.protocol', refusal.message, refusal.remedy);
   const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2), isUntrusted: true };
   const prepared = prepare(

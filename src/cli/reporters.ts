@@ -164,7 +164,8 @@ function explorationPage(
   const runs = failures
     .filter(({ isShown }) => isShown)
     .flatMap(({ file: saved }) => {
-      const [file, { failure }] = [pathInFolder(out, saved.name), saved.recorded];
+      const file = pathInFolder(out, saved.name);
+      const { failure } = saved.recorded;
       const prepared = prepareFailure({ file, failure, text: failureText(failure) });
       if (!('errors' in prepared))
         return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));
@@ -254,7 +255,8 @@ function parseShard(text: string, source: string): Shard {
     const description = `expected a shard such as 2/4, found ${JSON.stringify(text)}`;
     throw InputError.of(source, description, '2/4 is the second of four');
   }
-  const [index, of] = [Number(i), Number(n)];
+  const index = Number(i);
+  const of = Number(n);
   if (index < 1 || index > of) {
     const known =
       of < 1 ? 'there must be at least one shard' : `the first shard is 1/${of} and the last is ${of}/${of}`;

@@ -1,4 +1,6 @@
 /** Wraps the tasks of `tutti run`, which run in the main thread: writes the trace, and shows the progress in a run. */
+
+import { defined } from '../base/assert.ts';
 import { RunProgress } from '../report/index.ts';
 import { runLabel } from '../search/results.ts';
 import { scenarioOfRun, type TaskWrapper } from '../search/workers/seed-tasks.ts';
@@ -44,7 +46,7 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
 
 /** A traced command makes only one run. */
 function beginTrace(trace: TraceFile, { prepared, regression, runs }: ScenarioRuns) {
-  const run = runs[0]!;
+  const run = defined(runs[0], 'the traced run');
   const { scenario, system, mutant } = scenarioOfRun(prepared, run);
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
   return trace.begin({ scenario, system, schedule, mutant, seed: run.seed });

@@ -1,5 +1,6 @@
 /** The result of `tutti check` as text. */
 
+import { defined } from '../base/assert.ts';
 import { nameOfReceiver } from '../contract/guarantees.ts';
 import type { Guarantees } from '../contract/index.ts';
 import type { CheckResult, HistoryViolation } from '../logs/check.ts';
@@ -13,7 +14,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   const [mark, paint] = { held: ['✓', colors.good], violated: ['✗', colors.bad], vacuous: ['?', colors.warn] }[
     verdict
   ] as [string, (text: string) => string];
-  const name = files.length === 1 ? files[0]! : pluralize(files.length, 'file');
+  const name = files.length === 1 ? defined(files[0], 'the only file') : pluralize(files.length, 'file');
   const figures = [
     pluralize(nodes, 'node'),
     pluralize(messages, 'message'),
@@ -41,8 +42,8 @@ function violationLines(violation: HistoryViolation, guarantees: Guarantees, col
   const { nodes, remedy, at, lines } = violation;
   const locations = lines.map(({ file, line }) => [`${file}:${line}`]);
   const widths = columnWidths(locations);
-  const evidence = lines.map(({ file, line, description: event }, index) => {
-    const location = colors.faint(formatRow(locations[index]!, widths, [{ align: 'right' }]));
+  const evidence = lines.map(({ file, line, description: event }) => {
+    const location = colors.faint(formatRow([`${file}:${line}`], widths, [{ align: 'right' }]));
     const isDecisive = at !== null && file === at.file && line === at.line;
     return isDecisive ? `  ${colors.bad('✗')} ${location}  ${event}` : `    ${location}  ${event}`;
   });

@@ -3,6 +3,7 @@
  * elements that these failures need, the result of each scenario, and last the tables with their advice.
  */
 
+import { defined } from '../base/assert.ts';
 import type { RunResult } from '../run/index.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
@@ -31,7 +32,8 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
   const { colors, out, unwritten } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
   const widths = batchWidths(batches.map((batch) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
-  for (const batch of batches) widths[1] = Math.max(widths[1]!, verdictLabel(batch).length);
+  const verdictWidths = batches.map((batch) => verdictLabel(batch).length);
+  for (const width of verdictWidths) widths[1] = Math.max(defined(widths[1], 'the column of verdicts'), width);
   const shown = failures.filter(({ isShown }) => isShown);
   const shownFiles = shown.map(({ file }) => pathInFolder(out, file.name));
   const scenarios = exploration.batches.map(({ batch, testCase }) => {

@@ -132,8 +132,10 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
 /** Under `chaos`, each seed may have its own deadline. */
 function deadlineText(deadlinesUs: readonly number[]): string {
   const sorted = deadlinesUs.toSorted((a, b) => a - b);
-  if (sorted.length === 0) return '';
-  const range = uniqueTexts([sorted[0]!, sorted.at(-1)!].map((us) => shortDuration(us)));
+  const shortest = sorted[0];
+  const longest = sorted.at(-1);
+  if (shortest === undefined || longest === undefined) return '';
+  const range = uniqueTexts([shortest, longest].map((us) => shortDuration(us)));
   return `delivery within ${range.join(' to ')} unless a fault delays it`;
 }
 

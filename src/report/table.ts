@@ -2,6 +2,8 @@
  * The table of a scenario's results, with its bounds and advice. `resultTable` chooses the words, so that the terminal,
  * Markdown and HTML only lay them out.
  */
+
+import { defined } from '../base/assert.ts';
 import { findingKinds } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
 import type { Survival } from '../search/survival.ts';
@@ -165,12 +167,13 @@ export function tableText(
     ...rows.map(({ name, runs, faults, cells }) => ({ name, cells: [figure(runs), figure(faults), ...cells] })),
   ];
   const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
+  const widthOf = (column: number) => defined(widths[column], 'the width of a column');
   const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
   const lines = grid.map(({ name, cells }) => {
-    const texts = cells.map(({ text, mark }, column) => colors[mark](text.padStart(widths[column + 1]!)));
+    const texts = cells.map(({ text, mark }, column) => colors[mark](text.padStart(widthOf(column + 1))));
     const files = cells.flatMap(({ file }) => file ?? []);
     const paths = files.filter((file) => !shownFiles.includes(file)).join(`\n${indent}`) || (files[0] ?? '');
-    return `  ${[name.padEnd(widths[0]!), ...texts, paths].join('   ')}`.trimEnd();
+    return `  ${[name.padEnd(widthOf(0)), ...texts, paths].join('   ')}`.trimEnd();
   });
   return [
     ...lines,

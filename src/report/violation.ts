@@ -154,9 +154,12 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
 
 /** The timeline: the events that led to the violation. */
 function timelineLines({ timeline: steps }: FailureReport, colors: Colors): string[] {
-  const times = steps.map(({ atUs }) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`);
-  return steps.map(({ text, mark }, index) => {
-    const time = colors.faint(times[index]!.padStart(times.at(-1)!.length));
+  const last = steps.at(-1);
+  if (last === undefined) return [];
+  const timeText = (atUs: number) => `${(Math.floor(atUs / 1_000) / 1_000).toFixed(3)}s`;
+  const width = timeText(last.atUs).length;
+  return steps.map(({ text, mark, atUs }) => {
+    const time = colors.faint(timeText(atUs).padStart(width));
     if (mark === 'fault') return `  ${colors.warn('!')} ${time}  ${colors.warn(text)}`;
     if (mark === 'violation') return `  ${colors.bad('✗')} ${time}  ${text}`;
     return `    ${time}  ${text}`;

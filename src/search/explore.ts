@@ -6,6 +6,7 @@
  * repeat. With a fixed number of seeds, the runs and their failures do not depend on the number of workers.
  */
 
+import { defined } from '../base/assert.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
@@ -193,7 +194,7 @@ interface Search {
 /** Learns from the runs that choose the next seed. Yields a promise while one of them is in progress. */
 function* learn(search: Search, loop: SeedLoop): Generator<Promise<unknown>> {
   for (; search.learnedRuns < runsToLearnFrom(search.requests.length); search.learnedRuns++) {
-    const request = search.requests[search.learnedRuns]!;
+    const request = defined(search.requests[search.learnedRuns], 'an earlier request');
     // Each idle worker resumes this generator, so a single `yield` is not enough.
     for (let end = loop.endOf(request); end !== undefined; end = loop.endOf(request)) yield end;
     const result = loop.resultOf(request);

@@ -15,7 +15,7 @@ export function unexpectedResults(result: RunResult, { isRegression, expect }: T
   const byFinding = resultsByFinding(result);
   if (byFinding.length === 1) return byFinding;
   return byFinding.filter(({ violations }) =>
-    isFailure(expect, { ...result, violations: violations.filter(({ kind }) => kind === violations[0]!.kind) }),
+    isFailure(expect, { ...result, violations: violations.filter(({ kind }) => kind === violations[0]?.kind) }),
   );
 }
 

@@ -4,6 +4,7 @@
  * speed.
  */
 
+import { defined } from '../base/assert.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
@@ -144,7 +145,11 @@ export class SeedLoop {
     const isReplaced = (known: RecordedFailure) => isSameRun(known, found) && known.kind === found.kind;
     const all = this.#recorded.map((known) => (isReplaced(known) ? found : known));
     this.#recorded = savedFailures([...all, found]);
-    if (this.#recorded.includes(found)) this.#options.listener.onFailure?.(found, this.testCases[found.testCase]!);
+    if (this.#recorded.includes(found)) this.#options.listener.onFailure?.(found, this.#testCaseAt(found.testCase));
+  }
+
+  #testCaseAt(index: number): TestCase {
+    return defined(this.testCases[index], 'the test case of a run');
   }
 
   #nextOf(requests: Iterator<RunRequest | Promise<unknown>>): RunRequest | Promise<unknown> | undefined {
@@ -161,13 +166,13 @@ export class SeedLoop {
     this.#inProgress.set(request, running);
     const ran = await running;
     this.#showFailures();
-    if (ran === undefined || this.testCases[ran.testCase]!.isRegression) return;
+    if (ran === undefined || this.#testCaseAt(ran.testCase).isRegression) return;
     if (isSelfChecked(ran.seedIndex, this.#options.selfCheckPpm)) await this.#selfCheck(worker, ran, request.deadline);
   }
 
   async #run(worker: number, request: RunRequest): Promise<RunRecord | undefined> {
     const { testCase, seedIndex, seed } = request;
-    const explored = this.testCases[testCase]!;
+    const explored = this.#testCaseAt(testCase);
     const { toolVersion, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
     const buildsTimeline = buildsTimelines || explored.isRegression;
     const knownGroups = this.#recorded.filter((known) => known.testCase === testCase).map(groupKeyOf);
@@ -183,7 +188,7 @@ export class SeedLoop {
   }
 
   #addRun({ testCase, seedIndex, syncPoint }: RunRequest, reply: Extract<SeedReply, { kind: 'ran' }>): RunRecord {
-    const explored = this.testCases[testCase]!;
+    const explored = this.#testCaseAt(testCase);
     const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
     if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
     const ran = { testCase, seedIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
@@ -200,14 +205,14 @@ export class SeedLoop {
     const due = this.shown.filter((found) => this.#orderOf(found) > this.#lastShown && this.#orderOf(found) < oldest);
     for (const found of due.sort((one, other) => this.#orderOf(one) - this.#orderOf(other))) {
       this.#lastShown = this.#orderOf(found);
-      this.#options.listener.onShow?.(found, this.testCases[found.testCase]!);
+      this.#options.listener.onShow?.(found, this.#testCaseAt(found.testCase));
     }
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
     const { testCase, seedIndex, syncPoint } = ran;
     const { seed, digest, violations, verdict, endedEarly } = ran.result;
-    const { timeoutMs = this.testCases[testCase]!.cost.timeoutMs } = this.#options;
+    const { timeoutMs = this.#testCaseAt(testCase).cost.timeoutMs } = this.#options;
     const task = { testCase, seedIndex, seed, syncPoint, digest, violations, verdict, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;

@@ -3,6 +3,7 @@
  * were reached, and the survival tables.
  */
 
+import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { type Batch, evaluateBatch, type FailureReport } from '../run/index.ts';
@@ -106,7 +107,7 @@ export function recordedFileName(
 function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
   const seedsByKind = new Map<string, string[]>();
   for (const ran of runs) {
-    const testCase = testCases[ran.testCase]!;
+    const testCase = defined(testCases[ran.testCase], 'the test case of a run');
     for (const failed of unexpectedResults(ran.result, testCase))
       getOrCreate(seedsByKind, `${ran.testCase} ${groupOf(failed, testCase).kind}`, () => []).push(labelOfRecord(ran));
   }
@@ -114,7 +115,7 @@ function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: Sav
   return recorded.map((one) => {
     const { failure, report, kind, cell, seed } = one;
     const { signature, description } = failure.violation;
-    const testCase = testCases[one.testCase]!;
+    const testCase = defined(testCases[one.testCase], 'the test case of a failure');
     const seeds = seedsByKind.get(`${one.testCase} ${kind}`) ?? [seed];
     const file = { name: save(recordedFileName(one, testCase), failure), recorded: one };
     return { testCase, signature, cell, isShown: shown.includes(one), description, report, seed, seeds, file };

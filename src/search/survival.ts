@@ -203,6 +203,6 @@ export function weakerGuarantees(
   );
   if (checks.size === 0 || !isExplained || [...checks].some((check) => !guaranteesWithout.has(check))) return undefined;
   // At-least-once would also forbid the losses that at-most-once has excused.
-  if (checks.has('delivered-twice') && failed[0]!.guarantees.delivery === 'at-most-once') return undefined;
+  if (checks.has('delivered-twice') && failed[0]?.guarantees.delivery === 'at-most-once') return undefined;
   return Object.assign({}, ...Array.from(guaranteesWithout, ([check, weaker]) => checks.has(check) && weaker));
 }

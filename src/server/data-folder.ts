@@ -68,7 +68,8 @@ export function openFolder(cluster: Cluster, { folder, spec }: Server): Promise<
       );
     }
     for (const [key, value] of Object.entries({ node: spec.name, ...cluster.identity })) {
-      const [stored, configured] = [JSON.stringify(found[key]), JSON.stringify(value)];
+      const stored = JSON.stringify(found[key]);
+      const configured = JSON.stringify(value);
       if (stored !== configured)
         throw InputError.of(
           file,

@@ -38,7 +38,8 @@ export type OnDiskResult = (
 export function realDisk(folder: string, onResult: OnDiskResult): Disk {
   // Clients can cause any number of reads. A commit must not wait behind them.
   const newQueue = () => ({ running: 0, waiting: [] as (() => void)[] });
-  const [reads, others] = [newQueue(), newQueue()];
+  const reads = newQueue();
+  const others = newQueue();
   function run<Value>(
     operation: keyof Disk,
     done: DiskCallback<Value>,

@@ -125,7 +125,9 @@ export class Peers {
         return packet === undefined ? this.#reject(socket, 'a frame holds no packet') : this.#onPacket(from, packet);
       }
       const reader = new ByteReader(payload);
-      const [id, peerChallenge, proof] = [reader.u32(), reader.bytes(), reader.bytes()];
+      const id = reader.u32();
+      const peerChallenge = reader.bytes();
+      const proof = reader.bytes();
       if (!isSameSecret(proof, this.#proof('dial', challenge, id, this.#self.id)))
         return this.#reject(socket, `it has ${mismatch}`);
       from = id;

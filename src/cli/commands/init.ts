@@ -153,7 +153,7 @@ export const initCommand = defineCommand({
     if (ci === undefined || !exists(join(folder, 'tutti.yaml')))
       start = compose ? composeStart(compose, folder, client) : (program ? programStart : protocolStart)(folder);
     const isGo = client === 'go' || exists(join(folder, 'client.go'));
-    const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go!.build : undefined)];
+    const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go?.build : undefined)];
     writeTemplates([...start.templates, ...workflow], terminal);
     terminal.print(`\n${start.next}`);
     return ExitCode.asExpected;

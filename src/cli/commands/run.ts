@@ -4,6 +4,7 @@
  */
 
 import { InputError } from '../../api/inputs.ts';
+import { defined } from '../../base/assert.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
@@ -268,9 +269,10 @@ function checkOutputs(
 
 /** The first run of each kind of failure. If the command makes only one run, that one. */
 function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunToDraw[] {
-  const findings = runs.flatMap((run, nth) =>
-    withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned: one.runs[nth]! })),
-  );
+  const findings = runs.flatMap((run, nth) => {
+    const planned = defined(one.runs[nth], 'the plan of a run');
+    return withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
+  });
   const signatures = findings.map(({ signature }) => signature);
   return findings.flatMap(({ result, signature, planned }, nth) => {
     if (!isOnlyRun && (signature === undefined || signatures.indexOf(signature) < nth)) return [];

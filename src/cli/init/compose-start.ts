@@ -3,6 +3,7 @@
  * project's `package.json` would become part of the project's images.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { defined } from '../../base/assert.ts';
 import { exists, kindOf, readText } from '../../files/read.ts';
 import { readCompose } from '../../harness/compose.ts';
 import { shippedFolder } from '../../installation/shipped-scenarios.ts';
@@ -73,8 +74,9 @@ function planOf(programs: readonly TranslatedService[], wanted: string | undefin
   const present = Object.keys(servers).filter((name) => programs.some((program) => serverOf(program) === name));
   const application = applicationOf(programs);
   const choices = [...(application === undefined ? [] : Object.keys(skeletons)), ...present];
-  if (choices.length === 0) throw InputError.of('tutti init', 'the compose file has no services', 'add one');
-  const name = pickOne('--client', wanted ?? choices[0]!, choices);
+  const [preferred] = choices;
+  if (preferred === undefined) throw InputError.of('tutti init', 'the compose file has no services', 'add one');
+  const name = pickOne('--client', wanted ?? preferred, choices);
   const others = choices.filter((choice) => choice !== name);
   const plan = present.includes(name)
     ? serverPlan(
@@ -82,25 +84,25 @@ function planOf(programs: readonly TranslatedService[], wanted: string | undefin
         programs.filter((program) => serverOf(program) === name),
       )
     : applicationPlan(
-        skeletons[name]!,
-        application!,
-        present.map((key) => servers[key]!),
+        defined(skeletons[name], 'the chosen skeleton'),
+        defined(application, 'the application'),
+        present.map((key) => defined(servers[key], 'a known server')),
       );
   return others.length === 0 ? plan : { ...plan, about: `${plan.about} (${name}; --client has ${others.join(', ')})` };
 }
 
 function serverPlan(name: string, members: readonly TranslatedService[]): Plan {
-  const { takesList, packages, url, todo, guarantees, chaos } = servers[name]!;
+  const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[name], 'the chosen server');
   // A replica depends on its primary.
   const primary = members.find(({ definition }) => !members.some(({ service }) => definition.depends_on?.[service]));
-  const targets = takesList ? members : [primary!];
+  const targets = takesList ? members : [defined(primary, 'the primary')];
   const endpoints = targets.map(endpointOf);
   return {
     client: nodeClient(name, packages),
     about: `a user of ${targets.map((target) => target.name).join(', ')}, complete`,
     targets,
     url: endpoints.map(url).join(','),
-    todo: todo?.(endpoints[0]!),
+    todo: todo?.(defined(endpoints[0], 'the first endpoint')),
     guarantees,
     chaos,
   };

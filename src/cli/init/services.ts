@@ -11,7 +11,7 @@ export function serverOf({ name, definition }: TranslatedService): string | unde
   const repository = image?.replace(/@.*/, '').replace(/:[^/:]*$/, '');
   const named = (text = '') =>
     Object.keys(servers).find((key) =>
-      servers[key]!.images.some((word) => `-${text}`.replace(/\W|_/g, '-').endsWith(`-${word}`)),
+      servers[key]?.images.some((word) => `-${text}`.replace(/\W|_/g, '-').endsWith(`-${word}`)),
     );
   return named(repository) ?? (definition.build === undefined ? named(name) : undefined);
 }

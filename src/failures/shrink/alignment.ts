@@ -45,9 +45,10 @@ export class Alignment {
     const previousUs = distanceUs(nearest - 1);
     for (let index = nearest + 1; index < occurrences.length && distanceUs(index) <= distanceUs(nearest); index++)
       if (distanceUs(index) < distanceUs(nearest)) nearest = index;
+    const match = occurrences[nearest];
     // An extra occurrence in this run must not use up one that lies far ahead.
-    if (nearest >= occurrences.length || distanceUs(nearest) > previousUs + slackUs) return '';
+    if (match === undefined || distanceUs(nearest) > previousUs + slackUs) return '';
     this.#cursors.set(series, nearest + 1);
-    return occurrences[nearest]!.id;
+    return match.id;
   }
 }

@@ -161,7 +161,8 @@ function describeDiskDecision(decision: DiskDecision, value: number | string): s
 }
 
 function ordinal(nth: number): string {
-  const [tens, ones] = [nth % 100, nth % 10];
+  const tens = nth % 100;
+  const ones = nth % 10;
   if (tens >= 11 && tens <= 13) return `${nth}th`;
   return `${nth}${['th', 'st', 'nd', 'rd'][ones] ?? 'th'}`;
 }

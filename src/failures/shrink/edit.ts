@@ -53,7 +53,7 @@ function withFaultsAfterMessages(run: FailingRun, removed: ReadonlySet<string>):
   const kept = [...messageIds].flatMap(([name, id]) => (namedMessages.includes(id) && !removed.has(name) ? id : []));
   const faults = (schedule.faults ?? []).map(({ fault, when }) => {
     if ('after' in when && hasTrigger(run, fault)) return { fault, when };
-    const atUs = timesUs.get(faultName(fault))!;
+    const atUs = defined(timesUs.get(faultName(fault)), 'the time of a fault');
     return { fault, when: afterDeparture(atUs, kept, departures) ?? { atUs } };
   });
   return { ...schedule, faults };

@@ -3,6 +3,7 @@
  * stopped at any time: each smaller run is a complete failure, and shrinking that failure continues the work.
  */
 
+import { defined } from '../../base/assert.ts';
 import {
   type PreparedScenario,
   runOptionsOf,
@@ -142,8 +143,9 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   });
   const size = counted.length;
   const counterexample = { elements, ...(size !== elements.length && { size }), ...effort, isMinimal };
+  const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, run);
   // `checkpoints` stay the last key of the failure file.
-  const { checkpoints, ...fields } = failureOfRun(run.prepared, run.schedule, original.toolVersion, run)!;
+  const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
   return { ...fields, counterexample, found: failureAsFound(original), ...(checkpoints && { checkpoints }) };
 }
 

@@ -1,4 +1,6 @@
 /** Edits that lower extreme values, so that a shrunk failure has a week of absence or a megabyte only if it needs it. */
+
+import { defined } from '../../base/assert.ts';
 import { makeMessage } from '../../contract/index.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { lengthOfFault } from '../../run/verdict/bounds.ts';
@@ -42,11 +44,11 @@ function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
   const { schedule, prepared } = run;
   const { operations = [], faults = [], healAtUs = 0 } = schedule;
   const names = ruleIdsOf(prepared.scenario.faults).map(ruleName);
-  const spans = faults.map(({ fault }) => {
+  const spans = faults.map(({ fault, when }) => {
     const rule = names.indexOf(ruleName(fault));
-    const length = lengthOfFault(prepared.scenario.faults[rule]!);
+    const length = lengthOfFault(defined(prepared.scenario.faults[rule], 'the rule of a fault'));
     const fromUs = run.timesUs.get(faultName(fault)) ?? 0;
-    return { rule, key: length?.key, fromUs, untilUs: fromUs + (length?.us ?? 0) };
+    return { fault, when, rule, key: length?.key, fromUs, untilUs: fromUs + (length?.us ?? 0) };
   });
   const moments = [0, healAtUs, ...operations.map(({ atUs }) => atUs), ...spans.flatMap((s) => [s.fromUs, s.untilUs])];
   const cuts = moments
@@ -63,8 +65,7 @@ function shorterGaps(run: FailingRun, maxGapUs: number): Change[] {
   const shorter = {
     ...schedule,
     operations: operations.map((timed) => ({ ...timed, atUs: moved(timed.atUs) })),
-    faults: faults.map(({ fault, when }, nth) => {
-      const { fromUs } = spans[nth]!;
+    faults: spans.map(({ fault, when, fromUs }) => {
       const isKept = moved(fromUs) === fromUs || ('after' in when && hasTrigger(run, fault));
       return { fault, when: isKept ? when : { atUs: moved(fromUs) } };
     }),

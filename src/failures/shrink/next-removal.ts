@@ -4,6 +4,7 @@
  * each item. The gain is the logarithm of the factor by which a run shrinks. So the first trials keep only a few items,
  * and are short.
  */
+import { defined } from '../../base/assert.ts';
 
 export interface Removable {
   readonly name: string;
@@ -25,7 +26,7 @@ export function nextRemoval<Item extends Removable>(
   failedRemovals: readonly FailedRemoval[],
 ): readonly Item[] {
   const probabilities = new Map(items.map(({ name, prior }) => [name, prior]));
-  const probabilityOf = (name: string) => probabilities.get(name)!;
+  const probabilityOf = (name: string) => defined(probabilities.get(name), 'the probability of an item');
   // Items that were removed since are not needed, so the others become more suspect.
   const suspects = failedRemovals.map((names) => [...names].filter((name) => probabilities.has(name)));
   for (const names of suspects) {
@@ -37,7 +38,8 @@ export function nextRemoval<Item extends Removable>(
   const notChosen = suspects.map((names) => new Set(names));
   let best = { count: 0, gain: 0 };
   const total = items.reduce((sum, item) => sum + item.weight, 1);
-  let [left, success] = [total, 1];
+  let left = total;
+  let success = 1;
   for (const item of items.toSorted((one, other) => risk(one) - risk(other))) {
     // The probabilities assume independence, and so allow a removal that includes a failed one.
     if (notChosen.some((names) => names.size === 1 && names.has(item.name))) continue;

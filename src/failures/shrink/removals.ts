@@ -2,6 +2,8 @@
  * The passes that remove elements. A finding names one or two messages. The nearer in time an element is to those or
  * to the finding, the more likely it is needed. A bad prior costs runs, but never gives a wrong result.
  */
+
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { isObservation } from '../../simulator/index.ts';
 import { type Decision, faultName, idOf, isPattern, patternOf } from '../../simulator/random/index.ts';
@@ -71,8 +73,9 @@ function singleRemovals(run: FailingRun, elements: readonly ScheduleElement[]): 
   const counts = new Map<string, number>();
   const rankOf = ({ fault, category }: ScheduleElement) => {
     const similar = fault === undefined ? category : 'rule';
-    counts.set(similar, (counts.get(similar) ?? 0) + 1);
-    return counts.get(similar)!;
+    const rank = (counts.get(similar) ?? 0) + 1;
+    counts.set(similar, rank);
+    return rank;
   };
   const priorOf = (element: ScheduleElement) => {
     if (isNamed(element)) return nearest;
@@ -141,7 +144,8 @@ function faultsAtFixedTimes(run: FailingRun): readonly Edit[] {
   const change: Edit['change'] = (draft) => {
     const faults = (draft.schedule.faults ?? []).map(({ fault, when }) => {
       const name = faultName(fault);
-      return { fault, when: waiting.includes(name) ? { atUs: run.timesUs.get(name)! } : when };
+      if (!waiting.includes(name)) return { fault, when };
+      return { fault, when: { atUs: defined(run.timesUs.get(name), 'the time of a fault') } };
     });
     return { schedule: { ...draft.schedule, faults } };
   };

@@ -1,5 +1,6 @@
 /** The pass that makes the remaining elements simpler: default values, empty messages, round times, an early heal. */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { makeMessage } from '../../contract/index.ts';
 import type { InjectedFault } from '../../run/nemesis/nemesis.ts';
@@ -60,9 +61,10 @@ function mergedDecisions({ schedule: { overrides } }: FailingRun): readonly Edit
       getOrCreate(similar, patternIdOf(override), () => []).push(override);
   }
   return [...similar].flatMap(([id, matches]) => {
-    if (matches.length < 2) return [];
+    const [first, second] = matches;
+    if (first === undefined || second === undefined) return [];
     const value = Math.max(...matches.map((match) => Number(match.value)));
-    const merged = { decision: patternOf(matches[0]!.decision), value };
+    const merged = { decision: patternOf(first.decision), value };
     return detail(id, (schedule) => ({
       overrides: [...schedule.overrides.filter((one) => patternIdOf(one) !== id), merged],
     }));
@@ -100,7 +102,8 @@ function faultAfterEvent({ trace: { entries }, execution }: FailingRun, injected
   if ('after' in when || cause < 0) return [];
   const names = new EventNames((node) => execution.simulator.node(node).name);
   for (const entry of entries.slice(0, cause + 1)) names.onEvent(entry);
-  const relative = { fault, when: { after: names.latest, delayUs: atUs - entries[cause]!.atUs } };
+  const delayUs = atUs - defined(entries[cause], 'the event before a fault').atUs;
+  const relative = { fault, when: { after: names.latest, delayUs } };
   const name = faultName(fault);
   return [
     detail(name, ({ faults = [] }) => ({

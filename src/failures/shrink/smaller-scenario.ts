@@ -2,6 +2,8 @@
  * The pass that reduces the scenario, so that the file of a failure shows what matters: fewer clients, rooms and
  * servers, no unused fault rules, and default settings.
  */
+
+import { defined } from '../../base/assert.ts';
 import type { RoomSpec } from '../../contract/index.ts';
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
@@ -110,7 +112,10 @@ function withoutUnusedRules({ prepared: { scenario }, schedule: { faults = [] } 
   if (rules.every(isUsed)) return [];
   const oldNames = rules.filter(isUsed);
   const newIds = ruleIdsOf(scenario.faults.filter(isUsed));
-  const renamed = (fault: FaultId) => ({ ...newIds[oldNames.indexOf(ruleName(fault))]!, nth: fault.nth });
+  const renamed = (fault: FaultId) => {
+    const rule = defined(newIds[oldNames.indexOf(ruleName(fault))], 'the new id of a used rule');
+    return { ...rule, nth: fault.nth };
+  };
   const change = ({ data, schedule }: Draft) => ({
     data: { ...data, faults: (data.faults as readonly unknown[]).filter(isUsed) },
     schedule: {

@@ -163,7 +163,8 @@ export class Diagram {
 
   /** The y of an event's line; between two lines if the event is hidden. */
   #yOfEvent(event: number): number {
-    let [low, high] = [0, this.#rows.length];
+    let low = 0;
+    let high = this.#rows.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#rows[middle] as Row).event < event) low = middle + 1;
@@ -191,8 +192,10 @@ export class Diagram {
     let lastLine = sentLine;
     const isOwnObservation = (row?: Row) => row?.kind === 'observation' && row.event === this.#rows[sentLine]?.event;
     while (isOwnObservation(this.#rows[lastLine + 1])) lastLine++;
-    const [fromX, fromY] = [this.#senderX(line) ?? 0, this.yOf(lastLine) + 8];
-    const [x, y] = [this.#markX(line), this.yOf(line) - (kind === 'lost' ? 0 : 8)];
+    const fromX = this.#senderX(line) ?? 0;
+    const fromY = this.yOf(lastLine) + 8;
+    const x = this.#markX(line);
+    const y = this.yOf(line) - (kind === 'lost' ? 0 : 8);
     pen.line([fromX, this.yOf(sentLine), fromX, fromY, x, y], colorOfKind[kind], kind !== 'packet');
     if (kind === 'lost') return;
     const angle = Math.atan2(y - fromY, x - fromX);
@@ -201,8 +204,11 @@ export class Diagram {
   }
 
   #drawRow(pen: Pen, { kind, node, label }: Row, line: number, { left, width }: Viewport): void {
-    const [min, max] = [left + gutterWidth + 4, left + width - 4];
-    const [x, y, color] = [this.#markX(line), this.yOf(line), colorOfKind[kind]];
+    const min = left + gutterWidth + 4;
+    const max = left + width - 4;
+    const x = this.#markX(line);
+    const y = this.yOf(line);
+    const color = colorOfKind[kind];
     const hasMark = node >= 0 && kind !== 'violation';
     if (kind === 'lost') for (const side of [-4, 4]) pen.line([x - 4, y - side, x + 4, y + side], color);
     else if (hasMark) pen.dot(x, y, color);
@@ -211,7 +217,8 @@ export class Diagram {
       return;
     }
     // Away from the arrow if the label fits there, else on the wider side.
-    const [before, after] = [Math.min(x - 12, max), Math.max(x + 12, min)];
+    const before = Math.min(x - 12, max);
+    const after = Math.max(x + 12, min);
     const wanted = Math.min(label.length, maxLabelLength) * letterWidth;
     const prefersLeft = (this.#senderX(line) ?? 0) > x;
     const isLeft = (prefersLeft ? before - min : max - after) >= wanted ? prefersLeft : before - min > max - after;

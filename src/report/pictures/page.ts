@@ -37,10 +37,9 @@ export function pageOf(runs: readonly PicturedRun[], overview?: Overview): strin
     return nth < 0 ? undefined : `#run-${nth}`;
   };
   const answer = overview && answerOf(overview, linkTo);
-  const bounds = overview
-    ? boundsOf(overview, linkTo)
-    : terminalText(exercisedSections([first!.result], colors, false));
-  const scenarios = new Set((overview?.batches ?? [first!.result]).map(({ scenario }) => scenario));
+  const firstResults = first === undefined ? [] : [first.result];
+  const bounds = overview ? boundsOf(overview, linkTo) : terminalText(exercisedSections(firstResults, colors, false));
+  const scenarios = new Set((overview?.batches ?? firstResults).map(({ scenario }) => scenario));
   return markup`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

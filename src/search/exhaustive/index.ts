@@ -9,6 +9,7 @@
  * is not part of the state.
  */
 
+import { defined } from '../../base/assert.ts';
 import { type CounterexampleElement, type Failure, failureOf } from '../../failures/failure.ts';
 import { describeElements } from '../../failures/shrink/describe-elements.ts';
 import { elementOf, elementOfFault } from '../../failures/shrink/elements.ts';
@@ -126,7 +127,8 @@ export async function searchExhaustively(prepared: PreparedScenario, options: Se
   const found = [...failing.values()].map((deviations) =>
     failureOfDeviations(prepared, deviations, { healAtUs, runs: totalOf(runs), toolVersion }),
   );
-  const [isInterrupted, isComplete] = [deadline.hasPassed, workerDeaths.length === 0 && !isOver()];
+  const isInterrupted = deadline.hasPassed;
+  const isComplete = workerDeaths.length === 0 && !isOver();
   const hasMoreStates = states >= maxStates;
   return { runs, events, states, hasMoreStates, isComplete, isInterrupted, deliversNothing, found, workerDeaths };
 }
@@ -190,7 +192,9 @@ function failureOfDeviations(
     const others = deviations.filter((_, other) => other !== nth);
     const resultWithout = signatureOf(executePrepared(searched, scheduleOf(others, healAtUs)).result) ?? 'held';
     const description = describe(
-      outage === undefined ? elementOf(first!.decision) : elementOfFault(faults.next().value!.fault),
+      outage === undefined
+        ? elementOf(defined(first, 'the override of a deviation').decision)
+        : elementOfFault(defined(faults.next().value, 'the fault of an outage').fault),
     );
     return {
       kind: 'fault',

@@ -3,6 +3,7 @@
  * so they can cross threads.
  */
 
+import { assert } from '../../base/assert.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import { asRegressionResult, type Regression } from '../../failures/file.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
@@ -123,7 +124,8 @@ function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestC
   const failures = unexpectedResults(result, explored).flatMap((failed) => {
     const group = groupOf(failed, explored);
     if (recording.knownGroups.includes(groupKeyOf(group))) return [];
-    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed })!;
+    const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
+    assert(failure !== undefined, 'an unexpected result has a failure');
     const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
     return { ...group, failure, report: failureReportOf({ ...failed, timeline }) };

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '../../../base/assert.ts';
 import type { Protocol } from '../../../contract/index.ts';
 import { registry } from '../../../harness/built-in-protocols.ts';
 import { shellQuoted } from '../../../report/command.ts';
@@ -83,7 +84,7 @@ async function serveNode(
   const names = cluster.servers.map(({ spec }) => spec.name);
   if (request.node === undefined) throw InputError.of('--node', 'is missing', `one of ${names.join(', ')}`);
   const name = pickOne('--node', request.node, names);
-  const self = cluster.servers[names.indexOf(name)]!;
+  const self = defined(cluster.servers[names.indexOf(name)], 'the chosen server');
   if (request.init) {
     await initFolder(cluster, self);
     terminal.print(`${self.folder} is ready. Start ${name} without --init.`);
@@ -124,7 +125,9 @@ async function protocolOf({ protocol: name, pathOf, errorAt }: Config, mutant: s
       'write rooms, or a file: ./my-protocol.ts',
     );
   const { mutants = {} } = protocol;
-  return mutant === undefined ? protocol : mutants[pickOne('--mutant', mutant, Object.keys(mutants))]!.apply(protocol);
+  if (mutant === undefined) return protocol;
+  const chosen = pickOne('--mutant', mutant, Object.keys(mutants));
+  return defined(mutants[chosen], 'the chosen mutant').apply(protocol);
 }
 
 /** The delay before a restart: after a kill, and after an error that may be temporary, such as a full disk. */

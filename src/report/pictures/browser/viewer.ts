@@ -130,11 +130,9 @@ class Viewer {
 
   #buildNodeLayout(): void {
     const { rows } = this.#timeline;
-    const [message, node, level] = [
-      this.#controls.message.value,
-      this.#controls.node.value,
-      this.#controls.level.value,
-    ];
+    const message = this.#controls.message.value;
+    const node = this.#controls.node.value;
+    const level = this.#controls.level.value;
     const isShown = (row: Row, index: number) => {
       if (index === this.#selected || row.kind === 'violation') return true;
       if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
