@@ -105,10 +105,10 @@ export class Checker implements Events {
   /** The result of a run that has ended. `isFinished`: the run has waited long enough for all pending messages. */
   findings(isFinished: boolean): RunFindings {
     const { findings, counts, persistence, ...verdict } = this.messages.verdict(isFinished, this.violations);
-    const ofMessages = findings.map(({ at, ...finding }) =>
-      at === undefined
+    const ofMessages = findings.map(({ seq, ...finding }) =>
+      seq === undefined
         ? { ...finding, ...this.#now(), description: finding.description + this.#expiredDeadline }
-        : { ...finding, ...this.history.moments.of(at) },
+        : { ...finding, ...this.history.moments.of(seq) },
     );
     const isProbe = (message: MessageId) => this.messages.messages.get(message)?.isProbe === true;
     const violations = this.#violations.findingsWith(ofMessages, isProbe).map((violation) => {

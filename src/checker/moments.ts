@@ -3,10 +3,10 @@ import { doubles, integers } from './column.ts';
 
 export class Moments {
   /** The number of the next history event. */
-  nextAt = 0;
+  nextSeq = 0;
   /** One row for all history events with the same event and time of the simulator. */
   #rowCount = 0;
-  readonly #firstAts = integers();
+  readonly #firstSeqs = integers();
   readonly #events = integers();
   readonly #timesUs = doubles();
   #latestEvent = -1;
@@ -17,17 +17,17 @@ export class Moments {
     if (event !== this.#latestEvent || atUs !== this.#latestUs) {
       this.#latestEvent = event;
       this.#latestUs = atUs;
-      this.#firstAts.set(this.#rowCount, this.nextAt);
+      this.#firstSeqs.set(this.#rowCount, this.nextSeq);
       this.#events.set(this.#rowCount, event);
       this.#timesUs.set(this.#rowCount++, atUs);
     }
-    return this.nextAt++;
+    return this.nextSeq++;
   }
 
   /** Searches backwards: it is only called for the few findings of a run. */
-  of(at: number): { readonly event: number; readonly atUs: number } {
+  of(seq: number): { readonly event: number; readonly atUs: number } {
     let row = this.#rowCount - 1;
-    while (this.#firstAts.get(row) > at) row--;
+    while (this.#firstSeqs.get(row) > seq) row--;
     return { event: this.#events.get(row), atUs: this.#timesUs.get(row) };
   }
 }

@@ -71,14 +71,14 @@ export class RunHistory implements Property {
   readonly #positions = new Map<MessageId, number>();
   readonly #membershipRequests = new Map<MessageId, MembershipRequest>();
   readonly #durableClients = new Set<NodeId>();
-  /** `at` is that of the first event after the power loss. */
-  readonly #powerLosses: { readonly node: NodeId; readonly at: number }[] = [];
+  /** `seq` is that of the first event after the power loss. */
+  readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
   readonly #paused = new Set<NodeId>();
   readonly #disconnected = new Set<NodeId>();
   readonly #instantFaultsUs = new Map<FaultScope, number>();
   readonly #reads = new Map<
     number,
-    { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedAt: number }
+    { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedSeq: number }
   >();
   readonly #finalPages = new Map<RoomId, Read>();
   #isSettled = false;
@@ -98,28 +98,28 @@ export class RunHistory implements Property {
         cluster && this.reportsConnections ? (node, room) => cluster.reachableSinceUs(node, room) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
-      lostPower: (node, { startAt, endAt }) =>
-        this.#powerLosses.some((loss) => loss.node === node && startAt < loss.at && loss.at <= endAt),
+      lostPower: (node, { startSeq, endSeq }) =>
+        this.#powerLosses.some((loss) => loss.node === node && startSeq < loss.seq && loss.seq <= endSeq),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
     });
     const clients = nodes.filter((node) => node?.role === 'client');
     for (const { name: room, members } of rooms) {
       for (const number of members) {
         const node = clients[number - 1]?.id;
-        if (node !== undefined) this.#record({ type: 'joined', node, room, at: this.#nextAt(), atUs: 0 });
+        if (node !== undefined) this.#record({ type: 'joined', node, room, seq: this.#nextSeq(), atUs: 0 });
       }
     }
   }
 
   /** Takes over the object. */
   add(fact: HistoryFact): void {
-    this.#record(Object.assign(fact, { at: this.#nextAt(), atUs: this.#facts.nowUs() }));
+    this.#record(Object.assign(fact, { seq: this.#nextSeq(), atUs: this.#facts.nowUs() }));
   }
 
   /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
   pendingFinding(): MessageFinding | undefined {
-    if (this.#pending?.length !== this.moments.nextAt)
-      this.#pending = { length: this.moments.nextAt, finding: this.checker.pending() };
+    if (this.#pending?.length !== this.moments.nextSeq)
+      this.#pending = { length: this.moments.nextSeq, finding: this.checker.pending() };
     return this.#pending.finding;
   }
 
@@ -167,7 +167,7 @@ export class RunHistory implements Property {
         break;
       case 'read': {
         const { read, room, limit } = operation;
-        this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedAt: this.moments.nextAt });
+        this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedSeq: this.moments.nextSeq });
         break;
       }
       case 'disconnect':
@@ -196,7 +196,7 @@ export class RunHistory implements Property {
 
   delivered(node: NodeId, room: RoomId, position: number, delivered: Message): void {
     const { message, content } = this.#bytes.identify(delivered);
-    const at = this.#nextAt();
+    const seq = this.#nextSeq();
     // Not through `add`: adding fields to an object would double the cost of a delivery.
     this.#record({
       type: 'delivered',
@@ -205,7 +205,7 @@ export class RunHistory implements Property {
       message,
       content,
       position: position || undefined,
-      at,
+      seq,
       atUs: this.#facts.nowUs(),
     });
   }
@@ -260,7 +260,7 @@ export class RunHistory implements Property {
 
   readStarted(node: NodeId, read: number): void {
     const request = this.#reads.get(read);
-    if (request?.node === node) request.startedAt = this.moments.nextAt;
+    if (request?.node === node) request.startedSeq = this.moments.nextSeq;
   }
 
   readReturned(
@@ -273,10 +273,10 @@ export class RunHistory implements Property {
   ): void {
     const request = this.#reads.get(read);
     if (request?.node !== node) return;
-    const { room, limit, startedAt } = request;
+    const { room, limit, startedSeq } = request;
     const log = this.#logOf(room);
     const items = messages.map((message) => this.#bytes.identify(message));
-    const page = { type: 'read', node, room, startedAt, items } as const;
+    const page = { type: 'read', node, room, startedSeq, items } as const;
     if (log?.isClosed) {
       this.add({ ...page, extent: 'page' });
       return;
@@ -303,7 +303,7 @@ export class RunHistory implements Property {
     const whole = {
       ...page,
       extent: 'final',
-      startedAt: earlier?.startedAt ?? startedAt,
+      startedSeq: earlier?.startedSeq ?? startedSeq,
       items: all,
       baseline,
       beyondHead,
@@ -338,7 +338,7 @@ export class RunHistory implements Property {
   }
 
   lostPower(node: NodeId): void {
-    this.#powerLosses.push({ node, at: this.moments.nextAt });
+    this.#powerLosses.push({ node, seq: this.moments.nextSeq });
   }
 
   retired(node: NodeId): void {
@@ -430,7 +430,7 @@ export class RunHistory implements Property {
     this.#onEvent?.(event);
   }
 
-  #nextAt(): number {
+  #nextSeq(): number {
     return this.moments.add(this.#facts.event(), this.#facts.nowUs());
   }
 }

@@ -10,7 +10,7 @@ export function historyLines(options: RunOptions): Iterable<string> {
   const events: HistoryEvent[] = [];
   const onHistoryEvent = (event: HistoryEvent) => {
     // A run starts over if the real machine was suspended.
-    events.length = event.at;
+    events.length = event.seq;
     events.push(event);
   };
   const { result, execution } = runWithDetails(options, { onHistoryEvent });

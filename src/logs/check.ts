@@ -18,7 +18,7 @@ export interface CheckOptions {
   readonly isUnfinished?: boolean | undefined;
 }
 
-export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'at'> {
+export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'seq'> {
   readonly nodes: readonly string[];
   /** The change to make if the log is the reason, and not the system; null if that is unlikely. */
   readonly remedy: string | null;
@@ -61,7 +61,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     checksLatency,
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
     listsAllFaults: isComplete && isOneFile,
-    happensBefore: isOneFile ? undefined : (at, other) => at === beforeLog || recording.isBefore(at, other),
+    happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
     nameOfNode: (node) => recording.nodes.textOf(node),
   });
   for (const event of eventsOf(recording, { isComplete, coversStart })) checker.record(event);
@@ -99,11 +99,12 @@ function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantee
 }
 
 function withEvidence(recording: Recording, finding: MessageFinding, isComplete: boolean): HistoryViolation {
+  const { seq, ...rest } = finding;
   return {
-    ...finding,
+    ...rest,
     nodes: finding.nodes.map((node) => recording.nodes.textOf(node)),
     remedy: isComplete ? null : (findRemedy(recording, finding) ?? null),
-    at: finding.at === undefined ? null : evidenceLine(recording, finding.at),
-    lines: findEvidence(recording, finding).map((event) => evidenceLine(recording, event)),
+    at: seq === undefined ? null : evidenceLine(recording, seq),
+    lines: findEvidence(recording, finding).map((each) => evidenceLine(recording, each)),
   };
 }

@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../checker/index.ts';
 import type { EventKind } from './line.ts';
 import type { Recording } from './recording.ts';
 
-/** The event number (`at`) of events that the log implies, and that happened before its first line. */
+/** The `seq` of events that the log implies, and that happened before its first line. */
 export const beforeLog = -1;
 
 export interface LogCompleteness {
@@ -43,20 +43,20 @@ export function* eventsOf(recording: Recording, { isComplete, coversStart }: Log
 /** The log may begin after a message was sent, lack its sender, or have its broadcast after a delivery. */
 function* earlierMessages(recording: Recording, isComplete: boolean): Iterable<HistoryEvent> {
   for (const [number, message] of recording.messages.texts.entries()) {
-    const isSentInLog = recording.sentAt(number) !== undefined;
+    const isSentInLog = recording.sentSeq(number) !== undefined;
     if (isSentInLog || (isComplete && recording.broadcastOf(number) === undefined)) continue;
     const room = recording.rooms.textOf(recording.roomOfMessage(number));
-    yield { type: 'sent', node: undefined, room, message, content: recording.originalBodyOf(number), at: beforeLog };
+    yield { type: 'sent', node: undefined, room, message, content: recording.originalBodyOf(number), seq: beforeLog };
   }
 }
 
 function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<HistoryEvent> {
   const seen = new Set<number>();
-  for (let at = 0; at < recording.length; at++) {
-    const kind = recording.kindOf(at);
+  for (let seq = 0; seq < recording.length; seq++) {
+    const kind = recording.kindOf(seq);
     if (!memberKinds.includes(kind)) continue;
-    const node = recording.nodeOf(at);
-    const room = recording.roomOf(at);
+    const node = recording.nodeOf(seq);
+    const room = recording.roomOf(seq);
     const key = room * recording.nodes.texts.length + node;
     if (seen.has(key)) continue;
     seen.add(key);
@@ -65,23 +65,23 @@ function* impliedJoins(recording: Recording, coversStart: boolean): Iterable<His
       type: 'joined',
       node,
       room: recording.rooms.textOf(room),
-      at: coversStart && kind !== 'subscribed' ? beforeLog : at,
+      seq: coversStart && kind !== 'subscribed' ? beforeLog : seq,
     };
   }
 }
 
 function* linesOf(recording: Recording, isWanted: (kind: EventKind) => boolean): Iterable<HistoryEvent> {
-  for (let at = 0; at < recording.length; at++) if (isWanted(recording.kindOf(at))) yield eventAt(recording, at);
+  for (let seq = 0; seq < recording.length; seq++) if (isWanted(recording.kindOf(seq))) yield eventAt(recording, seq);
 }
 
-function eventAt(recording: Recording, at: number): HistoryEvent {
-  const type = recording.kindOf(at);
-  const node = recording.nodeOf(at);
+function eventAt(recording: Recording, seq: number): HistoryEvent {
+  const type = recording.kindOf(seq);
+  const node = recording.nodeOf(seq);
   // Only some kinds of line have a room or a message.
-  const room = () => recording.rooms.textOf(recording.roomOf(at));
-  const message = () => recording.messages.textOf(recording.messageOf(at));
-  const content = recording.bodyOf(at);
-  const atUs = recording.files.length === 1 ? recording.timeUsOf(at) : undefined;
+  const room = () => recording.rooms.textOf(recording.roomOf(seq));
+  const message = () => recording.messages.textOf(recording.messageOf(seq));
+  const content = recording.bodyOf(seq);
+  const atUs = recording.files.length === 1 ? recording.timeUsOf(seq) : undefined;
   switch (type) {
     case 'broadcast':
       return {
@@ -90,14 +90,14 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
         room: room(),
         message: message(),
         content,
-        isProbe: recording.isProbe(at),
-        at,
+        isProbe: recording.isProbe(seq),
+        seq,
         atUs,
       };
     case 'applied':
-      return { type, node, room: room(), message: message(), content, at, atUs };
+      return { type, node, room: room(), message: message(), content, seq, atUs };
     case 'disconnected':
-      return { type, node, at, atUs };
+      return { type, node, seq, atUs };
     case 'delivered':
       return {
         type,
@@ -105,26 +105,26 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
         room: room(),
         message: message(),
         content,
-        position: recording.positionOf(at),
-        at,
+        position: recording.positionOf(seq),
+        seq,
         atUs,
       };
     case 'accepted':
     case 'refused':
     case 'unknown':
-      return { type: 'outcome', message: message(), outcome: type, at, atUs };
+      return { type: 'outcome', message: message(), outcome: type, seq, atUs };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
-      return { type, node, isDurable: recording.detailsOf<typeof type>(at).durable, at, atUs };
+      return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
     case 'recovered':
-      return { type, scope: recording.detailsOf<typeof type>(at).scope, node: node < 0 ? undefined : node, at, atUs };
+      return { type, scope: recording.detailsOf<typeof type>(seq).scope, node: node < 0 ? undefined : node, seq, atUs };
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
-      return { type, node, message: message(), at, atUs };
+      return { type, node, message: message(), seq, atUs };
     case 'read':
-      return { type, node, room: room(), ...readAt(recording, at), at, atUs };
+      return { type, node, room: room(), ...readOf(recording, seq), seq, atUs };
     default:
-      return { type, node, room: room(), at, atUs };
+      return { type, node, room: room(), seq, atUs };
   }
 }
 
@@ -132,13 +132,13 @@ function eventAt(recording: Recording, at: number): HistoryEvent {
  * `extent` says which part of the room's history was read: `final` is all of it, after the test. If the system keeps
  * only part of its history, the line gives a `baseline`: the messages that the final read returns without faults.
  */
-function readAt(recording: Recording, at: number) {
-  const { extent, baseline, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(at);
+function readOf(recording: Recording, seq: number) {
+  const { extent, baseline, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(seq);
   const items = recording
-    .messagesReadAt(at)
+    .messagesReadAt(seq)
     .map(({ message, body }) => ({ message: recording.messages.textOf(message), content: body }));
-  let startedAt = at;
-  if (recording.files.length > 1) startedAt = extent === 'final' ? recording.length : beforeLog;
-  else while (startedAt > 0 && recording.locationOf(startedAt - 1).line >= startLine) startedAt--;
-  return { extent, items, startedAt, baseline: baseline?.map(String), beyondHead: beyondHead?.map(String) };
+  let startedSeq = seq;
+  if (recording.files.length > 1) startedSeq = extent === 'final' ? recording.length : beforeLog;
+  else while (startedSeq > 0 && recording.locationOf(startedSeq - 1).line >= startLine) startedSeq--;
+  return { extent, items, startedSeq, baseline: baseline?.map(String), beyondHead: beyondHead?.map(String) };
 }

@@ -18,40 +18,40 @@ const maxFaultLines = 3;
  */
 export function findEvidence(
   recording: Recording,
-  { messageId, related = messageId, nodes, at }: MessageFinding,
+  { messageId, related = messageId, nodes, seq: findingSeq }: MessageFinding,
 ): readonly number[] {
   const messages = [messageId, related].map((id) => recording.messages.numberOf(id));
   const shownNodes = new Set(nodes);
   const events: number[] = [];
   const faults: number[] = [];
-  for (let event = 0; event < recording.length; event++) {
-    const kind = recording.kindOf(event);
-    const node = recording.nodeOf(event);
-    if (kind === 'fault' && events.length > 0 && event < (at ?? recording.length)) {
-      const hitsOneClient = recording.detailsOf<'fault'>(event).scope === 'client';
-      if (!hitsOneClient || nodes.includes(node)) faults.push(event);
+  for (let seq = 0; seq < recording.length; seq++) {
+    const kind = recording.kindOf(seq);
+    const node = recording.nodeOf(seq);
+    if (kind === 'fault' && events.length > 0 && seq < (findingSeq ?? recording.length)) {
+      const hitsOneClient = recording.detailsOf<'fault'>(seq).scope === 'client';
+      if (!hitsOneClient || nodes.includes(node)) faults.push(seq);
     }
-    if (!messages.includes(recording.messageOf(event)) || kind === 'exempt') continue;
+    if (!messages.includes(recording.messageOf(seq)) || kind === 'exempt') continue;
     if (kind === 'delivered' && shownNodes.size < 2) shownNodes.add(node);
-    if (kind !== 'delivered' || shownNodes.has(node)) events.push(event);
+    if (kind !== 'delivered' || shownNodes.has(node)) events.push(seq);
   }
-  const shown = [...events.slice(0, maxMessageLines), ...faults.slice(0, maxFaultLines)].concat(at ?? []);
+  const shown = [...events.slice(0, maxMessageLines), ...faults.slice(0, maxFaultLines)].concat(findingSeq ?? []);
   return [...new Set(shown)].sort((a, b) => a - b);
 }
 
-export function evidenceLine(recording: Recording, event: number): EvidenceLine {
-  return { ...recording.locationOf(event), description: describeEvent(recording, event) };
+export function evidenceLine(recording: Recording, seq: number): EvidenceLine {
+  return { ...recording.locationOf(seq), description: describeEvent(recording, seq) };
 }
 
-function describeEvent(recording: Recording, event: number): string {
-  const kind = recording.kindOf(event);
-  const node = recording.nodes.texts[recording.nodeOf(event)];
-  const message = nameOfMessage(recording.messages.texts[recording.messageOf(event)] ?? '');
+function describeEvent(recording: Recording, seq: number): string {
+  const kind = recording.kindOf(seq);
+  const node = recording.nodes.texts[recording.nodeOf(seq)];
+  const message = nameOfMessage(recording.messages.texts[recording.messageOf(seq)] ?? '');
   switch (kind) {
     case 'broadcast':
       return `${node} sends ${message}`;
     case 'delivered':
-      return `${node} gets ${message}${recording.isAltered(event) ? ', altered' : ''}`;
+      return `${node} gets ${message}${recording.isAltered(seq) ? ', altered' : ''}`;
     case 'applied':
       return `${node} applies ${message}`;
     case 'disconnected':
@@ -63,7 +63,7 @@ function describeEvent(recording: Recording, event: number): string {
     case 'read':
       return `${node} reads the history`;
     case 'fault': {
-      const { scope } = recording.detailsOf<'fault'>(event);
+      const { scope } = recording.detailsOf<'fault'>(seq);
       return scope === 'crash' ? `${node ?? 'a server'} crashes` : `a fault hits ${node ?? `the ${scope}`}`;
     }
     default:

@@ -69,7 +69,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         room: event.room,
         messages: event.items.map(idAndBodyOf),
         extent: event.extent,
-        startLine: firstEventLine + event.startedAt,
+        startLine: firstEventLine + event.startedSeq,
         baseline: event.baseline?.slice(),
         beyondHead: event.beyondHead?.slice(),
       };

@@ -83,17 +83,17 @@ function analyzeSessions(recording: Recording) {
   const starts = new Set<number>();
   const hasPredecessor = new Uint8Array(messages.texts.length);
   let hasTwoReceivers = false;
-  for (let event = 0; event < recording.length; event++) {
-    const kind = recording.kindOf(event);
+  for (let seq = 0; seq < recording.length; seq++) {
+    const kind = recording.kindOf(seq);
     if (kind !== 'joined' && kind !== 'delivered') continue;
-    const node = recording.nodeOf(event);
-    const room = recording.roomOf(event);
+    const node = recording.nodeOf(seq);
+    const room = recording.roomOf(seq);
     const session = room * nodes.texts.length + node;
     if (kind === 'delivered') {
-      const first = getOrCreate(firstDeliveries, room, () => event);
+      const first = getOrCreate(firstDeliveries, room, () => seq);
       hasTwoReceivers ||= recording.nodeOf(first) !== node;
-      if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(event)] = 1;
-      else starts.add(recording.messageOf(event));
+      if (hasDelivered.get(session)) hasPredecessor[recording.messageOf(seq)] = 1;
+      else starts.add(recording.messageOf(seq));
     }
     hasDelivered.set(session, kind === 'delivered');
   }

@@ -134,56 +134,56 @@ export class Recording {
     else if (recorded.start === this.length) this.files.pop();
   }
 
-  kindOf(event: number) {
-    return eventKinds[this.#kinds.get(event)] as Exclude<EventKind, 'options'>;
+  kindOf(seq: number) {
+    return eventKinds[this.#kinds.get(seq)] as Exclude<EventKind, 'options'>;
   }
 
   /** Negative for a line without a node. */
-  nodeOf(event: number): number {
-    return this.#nodes.get(event);
+  nodeOf(seq: number): number {
+    return this.#nodes.get(seq);
   }
 
   /** Negative for a line without a message. */
-  messageOf(event: number): number {
-    return this.#messages.get(event);
+  messageOf(seq: number): number {
+    return this.#messages.get(seq);
   }
 
-  timeUsOf(event: number): number | undefined {
-    return this.#timesUs.find(event);
+  timeUsOf(seq: number): number | undefined {
+    return this.#timesUs.find(seq);
   }
 
   /** The position that the logged system gave to the message. */
-  positionOf(event: number): number | undefined {
-    return this.#positions.find(event);
+  positionOf(seq: number): number | undefined {
+    return this.#positions.find(seq);
   }
 
-  detailsOf<Kind extends (typeof detailedKinds)[number]>(event: number): LineOf<Kind> {
-    return this.#details.get(event) as LineOf<Kind>;
+  detailsOf<Kind extends (typeof detailedKinds)[number]>(seq: number): LineOf<Kind> {
+    return this.#details.get(seq) as LineOf<Kind>;
   }
 
   /** The messages that a read returned. */
-  messagesReadAt(event: number): readonly { readonly message: number; readonly body: string | undefined }[] {
-    return this.detailsOf<'read'>(event).messages.map((item) => {
+  messagesReadAt(seq: number): readonly { readonly message: number; readonly body: string | undefined }[] {
+    return this.detailsOf<'read'>(seq).messages.map((item) => {
       const { message, body } = typeof item === 'object' ? item : { message: item, body: undefined };
       return { message: this.messages.numberOf(message), body };
     });
   }
 
-  bodyOf(event: number): string | undefined {
-    return this.#bodyTexts[this.#bodies.get(event)];
+  bodyOf(seq: number): string | undefined {
+    return this.#bodyTexts[this.#bodies.get(seq)];
   }
 
   originalBodyOf(message: number): string | undefined {
     return this.#bodyTexts[this.#originalBodies.get(message)];
   }
 
-  isProbe(event: number): boolean {
-    return this.#probes.has(event);
+  isProbe(seq: number): boolean {
+    return this.#probes.has(seq);
   }
 
-  roomOf(event: number): number {
-    const room = this.#rooms.get(event);
-    return room === none ? this.roomOfMessage(this.messageOf(event)) : room;
+  roomOf(seq: number): number {
+    const room = this.#rooms.get(seq);
+    return room === none ? this.roomOfMessage(this.messageOf(seq)) : room;
   }
 
   /** The room in which the message was broadcast, or else first delivered. */
@@ -193,9 +193,9 @@ export class Recording {
   }
 
   /** Whether the message has another body here than where it was broadcast, or first delivered. */
-  isAltered(event: number): boolean {
-    const body = this.bodyOf(event);
-    return body !== undefined && body !== this.originalBodyOf(this.messageOf(event));
+  isAltered(seq: number): boolean {
+    const body = this.bodyOf(seq);
+    return body !== undefined && body !== this.originalBodyOf(this.messageOf(seq));
   }
 
   /** The event that broadcasts the message. */
@@ -207,23 +207,23 @@ export class Recording {
    * The event that broadcasts the message, if the log shows when that was. It does not if the line comes after a
    * delivery, or if the message was sent before the log begins.
    */
-  sentAt(message: number): number | undefined {
-    const event = this.broadcastOf(message);
-    const isLate = event !== undefined && this.files.length === 1 && (this.#arrivals.find(message) ?? event) < event;
-    return isLate ? undefined : event;
+  sentSeq(message: number): number | undefined {
+    const seq = this.broadcastOf(message);
+    const isLate = seq !== undefined && this.files.length === 1 && (this.#arrivals.find(message) ?? seq) < seq;
+    return isLate ? undefined : seq;
   }
 
   /** Whether one node logged both events in one file, in this order. */
-  isBefore(event: number, other: number): boolean {
-    return event < other && this.nodeOf(event) === this.nodeOf(other) && this.#fileOf(event) === this.#fileOf(other);
+  isBefore(seq: number, other: number): boolean {
+    return seq < other && this.nodeOf(seq) === this.nodeOf(other) && this.#fileOf(seq) === this.#fileOf(other);
   }
 
-  locationOf(event: number): { readonly file: string; readonly line: number } {
-    return { file: this.#fileOf(event).name, line: this.#lines.get(event) };
+  locationOf(seq: number): { readonly file: string; readonly line: number } {
+    return { file: this.#fileOf(seq).name, line: this.#lines.get(seq) };
   }
 
-  #fileOf(event: number): RecordedFile {
-    const file = this.files.findLast(({ start }) => start <= event);
+  #fileOf(seq: number): RecordedFile {
+    const file = this.files.findLast(({ start }) => start <= seq);
     return defined(file, 'the file of an event');
   }
 
@@ -233,13 +233,13 @@ export class Recording {
       const wrong = findContradiction(parsed);
       return wrong && { message: wrong.reason, remedy: `remove "${wrong.key}"` };
     }
-    const event = this.length;
+    const seq = this.length;
     const message = 'message' in parsed ? this.messages.numberOf(parsed.message) : none;
     if (parsed.event === 'broadcast') {
       const earlier = this.broadcastOf(message);
       if (earlier !== undefined) return this.#describeReuse(parsed, earlier);
-      this.#broadcasts.set(message, event);
-      if (parsed.probe) this.#probes.add(event);
+      this.#broadcasts.set(message, seq);
+      if (parsed.probe) this.#probes.add(seq);
     }
     const body = 'body' in parsed && parsed.body !== undefined ? this.#addBody(message, parsed.body) : none;
     if (body !== none) {
@@ -252,15 +252,15 @@ export class Recording {
       this.#messageRooms.set(message, room);
     }
     const hasArrived = parsed.event === 'delivered' || parsed.event === 'accepted';
-    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, event);
-    this.#kinds.set(event, eventKinds.indexOf(parsed.event));
-    this.#nodes.set(event, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);
-    this.#rooms.set(event, room);
-    this.#messages.set(event, message);
-    this.#lines.set(event, line);
-    this.#bodies.set(event, body);
+    if (hasArrived && this.#arrivals.get(message) === none) this.#arrivals.set(message, seq);
+    this.#kinds.set(seq, eventKinds.indexOf(parsed.event));
+    this.#nodes.set(seq, 'node' in parsed && parsed.node !== undefined ? this.nodes.numberOf(parsed.node) : none);
+    this.#rooms.set(seq, room);
+    this.#messages.set(seq, message);
+    this.#lines.set(seq, line);
+    this.#bodies.set(seq, body);
     this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
-    this.#addOptionalFields(parsed, event);
+    this.#addOptionalFields(parsed, seq);
     this.length++;
     return undefined;
   }
@@ -270,15 +270,15 @@ export class Recording {
     return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
   }
 
-  #addOptionalFields(parsed: HistoryLine, event: number): void {
+  #addOptionalFields(parsed: HistoryLine, seq: number): void {
     const timeUs = timeUsOf(parsed);
     this.hasTimes ||= timeUs !== undefined;
-    this.#timesUs.set(event, timeUs);
-    if ('position' in parsed && typeof parsed.position === 'number') this.#positions.set(event, parsed.position);
-    if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(event, parsed);
+    this.#timesUs.set(seq, timeUs);
+    if ('position' in parsed && typeof parsed.position === 'number') this.#positions.set(seq, parsed.position);
+    if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(seq, parsed);
     if (parsed.event !== 'read') return;
-    for (const { message } of this.messagesReadAt(event))
-      this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(event));
+    for (const { message } of this.messagesReadAt(seq))
+      this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(seq));
   }
 
   #describeReuse(parsed: LineOf<'broadcast'>, earlier: number): LineMistake {

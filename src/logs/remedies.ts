@@ -5,22 +5,22 @@ import type { Recording } from './recording.ts';
 
 /** Undefined if the log is unlikely to be the reason. */
 export function findRemedy(recording: Recording, finding: MessageFinding): string | undefined {
-  const { kind, check, messageId, related, at, nodes, room } = finding;
+  const { kind, check, messageId, related, seq: findingSeq, nodes, room } = finding;
   const [node = -1] = nodes;
   const name = recording.nodes.texts[node];
   const hasEarlier = (wanted: EventKind, message?: number) => {
-    for (let event = 0; event < (at ?? recording.length); event++) {
-      if (recording.nodeOf(event) !== node || recording.kindOf(event) !== wanted) continue;
+    for (let seq = 0; seq < (findingSeq ?? recording.length); seq++) {
+      if (recording.nodeOf(seq) !== node || recording.kindOf(seq) !== wanted) continue;
       if (
         message === undefined
-          ? recording.rooms.texts[recording.roomOf(event)] === room
-          : recording.messageOf(event) === message
+          ? recording.rooms.texts[recording.roomOf(seq)] === room
+          : recording.messageOf(seq) === message
       )
         return true;
     }
     return false;
   };
-  if (at !== undefined && recording.kindOf(at) !== 'delivered') return undefined;
+  if (findingSeq !== undefined && recording.kindOf(findingSeq) !== 'delivered') return undefined;
   if (kind === 'duplicated' && hasEarlier('delivered', recording.messages.numberOf(messageId))) {
     return `if ${name} restarted and forgot the messages that it had got, log \`restarted\` there`;
   }

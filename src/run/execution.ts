@@ -51,7 +51,7 @@ export interface RunOptions {
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
-  readonly onProgress?: ((at: Progress) => void) | undefined;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
   readonly leadingKind?: string | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */

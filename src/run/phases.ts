@@ -208,7 +208,7 @@ export class RunPhases {
     if (this.#phase.name === 'draining' && checker.history.reportsConnections) return undefined;
     const pending = checker.history.pendingFinding();
     // A message that may still arrive has no event that proves a violation.
-    return pending?.at === undefined ? pending : undefined;
+    return pending?.seq === undefined ? pending : undefined;
   }
 
   #poll(): void {

@@ -123,7 +123,7 @@ export function kindOfFinding(violation: Violation | undefined): string {
 export function withEachKindFirst(result: RunResult): readonly RunResult[] {
   const { violations } = result;
   const kinds = violations.map(kindOfFinding);
-  const others = violations.filter((_, at) => at > 0 && kinds.indexOf(itemAt(kinds, at)) === at);
+  const others = violations.filter((_, index) => index > 0 && kinds.indexOf(itemAt(kinds, index)) === index);
   return [
     result,
     ...others.map((first) => ({ ...result, violations: [first, ...violations.filter((other) => other !== first)] })),

@@ -69,10 +69,10 @@ export function checkNames(
     if (planned?.operation.kind === 'command') check.checkCommand(planned.operation.name, planned.node, index);
   }
   for (const [index, rule] of parts.faults.entries()) {
-    for (const [event, at] of rule === undefined ? [] : triggerEventsOf(rule)) {
+    for (const [event, keyPath] of rule === undefined ? [] : triggerEventsOf(rule)) {
       // The fault is kept even if this protocol never reports the event. The run then reports that it never fired.
       if (event.kind === 'sometimes')
-        check.checkInEither(event.name, ['faults', index, ...at, 'sometimes'], ...sometimesName(event.name));
+        check.checkInEither(event.name, ['faults', index, ...keyPath, 'sometimes'], ...sometimesName(event.name));
     }
   }
   const { mutant, expect } = parts;

@@ -53,9 +53,9 @@ export function checkPrograms(
     addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
-    for (const [target, at] of rule === undefined ? [] : targetsOf(rule)) {
+    for (const [target, keyPath] of rule === undefined ? [] : targetsOf(rule)) {
       const problem = targetProblem(target, programs);
-      if (problem !== undefined) addError(['faults', index, ...at], problem, targetRemedy(programs));
+      if (problem !== undefined) addError(['faults', index, ...keyPath], problem, targetRemedy(programs));
     }
   }
   for (const [index, planned] of operations.entries()) {

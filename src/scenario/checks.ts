@@ -122,15 +122,19 @@ class SectionChecker {
     const { timing } = rule;
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
     else if (timing.kind === 'every') this.#checkTime(timing.fromUs, [...path, 'from']);
-    for (const [target, at] of targetsOf(rule)) {
-      this.#checkTarget(target, [...path, ...at]);
+    for (const [target, keyPath] of targetsOf(rule)) {
+      this.#checkTarget(target, [...path, ...keyPath]);
       if (target.kind !== 'it') continue;
-      if (at[0] !== rule.verb) {
+      if (keyPath[0] !== rule.verb) {
         const remedy = 'name the node: { synced: leader }';
-        this.#addError([...path, ...at], '"it" means the node of this same event, so it matches every node', remedy);
+        this.#addError(
+          [...path, ...keyPath],
+          '"it" means the node of this same event, so it matches every node',
+          remedy,
+        );
       } else if (timing.kind !== 'after') {
         const message = '"it" is the node of the event after which a fault happens, and this fault waits for no event';
-        this.#addError([...path, ...at], message, 'add after: { synced: leader }');
+        this.#addError([...path, ...keyPath], message, 'add after: { synced: leader }');
       }
     }
     const issue = kindOf(rule).check?.(rule, { hasPrograms: this.#source.has(['programs']) });

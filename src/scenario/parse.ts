@@ -131,10 +131,11 @@ function applyCompose(
 
 /** Every section and entry that is valid by itself. */
 function readParts(data: unknown) {
-  const at = (key: string): unknown => (isMapping(data) && Object.hasOwn(data, key) ? data[key] : undefined);
-  const read = <Value>(key: string, schema: z.ZodType<Value>): Value | undefined => schema.safeParse(at(key)).data;
+  const valueOfKey = (key: string): unknown => (isMapping(data) && Object.hasOwn(data, key) ? data[key] : undefined);
+  const read = <Value>(key: string, schema: z.ZodType<Value>): Value | undefined =>
+    schema.safeParse(valueOfKey(key)).data;
   const entries = <Value>(key: string, schema: z.ZodType<Value>): readonly (Value | undefined)[] => {
-    const list = at(key);
+    const list = valueOfKey(key);
     return Array.isArray(list) ? list.map((entry) => schema.safeParse(entry).data) : [];
   };
   const programs = read('programs', sections.programs);

@@ -6,32 +6,34 @@ import type { FaultRule } from '../faults/index.ts';
 import type { CutShape, EventPattern, Target } from '../values/targets.ts';
 import type { Path } from './source.ts';
 
-type Replace<Value> = (value: Value, at: Path) => Value;
+type Replace<Value> = (value: Value, keyPath: Path) => Value;
 
 export function mapTargets(rule: FaultRule, replace: Replace<Target>): FaultRule {
   const mapped =
     'cut' in rule
-      ? { ...rule, cut: mapCut(rule.cut, (target, at) => replace(target, [rule.verb, ...at])) }
+      ? { ...rule, cut: mapCut(rule.cut, (target, keyPath) => replace(target, [rule.verb, ...keyPath])) }
       : { ...rule, target: replace(rule.target, [rule.verb]) };
-  return mapEvents(mapped, (event, path) => mapEvent(event, (target, at) => replace(target, [...path, ...at])));
+  return mapEvents(mapped, (event, path) =>
+    mapEvent(event, (target, keyPath) => replace(target, [...path, ...keyPath])),
+  );
 }
 
 /** Includes the client of `gateway-of`. */
-export function targetsOf(rule: FaultRule): readonly (readonly [Target, at: Path])[] {
+export function targetsOf(rule: FaultRule): readonly (readonly [Target, keyPath: Path])[] {
   const found: (readonly [Target, Path])[] = [];
-  mapTargets(rule, (target, at) => {
-    found.push([target, at]);
-    if (target.kind === 'gateway-of') found.push([target.client, [...at, 'gateway-of']]);
+  mapTargets(rule, (target, keyPath) => {
+    found.push([target, keyPath]);
+    if (target.kind === 'gateway-of') found.push([target.client, [...keyPath, 'gateway-of']]);
     return target;
   });
   return found;
 }
 
 /** The events of `after`, `between` and `release-on`. */
-export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, at: Path])[] {
+export function triggerEventsOf(rule: FaultRule): readonly (readonly [EventPattern, keyPath: Path])[] {
   const found: (readonly [EventPattern, Path])[] = [];
-  mapEvents(rule, (event, at) => {
-    found.push([event, at]);
+  mapEvents(rule, (event, keyPath) => {
+    found.push([event, keyPath]);
     return event;
   });
   return found;

@@ -272,7 +272,11 @@ const keyIndexes = new WeakMap<YAMLMap, ReadonlyMap<string, number>>();
 function pairOf(map: YAMLMap, key: string | number): Pair | undefined {
   const text = String(key);
   if (map.items.length > 64) {
-    const index = getOrCreate(keyIndexes, map, () => new Map(map.items.map((pair, at) => [keyText(pair), at])));
+    const index = getOrCreate(
+      keyIndexes,
+      map,
+      () => new Map(map.items.map((pair, position) => [keyText(pair), position])),
+    );
     const pair = map.items[index.get(text) ?? -1];
     if (pair !== undefined && keyText(pair) === text) return pair;
   }

@@ -136,14 +136,14 @@ export const topologySchema = mapping({
   }
   const seen = new Set<string>();
   const rooms = input.rooms.map(({ name, members = defaultMembers, path }) => {
-    const at = ['rooms', ...path];
-    if (seen.has(name)) addIssue(context, { problem: `the room "${name}" is listed twice` }, at);
+    const keyPath = ['rooms', ...path];
+    if (seen.has(name)) addIssue(context, { problem: `the room "${name}" is listed twice` }, keyPath);
     seen.add(name);
     if (typeof members === 'object' && new Set(members).size < members.length)
-      addIssue(context, { problem: `a member of "${name}" is named twice` }, [...at, 'members']);
+      addIssue(context, { problem: `a member of "${name}" is named twice` }, [...keyPath, 'members']);
     if (typeof members === 'number' && members > input.clients)
-      addIssue(context, unknownClient(`c${members}`, input.clients, undefined), [...at, 'members']);
-    return { name, members, path: at };
+      addIssue(context, unknownClient(`c${members}`, input.clients, undefined), [...keyPath, 'members']);
+    return { name, members, path: keyPath };
   });
   if (rooms.length === 0) addIssue(context, { problem: 'expected at least one room, found none' }, ['rooms']);
   return { ...input, rooms };

@@ -29,8 +29,8 @@ export function suspectHops(story: Story, path: Path | undefined): readonly Hop[
   const isBroken = ({ from, to }: Transfer) => {
     const attempts = carriers.filter((each) => each.from === from && each.to === to);
     if (!isMissing) return attempts.length > 1;
-    const hasMessage = attempts.length > 0 || carriers.some((each) => each.to === from && each.readAt !== undefined);
-    return hasMessage && attempts.every(({ readAt }) => readAt === undefined);
+    const hasMessage = attempts.length > 0 || carriers.some((each) => each.to === from && each.readIndex !== undefined);
+    return hasMessage && attempts.every(({ readIndex }) => readIndex === undefined);
   };
   const known = [...taken, ...usual];
   // The final reader only shows a loss.
@@ -50,11 +50,11 @@ export function suspectHops(story: Story, path: Path | undefined): readonly Hop[
 /** The last input that a program has read, if it exits by itself at once. */
 export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): readonly Line[] {
   const { entries, transfers } = story;
-  const exits = faults.filter(({ isOwnExit, rank }) => isOwnExit && rank === Rank.essential).map(({ at }) => at);
+  const exits = faults.filter(({ isOwnExit, rank }) => isOwnExit && rank === Rank.essential).map(({ index }) => index);
   const violations = indicesOf(story, ({ what }) => what === 'violation').slice(-1);
-  return [...exits, ...violations].flatMap((exitAt) => {
-    const { node, atUs } = itemAt(entries, exitAt);
-    const isJustBefore = (at: number) => at < exitAt && itemAt(entries, at).atUs === atUs;
+  return [...exits, ...violations].flatMap((exitIndex) => {
+    const { node, atUs } = itemAt(entries, exitIndex);
+    const isJustBefore = (index: number) => index < exitIndex && itemAt(entries, index).atUs === atUs;
     const input = transfers.findLast(
       ({ to, reads, connection }) => to === node && connection !== undefined && reads.some(isJustBefore),
     );
@@ -66,15 +66,15 @@ export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): r
 export function pendingRequests(story: Story, faults: readonly FaultLine[]): readonly Line[] {
   const { entries, transfers, isMissing, isClient } = story;
   const outages = faults.filter(({ kind, rank }) => isMissing && kind === 'outage' && rank === Rank.essential);
-  return outages.flatMap(({ at: faultAt }) => {
-    const { node } = itemAt(entries, faultAt);
+  return outages.flatMap(({ index: faultIndex }) => {
+    const { node } = itemAt(entries, faultIndex);
     const own = transfers.filter(
-      ({ at, from, to, connection }) => at < faultAt && connection && [from, to].includes(node),
+      ({ index, from, to, connection }) => index < faultIndex && connection && [from, to].includes(node),
     );
     const request = groupBy(own, ({ connection }) => connection)
       .map((ofConnection) => lastOf(ofConnection))
       .filter((last) => last.from === node && last.isRequest && !heartbeat.test(textOf(story, last)))
-      .sort((a, b) => b.at - a.at)[0];
+      .sort((a, b) => b.index - a.index)[0];
     return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
   });
 }
@@ -139,13 +139,13 @@ export class Conversation {
       const repeats =
         own[start] === last
           ? 'its last write'
-          : `${own.length - start} times, until ${formatTime(itemAt(entries, last.at).atUs)}; nothing else`;
+          : `${own.length - start} times, until ${formatTime(itemAt(entries, last.index).atUs)}; nothing else`;
       return transferLine(story, itemAt(own, start), Rank.essential, `${repeats} to ${nameOf(last.to)}`);
     });
     const lastMessage = this.#messages.at(-1);
     const isEnd = ({ what, name, detail }: TraceEntry) =>
       what === 'socket' && detail.connection === lastMessage?.connection && ['close', 'eof', 'error'].includes(name);
-    const ends = groupBy(indicesOf(story, isEnd), (at) => itemAt(entries, at).node);
+    const ends = groupBy(indicesOf(story, isEnd), (index) => itemAt(entries, index).node);
     return [
       ...lastWrites,
       ...this.#droppedRequests()
@@ -154,7 +154,7 @@ export class Conversation {
       ...(lastMessage === undefined
         ? []
         : [transferLine(story, lastMessage, Rank.important, `its last message to ${nameOf(lastMessage.to)}`)]),
-      ...ends.map(([at]) => ({ at: at, rank: Rank.important, text: describeEvent(itemAt(entries, at), nameOf) })),
+      ...ends.map(([index]) => ({ index, rank: Rank.important, text: describeEvent(itemAt(entries, index), nameOf) })),
     ];
   }
 
@@ -162,15 +162,15 @@ export class Conversation {
   #nextToViolation(): readonly Line[] {
     const { finding, entries, isMissing, isClient } = this.#story;
     const { related, event } = finding;
-    const nth = this.#messages.findIndex(({ ids, readAt = -1 }) =>
-      isMissing ? ids.includes(related ?? '') : entries[readAt]?.event === event,
+    const nth = this.#messages.findIndex(({ ids, readIndex = -1 }) =>
+      isMissing ? ids.includes(related ?? '') : entries[readIndex]?.event === event,
     );
     const exposing = this.#messages[nth];
     if (exposing === undefined || (isMissing && isClient(exposing.from))) return [];
     const previous = isMissing
       ? this.#messages
           .slice(0, nth)
-          .filter(({ readAt }) => readAt !== undefined)
+          .filter(({ readIndex }) => readIndex !== undefined)
           .slice(-1)
       : [];
     return [
@@ -180,7 +180,7 @@ export class Conversation {
   }
 
   /** The commands around each transfer of the message. If it did not take this hop, the requests of that time. */
-  #nextToPath({ main, carriers, sentAt }: Path): readonly Line[] {
+  #nextToPath({ main, carriers, sentIndex }: Path): readonly Line[] {
     const [from, to] = this.hop;
     const taken = main.filter((each) => isBetween(each, this.hop));
     // The commands around a message that arrives once do not explain its order.
@@ -189,9 +189,9 @@ export class Conversation {
       this.#exchangeOf(each).map((command, nth) => transferLine(this.#story, command, rank + (nth >> 1))),
     );
     if (!this.#story.isMissing || taken.some((each) => each.from === from)) return lines;
-    const dueAt = carriers.find((each) => each.to === from)?.readAt ?? sentAt;
-    const next = this.hop.map((node) => this.#commands.find((each) => each.from === node && each.at > dueAt));
-    const previous = this.#commands.findLast((each) => each.from === to && each.at < dueAt);
+    const dueIndex = carriers.find((each) => each.to === from)?.readIndex ?? sentIndex;
+    const next = this.hop.map((node) => this.#commands.find((each) => each.from === node && each.index > dueIndex));
+    const previous = this.#commands.findLast((each) => each.from === to && each.index < dueIndex);
     return [...lines, ...this.#lines([next[1]], Rank.important), ...this.#lines([previous, next[0]], Rank.useful)];
   }
 
@@ -201,37 +201,37 @@ export class Conversation {
    */
   #exchangeOf(transfer: Transfer): readonly Transfer[] {
     const { entries } = this.#story;
-    const { at, readAt = Number.POSITIVE_INFINITY, from, connection, isRequest } = transfer;
+    const { index, readIndex = Number.POSITIVE_INFINITY, from, connection, isRequest } = transfer;
     const tagsOf = (each: Transfer): readonly string[] => textOf(this.#story, each).match(/ #\d+\b/g) ?? [];
     const [tag] = tagsOf(transfer);
     if (tag !== undefined)
-      return this.#transfers.filter((each) => each.at > at && tagsOf(each).includes(tag)).slice(0, 3);
+      return this.#transfers.filter((each) => each.index > index && tagsOf(each).includes(tag)).slice(0, 3);
     const bare = this.#transfers.filter(
       (each) => each.connection === connection && each.ids.length === 0 && !heartbeat.test(textOf(this.#story, each)),
     );
-    const answerTo = (writer: NodeId, afterAt = Number.POSITIVE_INFINITY) =>
-      bare.find((each) => each.from !== writer && each.at > afterAt);
-    const reactionTo = (writer: NodeId, afterAt?: number) => {
-      if (afterAt === undefined) return undefined;
-      const next = answerTo(writer, afterAt);
-      return next && itemAt(entries, next.at).atUs - itemAt(entries, afterAt).atUs < promptUs ? next : undefined;
+    const answerTo = (writer: NodeId, afterIndex = Number.POSITIVE_INFINITY) =>
+      bare.find((each) => each.from !== writer && each.index > afterIndex);
+    const reactionTo = (writer: NodeId, afterIndex?: number) => {
+      if (afterIndex === undefined) return undefined;
+      const next = answerTo(writer, afterIndex);
+      return next && itemAt(entries, next.index).atUs - itemAt(entries, afterIndex).atUs < promptUs ? next : undefined;
     };
     if (!isRequest) {
-      const request = bare.findLast((each) => each.from !== from && each.at < at);
+      const request = bare.findLast((each) => each.from !== from && each.index < index);
       // In a stream of messages, the subscription is no request for this one.
       const isAnswered = this.#transfers.some(
         (each) =>
           each.connection === connection &&
           each.from === from &&
           each.ids.length > 0 &&
-          each.at > (request?.at ?? 0) &&
-          itemAt(entries, each.at).event < itemAt(entries, at).event,
+          each.index > (request?.index ?? 0) &&
+          itemAt(entries, each.index).event < itemAt(entries, index).event,
       );
-      return [isAnswered ? undefined : request, reactionTo(from, readAt)].flatMap((each) => each ?? []);
+      return [isAnswered ? undefined : request, reactionTo(from, readIndex)].flatMap((each) => each ?? []);
     }
-    const reply = answerTo(from, readAt);
-    const next = reply && reactionTo(reply.from, reply.readAt);
-    return [reply, next, next && answerTo(from, next.readAt)].flatMap((each) => each ?? []);
+    const reply = answerTo(from, readIndex);
+    const next = reply && reactionTo(reply.from, reply.readIndex);
+    return [reply, next, next && answerTo(from, next.readIndex)].flatMap((each) => each ?? []);
   }
 
   /**
@@ -242,18 +242,18 @@ export class Conversation {
     const { finding, isMissing } = this.#story;
     if (this.#transfers.every(({ connection }) => connection === undefined))
       return outages.flatMap(
-        ({ endAt = Number.POSITIVE_INFINITY }) => this.#commands.find(({ at }) => at > endAt) ?? [],
+        ({ endIndex = Number.POSITIVE_INFINITY }) => this.#commands.find(({ index }) => index > endIndex) ?? [],
       );
     const starts = this.#connectionStarts();
-    const after = (earlierAt: number) => starts.find(({ at }) => at > earlierAt);
-    const sentAt = path?.sentAt ?? 0;
+    const after = (earlierIndex: number) => starts.find(({ index }) => index > earlierIndex);
+    const sentIndex = path?.sentIndex ?? 0;
     const bringing = starts.filter(
-      ({ at, connection }) => at > sentAt && path?.main.some((each) => each.connection === connection),
+      ({ index, connection }) => index > sentIndex && path?.main.some((each) => each.connection === connection),
     );
     const chosen = [
       ...bringing.toReversed(),
-      isMissing ? after(sentAt) : undefined,
-      ...outages.toReversed().map(({ at }) => after(at)),
+      isMissing ? after(sentIndex) : undefined,
+      ...outages.toReversed().map(({ index }) => after(index)),
     ];
     const nearest = [...new Set(chosen.flatMap((each) => each ?? []))];
     return finding.kind === 'stuck' ? [...new Set([...nearest.slice(0, 1), ...starts.slice(-1)])] : nearest.slice(0, 2);
@@ -268,13 +268,15 @@ export class Conversation {
     const requests = this.#requestsFrom(start, maxHandshakeCommands);
     const last = requests.at(-1);
     if (last === undefined) return this.#lines([start], rank);
-    const { connection, readAt } = last;
+    const { connection, readIndex } = last;
     const longest = requests.toSorted((a, b) => textOf(story, b).length - textOf(story, a).length)[0];
     const reply = this.#transfers.find(
-      (each) => each.to === last.from && each.connection === connection && each.at > last.at,
+      (each) => each.to === last.from && each.connection === connection && each.index > last.index,
     );
     // In a race with the message, it matters when the request takes effect.
-    const [sent, read] = [last.at, readAt ?? last.at].map((at) => formatTime(itemAt(story.entries, at).atUs));
+    const [sent, read] = [last.index, readIndex ?? last.index].map((index) =>
+      formatTime(itemAt(story.entries, index).atUs),
+    );
     return [
       transferLine(story, last, rank, story.isMissing && read !== sent ? `read at ${read}` : undefined),
       ...this.#lines([longest, ...backendRequests(story, last)], rank),
@@ -285,8 +287,10 @@ export class Conversation {
 
   /** The distinct requests from `start` until a message comes back. A handshake may use several connections. */
   #requestsFrom(start: Transfer, maxCommands: number): readonly Transfer[] {
-    const end = this.#transfers.find(({ at, ids, isRequest }) => at > start.at && ids.length > 0 && !isRequest);
-    const commands = this.#commands.filter(({ at }) => at > start.at && at < (end?.at ?? at + 1));
+    const end = this.#transfers.find(
+      ({ index, ids, isRequest }) => index > start.index && ids.length > 0 && !isRequest,
+    );
+    const commands = this.#commands.filter(({ index }) => index > start.index && index < (end?.index ?? index + 1));
     const requests = [start, ...commands].slice(0, maxCommands).filter(({ isRequest }) => isRequest);
     return groupBy(requests, (each) => shapeOf(this.#story, each)).map(([first]) => first);
   }
@@ -294,10 +298,10 @@ export class Conversation {
   /** The requests of the first handshake that no intact connection has had since the last message arrived. */
   #droppedRequests(): readonly Transfer[] {
     const story = this.#story;
-    const progressAt = this.#messages.findLast(({ readAt }) => readAt !== undefined)?.at ?? 0;
+    const progressIndex = this.#messages.findLast(({ readIndex }) => readIndex !== undefined)?.index ?? 0;
     const reconnect = this.#connectionStarts()
       .slice(1)
-      .find(({ at }) => at > progressAt);
+      .find(({ index }) => index > progressIndex);
     if (reconnect === undefined) return [];
     const broken = new Set(
       story.entries.map(({ what, name, detail }) => what === 'socket' && name === 'error' && detail.connection),
@@ -305,11 +309,11 @@ export class Conversation {
     // The decoders join the commands of one write with semicolons.
     const shapesOf = (each: Transfer) => shapeOf(story, each).split('; ');
     const later = this.#transfers.filter(
-      ({ at, isRequest, connection = '' }) => isRequest && at >= reconnect.at && !broken.has(connection),
+      ({ index, isRequest, connection = '' }) => isRequest && index >= reconnect.index && !broken.has(connection),
     );
     const shapes = new Set(later.flatMap(shapesOf));
     const first = this.#requestsFrom(itemAt(this.#transfers, 0), Number.POSITIVE_INFINITY).filter(
-      ({ at }) => at < reconnect.at,
+      ({ index }) => index < reconnect.index,
     );
     return later.length === 0 ? [] : first.filter((each) => shapesOf(each).some((shape) => !shapes.has(shape)));
   }
@@ -326,12 +330,13 @@ export class Conversation {
 }
 
 /** The first commands that a server sends to a database or a broker when it has read a request. */
-function backendRequests(story: Story, { to, readAt }: Transfer): readonly Transfer[] {
+function backendRequests(story: Story, { to, readIndex }: Transfer): readonly Transfer[] {
   const { transfers, entries } = story;
-  if (readAt === undefined) return [];
-  const isSoon = (at: number) => at > readAt && itemAt(entries, at).atUs < itemAt(entries, readAt).atUs + promptUs;
+  if (readIndex === undefined) return [];
+  const isSoon = (index: number) =>
+    index > readIndex && itemAt(entries, index).atUs < itemAt(entries, readIndex).atUs + promptUs;
   const caused = transfers.filter(
-    ({ at, from, isRequest, ids }) => from === to && isRequest && ids.length === 0 && isSoon(at),
+    ({ index, from, isRequest, ids }) => from === to && isRequest && ids.length === 0 && isSoon(index),
   );
   return groupBy(caused, (each) => shapeOf(story, each))
     .map(([first]) => first)

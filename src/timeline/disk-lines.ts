@@ -12,14 +12,14 @@ import type { Path } from './path-lines.ts';
 import { firstAndLast, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
 /** The first and the last copy on each node. What happens to a copy matters if the finding is about storage. */
-export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Line[] {
+export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly Line[] {
   const { entries, finding, followed } = story;
-  const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentAt));
+  const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentIndex));
   const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
-  return groupBy(writes, (at) => itemAt(entries, at).node).flatMap((ofNode) => {
+  return groupBy(writes, (index) => itemAt(entries, index).node).flatMap((ofNode) => {
     const { node } = itemAt(entries, ofNode[0]);
     const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
-    const copies = firstAndLast(ofNode).map((at) => copyLines(story, id, at));
+    const copies = firstAndLast(ofNode).map((index) => copyLines(story, id, index));
     const isHarmed = story.isMissing && lastOf(copies).some(({ rank }) => rank === Rank.essential);
     // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
     const decisive = copies.at(isHarmed ? -1 : 0);
@@ -43,39 +43,39 @@ export function diskLines(story: Story, { id, sentAt, main }: Path): readonly Li
 }
 
 /** Follows one written copy through renames, until something destroys it. The lines that harm it are essential. */
-function copyLines(story: Story, id: MessageId, writtenAt: number): readonly Line[] {
+function copyLines(story: Story, id: MessageId, writtenIndex: number): readonly Line[] {
   const { entries, nameOf } = story;
-  const write = entries[writtenAt] as EntryOf<'disk'>;
+  const write = entries[writtenIndex] as EntryOf<'disk'>;
   const offset = defined(offsetOfMessage(write, id), 'the offset of the message');
   const lines: Line[] = [];
   let file = String(write.diskArguments[0]);
   let state: 'unsynced' | 'synced' | 'abandoned' = 'unsynced';
-  for (const at of indicesOf(story, ({ node }) => node === write.node, writtenAt + 1)) {
-    const entry = itemAt(entries, at);
+  for (const index of indicesOf(story, ({ node }) => node === write.node, writtenIndex + 1)) {
+    const entry = itemAt(entries, index);
     if (state === 'unsynced' && eventKinds[entry.what].endsProcess) state = 'abandoned';
     if (entry.what === 'data-loss' && entry.detail.file === file) {
-      const powerLossAt = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
-      lines.push(...weaknessLines(story, at), { ...faultLine(story, powerLossAt), rank: Rank.essential });
+      const powerLossIndex = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
+      lines.push(...weaknessLines(story, index), { ...faultLine(story, powerLossIndex), rank: Rank.essential });
       if (loses(entry.detail, id)) break;
     }
     if (entry.what !== 'disk') continue;
     const [path, newPath] = entry.diskArguments.map(String);
     // A sync covers only the writes that were complete when it was issued, in the event `cause`.
     if (entry.name === 'sync' && path === file && state === 'unsynced' && entry.cause >= write.event) {
-      lines.push(operationLine(story, at));
+      lines.push(operationLine(story, index));
       state = 'synced';
     } else if (entry.name === 'rename' && entry.detail === undefined && isWithin(file, path)) {
-      lines.push(operationLine(story, at));
+      lines.push(operationLine(story, index));
       file = newPath + file.slice(defined(path, 'the old path').length);
     } else if (destroys(entry, file, offset, id)) {
-      lines.push({ at, rank: Rank.essential, text: `${operationLine(story, at).text}  (${file} had ${id})` });
+      lines.push({ index, rank: Rank.essential, text: `${operationLine(story, index).text}  (${file} had ${id})` });
       break;
     }
   }
   const remark =
     write.detail !== undefined ? `, which fails (${write.detail})` : state === 'synced' ? '' : ', without a sync';
   const text = `${nameOf(write.node)} writes ${id} to ${write.diskArguments[0]}${remark}`;
-  return [{ at: writtenAt, rank: Rank.important, text, isFault: write.detail !== undefined }, ...lines];
+  return [{ index: writtenIndex, rank: Rank.important, text, isFault: write.detail !== undefined }, ...lines];
 }
 
 /** The trace of a program lacks the size of a truncation, so each one counts. */
@@ -91,27 +91,27 @@ function destroys(entry: EntryOf<'disk'>, file: string, offset: number, id: Mess
  * Why a power loss could take the data. If it took the file's name: the last changes of the names on its path, each
  * with the next sync of a directory. Otherwise the last failed operation on the file.
  */
-function weaknessLines(story: Story, lossAt: number): readonly Line[] {
+function weaknessLines(story: Story, lossIndex: number): readonly Line[] {
   const { entries } = story;
-  const { node, detail: loss } = entries[lossAt] as EntryOf<'data-loss'>;
+  const { node, detail: loss } = entries[lossIndex] as EntryOf<'data-loss'>;
   const earlier = (test: (entry: EntryOf<'disk'>) => boolean) =>
     indicesOf(story, (entry) => entry.node === node && entry.what === 'disk' && test(entry)).filter(
-      (at) => at < lossAt,
+      (index) => index < lossIndex,
     );
   const failures = earlier(({ detail, diskArguments: [file] }) => detail === 'io' && file === loss.file);
-  if (!loss.isNameLost) return failures.slice(-1).map((at) => operationLine(story, at));
+  if (!loss.isNameLost) return failures.slice(-1).map((index) => operationLine(story, index));
   const changes = earlier(
     ({ name, diskArguments }) =>
       (name === 'create' || name === 'rename') && isWithin(loss.file, String(diskArguments.at(-1))),
   );
-  const latest = groupBy(changes, (at) => (entries[at] as EntryOf<'disk'>).diskArguments.at(-1)).map((each) =>
+  const latest = groupBy(changes, (index) => (entries[index] as EntryOf<'disk'>).diskArguments.at(-1)).map((each) =>
     lastOf(each),
   );
   const syncs = earlier(({ name }) => name === 'syncDirectory');
   return latest
     .slice(-2)
-    .flatMap((at) => [at, ...syncs.filter((sync) => sync > at).slice(0, 1)])
-    .map((at) => operationLine(story, at));
+    .flatMap((index) => [index, ...syncs.filter((sync) => sync > index).slice(0, 1)])
+    .map((index) => operationLine(story, index));
 }
 
 function isWithin(file: string, path: string | undefined): boolean {
@@ -128,10 +128,10 @@ const verbs: Partial<Record<EntryOf<'disk'>['name'], string>> = {
   remove: 'deletes',
 };
 
-function operationLine({ entries, nameOf }: Story, at: number): Line {
-  const { node, name, detail: error, diskArguments } = entries[at] as EntryOf<'disk'>;
+function operationLine({ entries, nameOf }: Story, index: number): Line {
+  const { node, name, detail: error, diskArguments } = entries[index] as EntryOf<'disk'>;
   const files = diskArguments.filter((each) => typeof each === 'string').join(' to ');
   const text =
     `${nameOf(node)} ${verbs[name]} ${files}`.trimEnd() + (error === undefined ? '' : `, which fails (${error})`);
-  return { at, rank: Rank.important, text, isFault: error !== undefined };
+  return { index, rank: Rank.important, text, isFault: error !== undefined };
 }

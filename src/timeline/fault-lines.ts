@@ -17,7 +17,7 @@ import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type 
 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {
-  readonly endAt: number | undefined;
+  readonly endIndex: number | undefined;
   readonly kind: keyof typeof ranksByKind;
   /** Whether a program has exited without a signal. */
   readonly isOwnExit?: boolean;
@@ -41,18 +41,21 @@ const farUs = 1_000_000;
 export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
   const { entries, finding, isClient } = story;
   const { exits, faults } = faultsOf(story);
-  const timesUs = [...moments, ...exits.map(({ at }) => at)].map((at) => itemAt(entries, at).atUs);
+  const timesUs = [...moments, ...exits.map(({ index }) => index)].map((index) => itemAt(entries, index).atUs);
   if (timesUs.length === 0) timesUs.push(finding.atUs);
-  const hits = ({ at }: FaultLine, test: (node: NodeId) => boolean) =>
-    sidesOf(itemAt(entries, at)).every((side) => side.some(test));
+  const hits = ({ index }: FaultLine, test: (node: NodeId) => boolean) =>
+    sidesOf(itemAt(entries, index)).every((side) => side.some(test));
   const distanceOf = (fault: FaultLine) => {
-    const { at, endAt = at } = fault;
-    const gapsUs = timesUs.map((us) => Math.max(0, itemAt(entries, at).atUs - us, us - itemAt(entries, endAt).atUs));
+    const { index, endIndex = index } = fault;
+    const gapsUs = timesUs.map((us) =>
+      Math.max(0, itemAt(entries, index).atUs - us, us - itemAt(entries, endIndex).atUs),
+    );
     return Math.min(...gapsUs) + (hits(fault, (node) => nodes.has(node)) ? 0 : farUs);
   };
   const nearest = faults
     .filter(
-      (fault) => !isPacketEntry(itemAt(entries, fault.at)) && hits(fault, (node) => nodes.has(node) || !isClient(node)),
+      (fault) =>
+        !isPacketEntry(itemAt(entries, fault.index)) && hits(fault, (node) => nodes.has(node) || !isClient(node)),
     )
     .map((fault) => ({ fault, distanceUs: distanceOf(fault) }))
     .sort((a, b) => a.distanceUs - b.distanceUs);
@@ -72,7 +75,11 @@ export function faultLines(story: Story, moments: readonly number[], nodes: Read
 export function preemptionLines(story: Story): readonly Line[] {
   const all = indicesOf(story, ({ what }) => what === 'preemption');
   if (all.length > fewFaults) return [];
-  return all.map((at) => ({ at, rank: Rank.important, text: describeEvent(itemAt(story.entries, at), story.nameOf) }));
+  return all.map((index) => ({
+    index,
+    rank: Rank.important,
+    text: describeEvent(itemAt(story.entries, index), story.nameOf),
+  }));
 }
 
 /** A program that exits again and again with the same error has one line. */
@@ -82,14 +89,14 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
   const signalled = new Set<NodeId>();
   const exits: { readonly line: FaultLine; readonly key: string }[] = [];
   const faults: FaultLine[] = [];
-  for (const [at, entry] of entries.entries()) {
+  for (const [index, entry] of entries.entries()) {
     const { what, name, node } = entry;
     if (what === 'exit-reason') reasons.set(node, entry);
     if (what === 'signal') signalled.add(node);
     if (what === 'boot') signalled.delete(node);
-    if (!isFault(entry) || isConsequence(entry) || isMirror(entry, entries[at - 1])) continue;
+    if (!isFault(entry) || isConsequence(entry) || isMirror(entry, entries[index - 1])) continue;
     const reason = what === 'crash' && name === 'exit' ? reasons.get(node) : undefined;
-    const line = faultLine(story, at, reason ?? entry);
+    const line = faultLine(story, index, reason ?? entry);
     if (reason === undefined || signalled.has(node)) faults.push(line);
     else exits.push({ line, key: `${node} ${templateOf(String(reason.detail))}` });
   }
@@ -117,33 +124,37 @@ function isMirror(entry: TraceEntry, other: TraceEntry | undefined): boolean {
   return sidesOf(entry).join(' ') === sidesOf(other).toReversed().join(' ');
 }
 
-export function faultLine(story: Story, at: number, described: TraceEntry = itemAt(story.entries, at)): FaultLine {
+export function faultLine(
+  story: Story,
+  index: number,
+  described: TraceEntry = itemAt(story.entries, index),
+): FaultLine {
   const { entries, nameOf } = story;
-  const entry = itemAt(entries, at);
+  const entry = itemAt(entries, index);
   const operation = operationOf(entry);
   const { endsProcess } = eventKinds[entry.what];
-  const endAt = endOf(story, at);
+  const endIndex = endOf(story, index);
   const start =
     operation?.kind === 'disconnect'
       ? `${nameOf(entry.node)} goes offline${operation.isSilent ? ' (its packets vanish)' : ''}`
-      : describeEvent(described, nameOf) + (isMirror(entry, entries[at + 1]) ? ' and back' : '');
+      : describeEvent(described, nameOf) + (isMirror(entry, entries[index + 1]) ? ' and back' : '');
   const end =
-    endAt === undefined
+    endIndex === undefined
       ? ''
-      : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endAt).atUs)}`;
+      : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endIndex).atUs)}`;
   const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
   const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
   const kind = isOutage ? 'outage' : isDamage ? 'damage' : 'other';
-  return { at, endAt, kind, rank: unranked, text: start + end + describeLosses(story, at), isFault: true };
+  return { index, endIndex, kind, rank: unranked, text: start + end + describeLosses(story, index), isFault: true };
 }
 
 /** The data that a power loss has taken. A file that had the followed message comes first. */
-function describeLosses({ entries, followed: [id] }: Story, powerLossAt: number): string {
+function describeLosses({ entries, followed: [id] }: Story, powerLossIndex: number): string {
   const losses: LostData[] = [];
   for (
-    let next = entries[powerLossAt + 1];
+    let next = entries[powerLossIndex + 1];
     next?.what === 'data-loss';
-    next = entries[powerLossAt + 1 + losses.length]
+    next = entries[powerLossIndex + 1 + losses.length]
   ) {
     losses.push(next.detail);
   }
@@ -164,9 +175,10 @@ export function loses({ ranges }: LostData, id: MessageId): boolean {
   return ranges.some(({ before, after }) => indexOfId(before, id) >= 0 && indexOfId(after, id) < 0);
 }
 
-function endOf({ entries }: Story, faultAt: number): number | undefined {
-  const isEnd = endTestOf(itemAt(entries, faultAt));
-  for (let at = faultAt; isEnd !== undefined && at < entries.length; at++) if (isEnd(itemAt(entries, at))) return at;
+function endOf({ entries }: Story, faultIndex: number): number | undefined {
+  const isEnd = endTestOf(itemAt(entries, faultIndex));
+  for (let index = faultIndex; isEnd !== undefined && index < entries.length; index++)
+    if (isEnd(itemAt(entries, index))) return index;
   return undefined;
 }
 

@@ -20,24 +20,24 @@ const ranksOfOutput = [Rank.important, Rank.useful, Rank.background];
  */
 export function outputLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
   const { entries, followed, nameOf } = story;
-  const workloadAt = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
-  const printed = entries.flatMap((entry, at) => {
+  const workloadIndex = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
+  const printed = entries.flatMap((entry, index) => {
     if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
     const { node, atUs } = entry;
     const distanceUs = Math.min(...moments.map((moment) => Math.abs(itemAt(entries, moment).atUs - atUs)));
     return entry.detail[0].split('\n').flatMap((line) => {
       const weight = followed.some((id) => mentions(`${line} `, id)) ? 0 : alarming.test(line) ? 1 : 2;
       const isStackFrame = /^\s+(at|File) /.test(line);
-      return line.trim() === '' || isStackFrame || isRoutine(line) ? [] : { at, node, line, weight, distanceUs };
+      return line.trim() === '' || isStackFrame || isRoutine(line) ? [] : { index, node, line, weight, distanceUs };
     });
   });
   const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
   const best = groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)
-    .filter(([first]) => first.at > workloadAt)
+    .filter(([first]) => first.index > workloadIndex)
     .map((same) => same.sort(byRelevance)[0])
     .sort(byRelevance);
-  return best.slice(0, ranksOfOutput.length).map(({ at, node, line, weight }, nth) => ({
-    at,
+  return best.slice(0, ranksOfOutput.length).map(({ index, node, line, weight }, nth) => ({
+    index,
     rank: weight < 2 ? itemAt(ranksOfOutput, nth) : Rank.background,
     text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
   }));
@@ -51,11 +51,11 @@ export function stateLines(story: Story): readonly Line[] {
   const last = (rank: number, test: (entry: TraceEntry) => boolean) =>
     indicesOf(story, test)
       .slice(-1)
-      .map((at) => {
-        const entry = itemAt(entries, at);
+      .map((index) => {
+        const entry = itemAt(entries, index);
         const id = isObservation(entry, 'applied') ? entry.detail[2].id : deliveredId(entry);
         return {
-          at,
+          index,
           rank,
           text: id === undefined ? describeEvent(entry, nameOf) : `${nameOf(entry.node)} ${describeReport(entry, id)}`,
         };
@@ -102,18 +102,18 @@ const maxCauses = 8;
 export function causeLines(story: Story): readonly Line[] {
   const { entries, finding, nameOf } = story;
   const chain: number[] = [];
-  for (let at = entries.length - 1, wanted = finding.event; at >= 0 && chain.length < maxCauses; at--) {
-    const entry = itemAt(entries, at);
+  for (let index = entries.length - 1, wanted = finding.event; index >= 0 && chain.length < maxCauses; index--) {
+    const entry = itemAt(entries, index);
     if (!isEvent(entry) || entry.event !== wanted) continue;
     wanted = entry.cause;
     // The causes of a TCP segment are mostly acknowledgements. Rule 3 shows its content.
     if (isPacketEntry(entry) && isTcpPacket(entry.detail)) break;
-    if (entry.what !== 'timer' || chain.length === 0) chain.push(at);
+    if (entry.what !== 'timer' || chain.length === 0) chain.push(index);
   }
   const isViolation = ({ what, event }: TraceEntry) => what === 'violation' && event === finding.event;
-  return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((at, nth) => ({
-    at,
+  return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((index, nth) => ({
+    index,
     rank: nth < 2 ? Rank.essential : Rank.important,
-    text: describeEvent(itemAt(entries, at), nameOf),
+    text: describeEvent(itemAt(entries, index), nameOf),
   }));
 }

@@ -11,7 +11,7 @@ import { chainTo, type Transfer } from './transfers.ts';
 export interface Path {
   readonly id: MessageId;
   /** The entry in which its sender is asked to send it. */
-  readonly sentAt: number;
+  readonly sentIndex: number;
   readonly sender: NodeId | undefined;
   /** The clients that have delivered it. */
   readonly receivers: ReadonlySet<NodeId>;
@@ -23,14 +23,14 @@ export interface Path {
 
 export function pathOf(story: Story, id: MessageId): Path {
   const { entries, transfers, finding, victim, isClient } = story;
-  const sentAt = entries.findIndex((entry) => broadcastOf(entry)?.message.id === id);
-  const sender = entries[sentAt]?.node;
+  const sentIndex = entries.findIndex((entry) => broadcastOf(entry)?.message.id === id);
+  const sender = entries[sentIndex]?.node;
   const carriers = transfers.filter(({ ids }) => ids.includes(id));
   const toVictim = carriers.filter(({ to }) => to === victim);
   const toOthers = carriers.filter(({ to }) => isClient(to) && to !== sender);
   const receivers = new Set(entries.filter((entry) => deliveredId(entry) === id).map(({ node }) => node));
   const farthest =
-    toOthers.find(({ to, readAt }) => readAt !== undefined && receivers.has(to)) ??
+    toOthers.find(({ to, readIndex }) => readIndex !== undefined && receivers.has(to)) ??
     toOthers.at(-1) ??
     carriers.findLast(({ to }) => to !== sender);
   // In a work queue, the clients that get a job twice may differ.
@@ -43,7 +43,7 @@ export function pathOf(story: Story, id: MessageId): Path {
         ? [farthest]
         : [];
   const main = [...new Set(ends.flatMap((end) => withoutDetours(chainTo(end, carriers), sender)))];
-  return { id, sentAt, sender, receivers, carriers, main: main.sort((a, b) => a.at - b.at) };
+  return { id, sentIndex, sender, receivers, carriers, main: main.sort((a, b) => a.index - b.index) };
 }
 
 /** A sender may get its own message back before it retries, and a replica may get it back from its followers. */
@@ -89,22 +89,24 @@ function hopLines(
   rank: number,
 ): readonly Line[] {
   const { entries, finding, followed, isMissing, nameOf } = story;
-  const { at, from, to, readAt, reads, faults, connection } = transfer;
+  const { index, from, to, readIndex, reads, faults, connection } = transfer;
   const faultLines = faults.map((each) => ({
-    at: each,
+    index: each,
     rank,
     text: describeEvent(itemAt(entries, each), nameOf),
     isFault: true,
   }));
   const lines = [...faultLines, transferLine(story, transfer, rank)];
-  if (readAt === undefined) return lines;
+  if (readIndex === undefined) return lines;
   const goesOn =
-    receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.at > readAt);
-  const isLate = itemAt(entries, readAt).atUs - itemAt(entries, at).atUs > promptUs;
+    receivers.has(to) || carriers.some((next) => next.from === to && next.to !== sender && next.index > readIndex);
+  const isLate = itemAt(entries, readIndex).atUs - itemAt(entries, index).atUs > promptUs;
   // Many programs read a header and its body one after the other. That matters only if they alter the content.
   const pieces = new Set(reads.map((each) => (finding.kind === 'altered' ? each : itemAt(entries, each).event))).size;
   const matters = isLate || !isMissing;
-  const together = [...new Set(story.transfers.filter((each) => each.readAt === readAt).flatMap(({ ids }) => ids))];
+  const together = [
+    ...new Set(story.transfers.filter((each) => each.readIndex === readIndex).flatMap(({ ids }) => ids)),
+  ];
   const ids = together.filter((id) => followed.includes(id));
   const others = together.length - ids.length;
   const manner =
@@ -116,28 +118,28 @@ function hopLines(
           ? `, together with ${others} more`
           : '';
   const text = `${nameOf(to)} receives ${ids.join(', then ')} from ${nameOf(from)}${manner}`;
-  const read = { at: readAt, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text };
-  return [...lines, read, ...(goesOn ? [] : failedCalls(story, readAt))];
+  const read = { index: readIndex, rank: rank + (!goesOn ? 0 : matters ? 1 : Rank.background), text };
+  return [...lines, read, ...(goesOn ? [] : failedCalls(story, readIndex))];
 }
 
 /** A write that fails is no transfer, but its error may be the reason why a message goes no further. */
-function failedCalls(story: Story, readAt: number): readonly Line[] {
+function failedCalls(story: Story, readIndex: number): readonly Line[] {
   const { entries, nameOf } = story;
-  const { node, atUs } = itemAt(entries, readAt);
+  const { node, atUs } = itemAt(entries, readIndex);
   const isFailure = (entry: TraceEntry) =>
     entry.node === node &&
     entry.what === 'socket' &&
     (entry.name === 'error' || entry.name === 'eof') &&
     entry.atUs < atUs + promptUs;
-  return indicesOf(story, isFailure, readAt)
+  return indicesOf(story, isFailure, readIndex)
     .slice(0, 1)
-    .map((at) => ({ at, rank: Rank.important, text: describeEvent(itemAt(entries, at), nameOf) }));
+    .map((index) => ({ index, rank: Rank.important, text: describeEvent(itemAt(entries, index), nameOf) }));
 }
 
 /** The request, its outcome, and the deliveries: all at the nodes that show the finding, and the first one elsewhere. */
-function reportLines(story: Story, { id, sentAt }: Path): readonly Line[] {
+function reportLines(story: Story, { id, sentIndex }: Path): readonly Line[] {
   const { entries, finding, victim, isMissing, nameOf } = story;
-  const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentAt));
+  const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentIndex));
   const isNamed = ({ node }: TraceEntry) => (isMissing ? node === victim : finding.nodes.includes(node));
   const rankOf = (entry: TraceEntry) => {
     if (entry.what === 'operation' || (entry.name === 'applied' && finding.kind === 'lost')) return Rank.essential;
@@ -151,14 +153,14 @@ function reportLines(story: Story, { id, sentAt }: Path): readonly Line[] {
   };
   return groupBy(
     reports,
-    (at) => `${itemAt(entries, at).name} ${isNamed(itemAt(entries, at)) && itemAt(entries, at).node}`,
+    (index) => `${itemAt(entries, index).name} ${isNamed(itemAt(entries, index)) && itemAt(entries, index).node}`,
   ).flatMap((group) =>
-    (isNamed(itemAt(entries, group[0])) ? firstAndLast(group) : group.slice(0, 1)).map((at) => {
-      const entry = itemAt(entries, at);
+    (isNamed(itemAt(entries, group[0])) ? firstAndLast(group) : group.slice(0, 1)).map((index) => {
+      const entry = itemAt(entries, index);
       return {
-        at,
+        index,
         rank: rankOf(entry),
-        text: `${nameOf(entry.node)} ${describeReport(entry, id)}${at === group[0] ? '' : ' again'}`,
+        text: `${nameOf(entry.node)} ${describeReport(entry, id)}${index === group[0] ? '' : ' again'}`,
       };
     }),
   );
@@ -200,11 +202,11 @@ function violatingRead(story: Story, id: MessageId): readonly Line[] {
   const reads = new Set(
     entries.map(operationOf).map((each) => each?.kind === 'read' && each.room === finding.room && each.read),
   );
-  const pages = entries.flatMap((entry, at) => {
+  const pages = entries.flatMap((entry, index) => {
     if (!isObservation(entry, 'readReturned') || !reads.has(entry.detail[0])) return [];
     const isFinal = entry.detail[0] >= firstReadNumber;
     const counts = isFinal ? finding.kind === 'lost' || entry.node === victim : entry.event === finding.event;
-    return counts ? { at, isFinal, node: entry.node, ids: entry.detail[2].map((message) => message.id) } : [];
+    return counts ? { index, isFinal, node: entry.node, ids: entry.detail[2].map((message) => message.id) } : [];
   });
   const last = pages.at(-1);
   if (last === undefined || id !== finding.messageId) return [];
@@ -218,5 +220,5 @@ function violatingRead(story: Story, id: MessageId): readonly Line[] {
         ? `with ${found.length} copies of ${id}`
         : `with ${found.slice(0, 2).join(' before ')}`;
   const text = `${read} returns ${ids.length} message${ids.length === 1 ? '' : 's'}, ${content}`;
-  return [{ at: last.at, rank: Rank.essential, text }];
+  return [{ index: last.index, rank: Rank.essential, text }];
 }

@@ -12,7 +12,7 @@ export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'descriptio
 
 export interface Story {
   readonly finding: TimelineFinding;
-  /** The trace up to the finding. Every `at` is an index into it. */
+  /** The trace up to the finding. Every `index` and `…Index` points into it. */
   readonly entries: readonly TraceEntry[];
   readonly transfers: readonly Transfer[];
   readonly messages: ReadonlyMap<MessageId, Message>;
@@ -30,7 +30,7 @@ export interface Story {
 export const Rank = { essential: 0, important: 1, useful: 2, background: 3 } as const;
 
 export interface Line {
-  readonly at: number;
+  readonly index: number;
   readonly rank: number;
   readonly text: string;
   readonly isFault?: boolean;
@@ -39,7 +39,7 @@ export interface Line {
 /** The indices of the entries that pass the test, from the index `from` on. */
 export function indicesOf({ entries }: Story, test: (entry: TraceEntry) => boolean, from = 0): number[] {
   const found: number[] = [];
-  for (let at = from; at < entries.length; at++) if (test(itemAt(entries, at))) found.push(at);
+  for (let index = from; index < entries.length; index++) if (test(itemAt(entries, index))) found.push(index);
   return found;
 }
 

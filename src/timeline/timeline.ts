@@ -39,7 +39,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
   const nodes = new Set([
     story.victim,
     ...conversations.flatMap(({ hop }) => hop),
-    ...moments.map((at) => itemAt(entries, at).node),
+    ...moments.map((index) => itemAt(entries, index).node),
   ]);
   // In a work queue, any consumer could have got the message.
   if (paths[0]?.receivers.size === 0)
@@ -63,7 +63,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
 }
 
 function essentialsOf(lines: readonly Line[]): readonly number[] {
-  return lines.filter(({ rank }) => rank === Rank.essential).map(({ at }) => at);
+  return lines.filter(({ rank }) => rank === Rank.essential).map(({ index }) => index);
 }
 
 function storyOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>): Story {
@@ -91,8 +91,8 @@ function storyOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient
 /** The cause of a crash loop comes before its first exit. */
 function untilExit(entries: readonly TraceEntry[], victim: NodeId): readonly TraceEntry[] {
   const hasDelivered = entries.some((entry) => entry.node === victim && deliveredId(entry) !== undefined);
-  const exitAt = entries.findIndex(({ what, node }) => what === 'exit-reason' && node === victim);
-  return hasDelivered || exitAt < 0 ? entries : entries.slice(0, exitAt);
+  const exitIndex = entries.findIndex(({ what, node }) => what === 'exit-reason' && node === victim);
+  return hasDelivered || exitIndex < 0 ? entries : entries.slice(0, exitIndex);
 }
 
 /**
@@ -121,17 +121,17 @@ function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): Me
 
 /** An entry has one line: the first that was proposed, with the best rank of all. */
 function select(proposed: readonly Line[]): readonly Line[] {
-  const lines = groupBy(proposed, ({ at }) => at).map((same) =>
+  const lines = groupBy(proposed, ({ index }) => index).map((same) =>
     same.reduce((best, line) => (line.rank < best.rank ? line : best)),
   );
   const shown = lines.sort((a, b) => a.rank - b.rank).filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
-  return shown.sort((a, b) => a.at - b.at);
+  return shown.sort((a, b) => a.index - b.index);
 }
 
 function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
   const { entries, finding, nameOf } = story;
-  const isViolating = ({ at }: Line) => {
-    const { what, name, event } = itemAt(entries, at);
+  const isViolating = ({ index }: Line) => {
+    const { what, name, event } = itemAt(entries, index);
     if (name === 'readReturned') return true;
     return event === finding.event && !isOverdue(story) && what !== 'send' && what !== 'socket' && name !== 'printed';
   };
@@ -139,14 +139,16 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
   const exposingId = story.isMissing ? finding.related : finding.messageId;
   const candidates = lines.filter(isViolating);
   const violating =
-    candidates.findLast(({ at }) => exposingId !== undefined && deliveredId(itemAt(entries, at)) === exposingId) ??
-    candidates.findLast(({ at }) => deliveredId(itemAt(entries, at)) !== undefined) ??
+    candidates.findLast(
+      ({ index }) => exposingId !== undefined && deliveredId(itemAt(entries, index)) === exposingId,
+    ) ??
+    candidates.findLast(({ index }) => deliveredId(itemAt(entries, index)) !== undefined) ??
     candidates.at(-1);
   const tags = connectionTags(story, lines);
   const steps = lines
-    .filter(({ at }) => at <= (violating?.at ?? at))
+    .filter(({ index }) => index <= (violating?.index ?? index))
     .map((line): TimelineStep => {
-      const entry = itemAt(entries, line.at);
+      const entry = itemAt(entries, line.index);
       const { atUs, event, node, other } = entry;
       const skips =
         line === violating &&
@@ -164,8 +166,8 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
         nodes: [node, other].filter((id) => id !== 0),
       };
     });
-  const shown = new Set(lines.map(({ at }) => at));
-  const omitted = faults.filter(({ at }) => !shown.has(at)).map(({ at }) => itemAt(entries, at));
+  const shown = new Set(lines.map(({ index }) => index));
+  const omitted = faults.filter(({ index }) => !shown.has(index)).map(({ index }) => itemAt(entries, index));
   if (omitted.length > 0) {
     const { atUs, event } = itemAt(omitted, 0);
     const later = steps.findIndex((step) => step.event > event);
@@ -183,12 +185,12 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
 function connectionTags({ entries }: Story, lines: readonly Line[]): ReadonlyMap<Line, string> {
   const pairOf = ({ node, other }: TraceEntry) => [node, other].sort().join();
   const connectionOf = ({ what, detail }: TraceEntry) => (what === 'socket' ? detail.connection : undefined);
-  const onSockets = lines.filter(({ at }) => itemAt(entries, at).what === 'socket');
-  const tags = groupBy(onSockets, ({ at }) => pairOf(itemAt(entries, at))).flatMap((ofPair) => {
-    const connections = [...new Set(ofPair.map(({ at }) => connectionOf(itemAt(entries, at))))];
+  const onSockets = lines.filter(({ index }) => itemAt(entries, index).what === 'socket');
+  const tags = groupBy(onSockets, ({ index }) => pairOf(itemAt(entries, index))).flatMap((ofPair) => {
+    const connections = [...new Set(ofPair.map(({ index }) => connectionOf(itemAt(entries, index))))];
     if (connections.length === 1) return [];
     return ofPair.map(
-      (line) => [line, `  [connection ${connections.indexOf(connectionOf(itemAt(entries, line.at))) + 1}]`] as const,
+      (line) => [line, `  [connection ${connections.indexOf(connectionOf(itemAt(entries, line.index))) + 1}]`] as const,
     );
   });
   return new Map(tags);

@@ -28,16 +28,16 @@ export const promptUs = 200_000;
 /** `c1 sends c1-2 to server: PUBLISH general c1-2` */
 export function transferLine(story: Story, transfer: Transfer, rank: number, remark?: string): Line {
   const { entries, finding, followed, nameOf } = story;
-  const { at, from, to, ids, connection, reads, readAt } = transfer;
+  const { index, from, to, ids, connection, reads, readIndex } = transfer;
   const text = textOf(story, transfer);
   const focus = ids.length > 1 ? ids.find((id) => followed.includes(id)) : undefined;
   const content = text === ids[0] ? '' : `: ${connection === undefined ? text : shorten(text, focus)}`;
   const isUnread =
-    readAt === undefined && connection !== undefined && itemAt(entries, at).atUs + promptUs < finding.atUs;
+    readIndex === undefined && connection !== undefined && itemAt(entries, index).atUs + promptUs < finding.atUs;
   const unread = isUnread && `${nameOf(to)} ${reads.length === 0 ? 'never reads it' : 'reads only a part'}`;
   const remarks = [unread, remark].filter(Boolean).join('; ');
   return {
-    at,
+    index,
     rank,
     text: `${nameOf(from)} sends ${listIds(story, ids)}to ${nameOf(to)}${content}${remarks && `  (${remarks})`}`,
   };
@@ -119,13 +119,13 @@ function commonPrefixLength(one: string, other: string): number {
 /** With a `focus`, the second part is the text around it. */
 export function shorten(text: string, focus?: string): string {
   if (text.length <= headCharacters + tailCharacters + 1) return text;
-  const focusAt = focus === undefined ? -1 : text.indexOf(focus, headCharacters);
-  const tailAt = Math.min(
+  const focusOffset = focus === undefined ? -1 : text.indexOf(focus, headCharacters);
+  const tailOffset = Math.min(
     text.length - tailCharacters,
-    focusAt < 0 ? text.length : Math.max(headCharacters, focusAt - 10),
+    focusOffset < 0 ? text.length : Math.max(headCharacters, focusOffset - 10),
   );
-  const tail = text.slice(tailAt, tailAt + tailCharacters);
-  const short = `${text.slice(0, headCharacters)}…${tail}${tailAt + tailCharacters < text.length ? '…' : ''}`;
+  const tail = text.slice(tailOffset, tailOffset + tailCharacters);
+  const short = `${text.slice(0, headCharacters)}…${tail}${tailOffset + tailCharacters < text.length ? '…' : ''}`;
   // A cut may split a surrogate pair.
   return short.replace(/\p{Cs}/gu, '');
 }

@@ -3,7 +3,7 @@
  * segments are left out, because no program sees their order, loss or retransmission.
  */
 
-import { itemAt, lastOf } from '../base/lists.ts';
+import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { AnyPacket, Message, MessageId, NodeId } from '../contract/index.ts';
 import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
@@ -11,7 +11,7 @@ import { type EntryOf, isPacketEntry, type PacketEntry, type TraceEntry } from '
 
 export interface Transfer {
   /** The entry of the write. */
-  readonly at: number;
+  readonly index: number;
   readonly from: NodeId;
   readonly to: NodeId;
   /** A packet, or the bytes of a write. */
@@ -25,7 +25,7 @@ export interface Transfer {
   /** The entries in which the receiver reads a part of it. */
   readonly reads: number[];
   /** The entry of the read that completes it. */
-  readAt: number | undefined;
+  readIndex?: number | undefined;
   /** The entries of the network's faults that have hit a packet. */
   readonly faults: number[];
 }
@@ -51,38 +51,39 @@ export function transfersOf(
   const packets = new Map<string, Transfer[]>();
   let previousStream: Stream | undefined;
 
-  const add = (at: number, content: Transfer['content'], connection?: string): Transfer => {
-    const { node: from, other: to } = itemAt(entries, at);
+  const add = (index: number, content: Transfer['content'], connection?: string): Transfer => {
+    const { node: from, other: to } = itemAt(entries, index);
     const isRequest = connection === undefined ? isClient(from) : openers.get(connection) === from;
     const ids = idsIn(content);
-    transfers.push({ at, from, to, content, ids, connection, isRequest, reads: [], readAt: undefined, faults: [] });
-    return lastOf(transfers);
+    const transfer: Transfer = { index, from, to, content, ids, connection, isRequest, reads: [], faults: [] };
+    transfers.push(transfer);
+    return transfer;
   };
 
-  const onPacket = (at: number, { what, node, other, cause, detail }: PacketEntry) => {
+  const onPacket = (index: number, { what, node, other, cause, detail }: PacketEntry) => {
     const isArrival = what === 'receive' || what === 'corrupt';
     const sent = getOrCreate(packets, isArrival ? `${cause} ${other} ${node}` : `${cause} ${node} ${other}`, () => []);
     const known = what === 'send' ? undefined : sent.findLast(({ content }) => content === detail);
     if (isArrival && known === undefined) return;
     // A packet that is lost at once has no `send`.
-    const transfer = known ?? add(at, detail);
+    const transfer = known ?? add(index, detail);
     if (known === undefined) sent.push(transfer);
-    if (what !== 'send' && what !== 'receive') transfer.faults.push(at);
-    if (what === 'receive') transfer.readAt ??= at;
-    if (what === 'receive') transfer.reads.push(at);
+    if (what !== 'send' && what !== 'receive') transfer.faults.push(index);
+    if (what === 'receive') transfer.readIndex ??= index;
+    if (what === 'receive') transfer.reads.push(index);
   };
 
   /** A header and its body are often two calls in a row. Long content is written in parts, which may split an id. */
-  const continues = ({ at, ids, content }: Transfer, bytes: Uint8Array, event: number, isInRow: boolean) => {
+  const continues = ({ index, ids, content }: Transfer, bytes: Uint8Array, event: number, isInRow: boolean) => {
     const written = content as Uint8Array;
-    if (ids.length === 0 && isInRow && itemAt(entries, at).event === event) return true;
+    if (ids.length === 0 && isInRow && itemAt(entries, index).event === event) return true;
     const messageBytes = messages.get(ids.at(-1) ?? '')?.bytes.length ?? 0;
     if (written.length > largeWriteBytes && written.length < messageBytes) return true;
     const edges = [written.subarray(-maxIdBytes), bytes.subarray(0, maxIdBytes)];
     return idsIn(Buffer.concat(edges)).some((id) => !idsIn(edges).includes(id) && !ids.includes(id));
   };
 
-  const onSocketCall = (at: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
+  const onSocketCall = (index: number, { name, node, other, event, detail }: EntryOf<'socket'>) => {
     const { connection } = detail;
     if (name === 'connect') openers.set(connection, node);
     if (name !== 'read' && name !== 'write') return;
@@ -90,24 +91,24 @@ export function transfersOf(
     const stream = getOrCreate(streams, key, () => ({ writes: [], readBytes: 0, firstUnread: 0 }));
     const isInRow = stream === previousStream;
     previousStream = stream;
-    if (name === 'read') return read(stream, at, detail.length);
+    if (name === 'read') return read(stream, index, detail.length);
     const last = stream.writes.at(-1);
     const end = (last?.end ?? 0) + detail.bytes.length;
     if (last === undefined || !continues(last.transfer, detail.bytes, event, isInRow)) {
-      stream.writes.push({ transfer: add(at, detail.bytes, connection), end });
+      stream.writes.push({ transfer: add(index, detail.bytes, connection), end });
       return;
     }
     const { transfer } = last;
     transfer.content = Buffer.concat([transfer.content as Uint8Array, detail.bytes]);
     transfer.ids = idsIn(transfer.content);
-    transfer.readAt = undefined;
+    transfer.readIndex = undefined;
     stream.firstUnread = Math.min(stream.firstUnread, stream.writes.length - 1);
     last.end = end;
   };
 
-  for (const [at, entry] of entries.entries()) {
-    if (entry.what === 'socket') onSocketCall(at, entry);
-    else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(at, entry);
+  for (const [index, entry] of entries.entries()) {
+    if (entry.what === 'socket') onSocketCall(index, entry);
+    else if (isPacketEntry(entry) && !isTcpPacket(entry.detail)) onPacket(index, entry);
   }
   return transfers;
 }
@@ -116,13 +117,13 @@ export function transfersOf(
 const largeWriteBytes = 4_000;
 const maxIdBytes = 40;
 
-function read(stream: Stream, at: number, length: number): void {
+function read(stream: Stream, index: number, length: number): void {
   stream.readBytes += length;
   for (let start = 0; start < stream.readBytes && stream.firstUnread < stream.writes.length; stream.firstUnread++) {
     const { transfer, end } = itemAt(stream.writes, stream.firstUnread);
-    transfer.reads.push(at);
+    transfer.reads.push(index);
     if (end > stream.readBytes) return;
-    transfer.readAt = at;
+    transfer.readIndex = index;
     start = end;
   }
 }
@@ -131,8 +132,8 @@ function read(stream: Stream, at: number, length: number): void {
 export function chainTo(last: Transfer, carriers: readonly Transfer[]): readonly Transfer[] {
   const chain = [last];
   for (;;) {
-    const { from, at } = itemAt(chain, 0);
-    const previous = carriers.findLast(({ to, readAt = at }) => to === from && readAt < at);
+    const { from, index } = itemAt(chain, 0);
+    const previous = carriers.findLast(({ to, readIndex = index }) => to === from && readIndex < index);
     if (previous === undefined) return chain;
     chain.unshift(previous);
   }

@@ -89,11 +89,11 @@ export function sortedEntries<Value>(
 
 /**
  * A value that can be written in several ways. `pick` chooses one by the value, and only its issues are reported. If
- * none fits, `pick` returns an issue, in which `at` names the wrong key.
+ * none fits, `pick` returns an issue, in which `key` names the wrong key.
  */
 export function oneOf<Value>(
   schemas: readonly z.ZodType<Value>[],
-  pick: (value: unknown) => z.ZodType<Value> | (Issue & { readonly at?: string }),
+  pick: (value: unknown) => z.ZodType<Value> | (Issue & { readonly key?: string }),
 ) {
   let anyOf: readonly JsonSchema[] | undefined;
   return z
@@ -101,7 +101,7 @@ export function oneOf<Value>(
     .transform((value, context): Value => {
       const schema = pick(value);
       if ('problem' in schema) {
-        addIssue(context, schema, schema.at === undefined ? [] : [schema.at], schema.at !== undefined);
+        addIssue(context, schema, schema.key === undefined ? [] : [schema.key], schema.key !== undefined);
         return z.NEVER;
       }
       const result = schema.safeParse(value);
@@ -244,7 +244,7 @@ export function verbSchema<Entry>(noun: string, verbs: VerbSchemas<Entry>) {
     return {
       problem: `two verbs in one entry, "${first}" and "${second}"`,
       remedy: 'an entry has one verb: make two entries of it',
-      at: second,
+      key: second,
     };
   });
 }
@@ -254,7 +254,7 @@ function missingVerb(noun: string, keys: readonly string[], words: readonly stri
   for (const key of keys) {
     const suggestion = nearest(key, words);
     if (suggestion !== undefined)
-      return { problem: `unknown verb "${key}"; did you mean "${suggestion}"?`, remedy, at: key };
+      return { problem: `unknown verb "${key}"; did you mean "${suggestion}"?`, remedy, key };
   }
   return { problem: `${noun} without a verb`, remedy };
 }

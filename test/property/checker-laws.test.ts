@@ -115,7 +115,7 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         const mayBeHit = guarantees.order !== undefined && sentSinceFault(finding.nodes[0], events);
         expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
-        const isUnchecked = finding.kind === 'stuck' || events[finding.at ?? -1]?.type === 'read';
+        const isUnchecked = finding.kind === 'stuck' || events[finding.seq ?? -1]?.type === 'read';
         if (!isUnchecked) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
       }
     });
@@ -143,8 +143,8 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
 
 /** Without a total order, the client's own message may be a local echo, which does not show that the fault is over. */
 function sentSinceFault(node: number | undefined, events: readonly HistoryEvent[]): boolean {
-  const faultAt = events.findIndex(({ type }) => type === 'fault');
-  return faultAt >= 0 && events.slice(faultAt).some((event) => event.type === 'sent' && event.node === node);
+  const faultSeq = events.findIndex(({ type }) => type === 'fault');
+  return faultSeq >= 0 && events.slice(faultSeq).some((event) => event.type === 'sent' && event.node === node);
 }
 
 /**

@@ -87,7 +87,9 @@ class Cursors implements Property {
   #skippedInReplay(node: NodeId, room: RoomId, position: number): MessageId | undefined {
     const { cluster, messages } = this.#context;
     const log = cluster.log(room);
-    const [previous, current] = [position - 1, position].map((at) => messages.messages.get(log.messageAt(at) ?? ''));
+    const [previous, current] = [position - 1, position].map((each) =>
+      messages.messages.get(log.messageAt(each) ?? ''),
+    );
     if (previous === undefined || current === undefined || position <= cluster.oldestRetained(log)) return undefined;
     const receiver = receiverOf(node, current);
     if (receiver?.incarnation === undefined || !receiver.deliveries.has(previous)) return undefined;

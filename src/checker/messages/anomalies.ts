@@ -18,7 +18,7 @@ export interface Anomaly {
   readonly related?: MessageName | undefined;
   readonly room: RoomId;
   /** Undefined for the end of the history. */
-  readonly at: number | undefined;
+  readonly seq: number | undefined;
   /** Called only for the first anomaly of a finding. */
   describe(): Pick<Finding, 'description' | 'difference'> & { readonly nodes: readonly (NodeId | undefined)[] };
 }
@@ -103,7 +103,7 @@ function preferWorkload<Item>(items: Item[], messageOf: (item: Item) => MessageN
 }
 
 function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
-  const { check, message, related, room, at, describe } = itemAt(anomalies, 0);
+  const { check, message, related, room, seq, describe } = itemAt(anomalies, 0);
   const { property, kind } = messageChecks[check];
   const { nodes, ...evidence } = describe();
   return {
@@ -111,7 +111,7 @@ function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
     check,
     kind,
     room,
-    at,
+    seq,
     ...evidence,
     nodes: [...new Set(nodes)].filter((node) => node !== undefined),
     messageId: message.id,
@@ -120,6 +120,6 @@ function findingOf(anomalies: readonly Anomaly[]): MessageFinding {
   };
 }
 
-function byEvent(a: Pick<Anomaly, 'at'>, b: Pick<Anomaly, 'at'>): number {
-  return (a.at ?? Number.MAX_SAFE_INTEGER) - (b.at ?? Number.MAX_SAFE_INTEGER);
+function byEvent(a: Pick<Anomaly, 'seq'>, b: Pick<Anomaly, 'seq'>): number {
+  return (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER);
 }

@@ -51,7 +51,7 @@ export class Deliveries<Message extends Ordered> {
   #end = 0;
   #capacity = 0;
   /** The event that would continue the last run. */
-  #runEndAt: number | undefined;
+  #runEndSeq: number | undefined;
   #others: Map<Message, number> | undefined;
 
   /** Without a store, nothing is compressed. */
@@ -79,27 +79,27 @@ export class Deliveries<Message extends Ordered> {
     return this.#others?.get(message) ?? this.#findInRuns(message.orderIndex);
   }
 
-  /** The message must be new, and `at` an integer that is not below that of an earlier call. */
-  add(message: Message, at: number): void {
+  /** The message must be new, and `seq` an integer that is not below that of an earlier call. */
+  add(message: Message, seq: number): void {
     const { orderIndex } = message;
     this.size++;
-    if (this.isAhead(message)) this.#addToRuns(orderIndex, at);
+    if (this.isAhead(message)) this.#addToRuns(orderIndex, seq);
     else {
       this.#others ??= new Map();
-      this.#others.set(message, at);
+      this.#others.set(message, seq);
     }
     if (orderIndex > this.cursor) this.cursor = orderIndex;
   }
 
   /** In order of delivery. */
-  forEach(visit: (message: Message, at: number) => void): void {
+  forEach(visit: (message: Message, seq: number) => void): void {
     const order = this.#store?.order ?? [];
     const others = [...(this.#others ?? [])].reverse();
     for (let run = this.#start; run < this.#end; run += runFields) {
       for (let nth = 0; nth < this.#field(run + 1); nth++) {
-        const at = this.#field(run + 2) + nth;
-        while (others.length > 0 && lastOf(others)[1] < at) visit(...defined(others.pop(), 'a delivery'));
-        visit(itemAt(order, this.#field(run) + nth), at);
+        const seq = this.#field(run + 2) + nth;
+        while (others.length > 0 && lastOf(others)[1] < seq) visit(...defined(others.pop(), 'a delivery'));
+        visit(itemAt(order, this.#field(run) + nth), seq);
       }
     }
     for (const other of others.reverse()) visit(...other);
@@ -115,9 +115,9 @@ export class Deliveries<Message extends Ordered> {
     return messages;
   }
 
-  #addToRuns(index: number, at: number): void {
-    const continuesRun = index === this.cursor + 1 && at === this.#runEndAt;
-    this.#runEndAt = at + 1;
+  #addToRuns(index: number, seq: number): void {
+    const continuesRun = index === this.cursor + 1 && seq === this.#runEndSeq;
+    this.#runEndSeq = seq + 1;
     if (continuesRun) {
       const lengthOffset = this.#end - runFields + 1;
       this.#slab[lengthOffset] = this.#field(lengthOffset) + 1;
@@ -126,7 +126,7 @@ export class Deliveries<Message extends Ordered> {
     if (this.#end - this.#start === this.#capacity) this.#grow();
     this.#slab[this.#end++] = index;
     this.#slab[this.#end++] = 1;
-    this.#slab[this.#end++] = at;
+    this.#slab[this.#end++] = seq;
   }
 
   #field(offset: number): number {

@@ -4,7 +4,7 @@ import type { Finding, FindingKind, MessageId, NodeId, Outcome, RoomId } from '.
 
 export interface Moment {
   /** Orders the events of a history; unique. */
-  readonly at: number;
+  readonly seq: number;
   /** Undefined in a log without times. */
   readonly atUs?: number | undefined;
 }
@@ -57,14 +57,14 @@ export type HistoryFact =
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
    * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
-   * `startedAt`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all.
+   * `startedSeq`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all.
    */
   | {
       readonly type: 'read';
       readonly node: NodeId;
       readonly room: RoomId;
       readonly extent: 'page' | 'newest' | 'final';
-      readonly startedAt: number;
+      readonly startedSeq: number;
       readonly items: readonly MessageCopy[];
       /** If the system keeps only part of its history: the messages that a final read returns without faults. */
       readonly baseline?: readonly MessageId[] | undefined;
@@ -90,7 +90,7 @@ export interface MessageFinding extends Finding {
   readonly messageId: MessageId;
   readonly affectedMessageIds: readonly MessageId[];
   /** The event that shows the violation; undefined for the end of the history. */
-  readonly at: number | undefined;
+  readonly seq: number | undefined;
 }
 
 /** Numbers of messages. A kind without any is left out. */

@@ -26,18 +26,18 @@ export class FaultLog {
     this.#options = options;
   }
 
-  start(scope: FaultScope, node: NodeId | undefined, { at, atUs }: Moment): void {
-    const fault = { scope, node, startAt: at, startUs: atUs, endAt: never, endUs: undefined };
+  start(scope: FaultScope, node: NodeId | undefined, { seq, atUs }: Moment): void {
+    const fault = { scope, node, startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined };
     this.count++;
     (scope === 'client' ? getOrCreate(this.#byClient, node, () => []) : this.#shared).push(fault);
     if (scope === 'crash') this.crashes.push(fault);
   }
 
-  end(scope: FaultScope, node: NodeId | undefined, { at, atUs }: Moment): void {
+  end(scope: FaultScope, node: NodeId | undefined, { seq, atUs }: Moment): void {
     const faults = scope === 'client' ? this.ofClient(node) : this.#shared;
-    const fault = faults.findLast((each) => each.endAt === never && each.scope === scope && each.node === node);
+    const fault = faults.findLast((each) => each.endSeq === never && each.scope === scope && each.node === node);
     if (fault === undefined) return;
-    fault.endAt = at;
+    fault.endSeq = seq;
     fault.endUs = atUs;
   }
 
@@ -46,13 +46,13 @@ export class FaultLog {
   }
 
   /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */
-  describeCrashesAfter(at: number): string | undefined {
+  describeCrashesAfter(seq: number): string | undefined {
     const { lostPower, nameOfNode } = this.#options;
     const poweredOff = new Set<NodeId>();
     const restarted = new Set<NodeId>();
     for (const crash of this.crashes) {
-      const { node, endAt } = crash;
-      if (node !== undefined && endAt > at) (lostPower?.(node, crash) ? poweredOff : restarted).add(node);
+      const { node, endSeq } = crash;
+      if (node !== undefined && endSeq > seq) (lostPower?.(node, crash) ? poweredOff : restarted).add(node);
     }
     for (const node of poweredOff) restarted.delete(node);
     const describe = ([node, another]: ReadonlySet<NodeId>, what: string) =>
@@ -61,28 +61,28 @@ export class FaultLog {
   }
 
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
-  mayHaveCrashed(fromAt: number, untilAt = never): boolean {
-    const crash = this.crashes.find(({ endAt }) => endAt > fromAt);
-    return !this.#options.listsAllFaults || (crash?.startAt ?? never) < untilAt;
+  mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
+    const crash = this.crashes.find(({ endSeq }) => endSeq > fromSeq);
+    return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < untilSeq;
   }
 
   /** Whether a fault that passes the filter may have hit the message on its way to the receiver. */
   affects(message: MessageRecord, receiver: Receiver, filter: (fault: Fault) => boolean = () => true): boolean {
     const { sender, sentUs = 0 } = message;
-    let senderWorkedAt: number | undefined;
-    let receiverWorkedAt: number | undefined;
+    let senderWorkedSeq: number | undefined;
+    let receiverWorkedSeq: number | undefined;
     const isCause = (fault: Fault) => {
-      const { scope, node, endAt, endUs = never } = fault;
+      const { scope, node, endSeq, endUs = never } = fault;
       if (!filter(fault)) return false;
-      if (endAt > message.sentAt) return true;
+      if (endSeq > message.sentSeq) return true;
       if (scope === 'client' && node !== sender) {
-        receiverWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ room, index }) => room.messages[index - 1]);
-        return endAt > receiverWorkedAt;
+        receiverWorkedSeq ??= lastDeliveredSentSeq(message, receiver, ({ room, index }) => room.messages[index - 1]);
+        return endSeq > receiverWorkedSeq;
       }
-      senderWorkedAt ??= lastDeliveredSentAt(message, receiver, ({ previousOfSender }) => previousOfSender);
+      senderWorkedSeq ??= lastDeliveredSentSeq(message, receiver, ({ previousOfSender }) => previousOfSender);
       // Messages may take different paths through the servers, so one delivery does not prove that all have recovered.
       // A server or network fault therefore also counts for `latencyLimitUs` after its end.
-      return endAt > senderWorkedAt || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
+      return endSeq > senderWorkedSeq || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
     };
     // Latest faults first: they need no search for a message that got through after them.
     return [this.#shared, this.ofClient(sender), this.ofClient(receiver.node)].some((faults) =>
@@ -91,15 +91,15 @@ export class FaultLog {
   }
 }
 
-/** The `sentAt` of the latest message that the receiver got before `message` was sent; -1 without one. */
-function lastDeliveredSentAt(
+/** The `sentSeq` of the latest message that the receiver got before `message` was sent; -1 without one. */
+function lastDeliveredSentSeq(
   message: MessageRecord,
   { deliveries, node, mayEcho }: Receiver,
   previousOf: (message: MessageRecord) => MessageRecord | undefined,
 ): number {
   for (let each = previousOf(message); each !== undefined; each = previousOf(each)) {
     if (mayEcho && each.sender === node) continue;
-    if ((deliveries.get(each) ?? never) < message.sentAt) return each.sentAt;
+    if ((deliveries.get(each) ?? never) < message.sentSeq) return each.sentSeq;
   }
   return -1;
 }

@@ -30,10 +30,10 @@ export class GapFinder {
 
   /** Oldest first. With `candidates`, all other messages are ignored. */
   of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
-    const { deliveries, joinedAt, state, unconfirmedJoinUs } = receiver;
+    const { deliveries, joinedSeq, state, unconfirmedJoinUs } = receiver;
     const { messages } = this.#room;
-    if (deliveries.size === messages.length || joinedAt === never) return [];
-    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedAt < itemAt(messages, 0).sentAt;
+    if (deliveries.size === messages.length || joinedSeq === never) return [];
+    const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedSeq < itemAt(messages, 0).sentSeq;
     const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
     const gaps = this.#byRange.get(range) ?? this.#find(receiver);
@@ -43,26 +43,26 @@ export class GapFinder {
 
   #find(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
     const room = this.#room;
-    const { deliveries, joinedAt, leavingAt, leftAt } = receiver;
+    const { deliveries, joinedSeq, leavingSeq, leftSeq } = receiver;
     const { guarantees, happensBefore } = this.#options;
     const delivered = deliveries.messages();
     const following = candidates ?? followingMessages(room, receiver, delivered);
-    const isSentAfterJoin = ({ sentAt }: MessageRecord) =>
-      sentAt >= 0 && (happensBefore?.(joinedAt, sentAt) ?? joinedAt < sentAt);
+    const isSentAfterJoin = ({ sentSeq }: MessageRecord) =>
+      sentSeq >= 0 && (happensBefore?.(joinedSeq, sentSeq) ?? joinedSeq < sentSeq);
     const isInMembership = (message: MessageRecord) =>
       receiver.isPlacedByLog(message)
-        ? joinedAt < message.appliedAt && message.appliedAt < leftAt
+        ? joinedSeq < message.appliedSeq && message.appliedSeq < leftSeq
         : isSentAfterJoin(message) || following.has(message);
     const isMissing = (message: MessageRecord) =>
       !deliveries.has(message) && (candidates?.has(message) ?? true) && isInMembership(message);
     const gaps = skippedMessages(delivered, isMissing);
-    const ranges = candidates ? [] : [room.sentBetween(joinedAt, leavingAt), room.appliedBetween(joinedAt, leftAt)];
+    const ranges = candidates ? [] : [room.sentBetween(joinedSeq, leavingSeq), room.appliedBetween(joinedSeq, leftSeq)];
     for (const messages of [...ranges, following]) {
       for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
     }
     if (happensBefore === undefined && guarantees.order === 'total' && gaps.size > 0) {
-      addSkips(gaps, receiver, 'committedAt', 'sentAt');
-      if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedAt', 'appliedAt');
+      addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
+      if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
     return [...gaps].sort(([a], [b]) => a.index - b.index);
   }
@@ -107,16 +107,16 @@ function followingMessages(
 function addSkips(
   gaps: Gaps,
   { deliveries }: Receiver,
-  earlier: 'committedAt' | 'lastAppliedAt',
-  later: 'sentAt' | 'appliedAt',
+  earlier: 'committedSeq' | 'lastAppliedSeq',
+  later: 'sentSeq' | 'appliedSeq',
 ): void {
   const waiting = [...gaps.keys()].filter((message) => message[earlier] !== never);
   waiting.sort((a, b) => b[earlier] - a[earlier]);
-  deliveries.forEach((delivered, at) => {
+  deliveries.forEach((delivered, seq) => {
     while (delivered[later] !== never && (waiting.at(-1)?.[earlier] ?? never) < delivered[later]) {
       const skipped = defined(waiting.pop(), 'a skipped message');
       const known = gaps.get(skipped);
-      if (known === undefined || at < defined(deliveries.get(known), 'a delivery')) gaps.set(skipped, delivered);
+      if (known === undefined || seq < defined(deliveries.get(known), 'a delivery')) gaps.set(skipped, delivered);
     }
   });
 }

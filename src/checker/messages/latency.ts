@@ -18,14 +18,14 @@ export class LatencyCheck {
   }
 
   /** The receiver gets the message at this moment, or has waited for it until then. */
-  check(message: MessageRecord, receiver: Receiver, { at, atUs = 0 }: Moment): void {
+  check(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: Moment): void {
     const { checksLatency, latencyLimitUs } = this.#options;
     const { sentUs = never } = message;
-    if (checksLatency && atUs - sentUs > latencyLimitUs) this.#checkSlow(message, receiver, at, atUs);
+    if (checksLatency && atUs - sentUs > latencyLimitUs) this.#checkSlow(message, receiver, seq, atUs);
   }
 
   /** A method of its own, because V8 allocates the variables of a closure on each call. */
-  #checkSlow(message: MessageRecord, receiver: Receiver, at: number, atUs: number): void {
+  #checkSlow(message: MessageRecord, receiver: Receiver, seq: number, atUs: number): void {
     const { latencyLimitUs, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#options;
     const { room } = message;
     const wait = reachableSinceUs
@@ -43,12 +43,12 @@ export class LatencyCheck {
         nodes: [receiver.node],
       };
     };
-    this.#anomalies.add({ check: 'late', message, room: room.name, at, describe });
+    this.#anomalies.add({ check: 'late', message, room: room.name, seq, describe });
   }
 
   #waitSinceSent(message: MessageRecord, receiver: Receiver, atUs: number): Wait | ExcuseReason | undefined {
     const { latencyLimitUs, listsAllFaults, recoveryLimitUs = never } = this.#options;
-    if (message.sentAt < receiver.joinedAt) return undefined;
+    if (message.sentSeq < receiver.joinedSeq) return undefined;
     const isRecent = ({ endUs = never }: Fault) => atUs - endUs <= recoveryLimitUs + latencyLimitUs;
     if (this.#faults.affects(message, receiver, isRecent)) return 'delayed';
     const although = this.#faults.affects(message, receiver)

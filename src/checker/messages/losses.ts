@@ -38,7 +38,7 @@ interface Miss {
   /** A later message that the receiver got. */
   readonly laterMessage?: MessageRecord | undefined;
   /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it. */
-  readonly skippedAt?: number | undefined;
+  readonly skippedSeq?: number | undefined;
 }
 
 export class LossCheck {
@@ -82,7 +82,7 @@ export class LossCheck {
     if (this.#options.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
       const message = itemAt(order, index);
-      const isAfterJoin = receiver.joinedAt < (receiver.isPlacedByLog(message) ? message.appliedAt : message.sentAt);
+      const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
       if (isAfterJoin && this.#excuseOf([{ message, receiver }], 'pending') === undefined) return message;
     }
     return undefined;
@@ -124,27 +124,27 @@ export class LossCheck {
 
   #missOf(receiver: Receiver, message: MessageRecord, laterMessage: MessageRecord | undefined): Miss {
     const isOrdered = this.#options.guarantees.order !== 'none';
-    const skippedAt = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
-    return { message, receiver, laterMessage, skippedAt };
+    const skippedSeq = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
+    return { message, receiver, laterMessage, skippedSeq };
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
     const { guarantees, listsAllFaults } = this.#options;
     if ((allowsMissedMessages(guarantees) || guarantees.to === 'subscribed') && subscriptions.length > 0) {
-      return new Set(subscriptions.flatMap(({ startAt, endAt }) => room.sentBetween(startAt, endAt)));
+      return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
     }
     return guarantees.persisted || listsAllFaults ? undefined : new Set();
   }
 
   /** In a queue, each message is owed to any one consumer. */
   #checkQueue({ messages, receivers }: Room, stage: Stage, anomalies: Anomalies): void {
-    const members = receivers.filter(({ joinedAt }) => joinedAt !== never);
+    const members = receivers.filter(({ joinedSeq }) => joinedSeq !== never);
     const working = members.filter(({ state }) => state === 'member');
     const consumers = working.length > 0 ? working : members.slice(-1);
     for (const message of consumers.length === 0 ? [] : messages) {
       // A message from before the history may have been consumed then.
-      if (message.firstReceiver !== undefined || message.sentAt < 0) continue;
+      if (message.firstReceiver !== undefined || message.sentSeq < 0) continue;
       const misses = consumers.map((receiver) => ({ message, receiver }));
       this.#checkMissing(misses, stage, anomalies);
     }
@@ -152,7 +152,7 @@ export class LossCheck {
 
   /** `misses` belong to one message: one, or one for each consumer of a queue. Returns whether they are a violation. */
   #checkMissing(misses: readonly Miss[], stage: Stage, anomalies: Anomalies): boolean {
-    const { message, laterMessage, skippedAt } = itemAt(misses, 0);
+    const { message, laterMessage, skippedSeq } = itemAt(misses, 0);
     if (message.outcome === 'refused') return false;
     const isLost = message.firstReceiver === undefined && !this.stored.has(message);
     const excuse = this.#excuseOf(misses, stage);
@@ -161,14 +161,14 @@ export class LossCheck {
       return false;
     }
     const { listsAllFaults, guarantees } = this.#options;
-    const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentAt, skippedAt);
+    const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentSeq, skippedSeq);
     const lostCheck = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       check: isLost ? lostCheck : 'undelivered',
       message,
       related: laterMessage,
       room: message.room.name,
-      at: skippedAt,
+      seq: skippedSeq,
       describe: () => {
         const nodes = likelyReceivers(misses);
         return isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
@@ -180,19 +180,19 @@ export class LossCheck {
   /** In a queue, a fault at any consumer can excuse the loss. */
   #excuseOf(misses: readonly Miss[], stage: Stage): ExcuseReason | undefined {
     const { listsAllFaults, isBeyondBudget } = this.#options;
-    const { message, receiver, skippedAt } = itemAt(misses, 0);
+    const { message, receiver, skippedSeq } = itemAt(misses, 0);
     if (this.isExempt(message, receiver.node)) return 'exempt';
     for (const miss of misses) {
       const reason = this.#allowedBy(miss);
       if (reason !== undefined) return reason;
     }
-    if (message.committedAt === never && message.appliedAt === never) {
+    if (message.committedSeq === never && message.appliedSeq === never) {
       const isHit = () => misses.some((miss) => this.#faults.affects(message, miss.receiver));
       if (message.isProbe || !listsAllFaults || isHit()) return message.hasLateEcho ? 'echo' : 'unconfirmed';
       // Even a message that was skipped may still be refused.
       if (stage === 'unfinished' && message.outcome === undefined) return 'unfinished';
     }
-    if (skippedAt !== undefined) return undefined;
+    if (skippedSeq !== undefined) return undefined;
     if (receiver.state !== 'member') return receiver.state === 'stuck' ? 'stuck' : 'left';
     if (stage === 'unfinished') return 'unfinished';
     // A run waits for such messages too, because a reconfiguration may bring the damage within the budget again.
@@ -202,46 +202,48 @@ export class LossCheck {
   /** The part of the guarantees that allows the miss. */
   #allowedBy(miss: Miss): ExcuseReason | undefined {
     const { guarantees, listsAllFaults, happensBefore } = this.#options;
-    const { message, receiver, skippedAt = never } = miss;
+    const { message, receiver, skippedSeq = never } = miss;
     if (guarantees.to === 'subscribed' && happensBefore !== undefined) return 'no-common-clock';
-    if (guarantees.to === 'subscribed' && !receiver.wasSubscribed(message.sentAt, skippedAt)) {
-      return receiver.wasSubscribed(message.sentAt, message.sentAt) ? 'left' : 'not-subscribed';
+    if (guarantees.to === 'subscribed' && !receiver.wasSubscribed(message.sentSeq, skippedSeq)) {
+      return receiver.wasSubscribed(message.sentSeq, message.sentSeq) ? 'left' : 'not-subscribed';
     }
     if (guarantees.to === 'connected') {
       if (!listsAllFaults && receiver.subscriptions.length === 0) return 'faults-unknown';
       if (!this.#wasConnected(miss)) return 'not-connected';
-    } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt, skippedAt)) {
+    } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentSeq, skippedSeq)) {
       return listsAllFaults ? 'not-persisted' : 'faults-unknown';
     }
     if (guarantees.delivery !== 'at-most-once') return undefined;
     if (!listsAllFaults) return 'faults-unknown';
     // A client may also miss a message while it is not subscribed, even if no fault happened.
-    if (receiver.subscriptions.length > 0 && !receiver.wasSubscribed(message.sentAt, skippedAt))
+    if (receiver.subscriptions.length > 0 && !receiver.wasSubscribed(message.sentSeq, skippedSeq))
       return 'not-subscribed';
-    return this.#faults.affects(message, receiver, ({ startAt }) => startAt < skippedAt) ? 'at-most-once' : undefined;
+    return this.#faults.affects(message, receiver, ({ startSeq }) => startSeq < skippedSeq)
+      ? 'at-most-once'
+      : undefined;
   }
 
   /** Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit. */
-  #wasConnected({ message, receiver, skippedAt = never }: Miss): boolean {
+  #wasConnected({ message, receiver, skippedSeq = never }: Miss): boolean {
     const { latencyLimitUs, listsAllFaults, happensBefore } = this.#options;
-    const { subscriptions, firstArrivalAt, node } = receiver;
+    const { subscriptions, firstArrivalSeq, node } = receiver;
     const untilUs = (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
-    const isInTime = ({ startAt, startUs = 0 }: Fault) => startAt < skippedAt && startUs <= untilUs;
-    if (message.sentAt < 0) return false;
+    const isInTime = ({ startSeq, startUs = 0 }: Fault) => startSeq < skippedSeq && startUs <= untilUs;
+    if (message.sentSeq < 0) return false;
     // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
     if (subscriptions.length === 0)
-      return firstArrivalAt < message.sentAt && !this.#faults.affects(message, receiver, isInTime);
-    const subscription = receiver.subscriptionBefore(message.sentAt);
-    if (subscription === undefined || happensBefore?.(subscription.startAt, message.sentAt) === false) return false;
-    const { startAt, endAt, endUs = 0 } = subscription;
+      return firstArrivalSeq < message.sentSeq && !this.#faults.affects(message, receiver, isInTime);
+    const subscription = receiver.subscriptionBefore(message.sentSeq);
+    if (subscription === undefined || happensBefore?.(subscription.startSeq, message.sentSeq) === false) return false;
+    const { startSeq, endSeq, endUs = 0 } = subscription;
     // A subscription that later messages came through was unbroken.
-    const isUnbroken = endAt === never || skippedAt < endAt;
+    const isUnbroken = endSeq === never || skippedSeq < endSeq;
     if (!isUnbroken && (endUs < untilUs || !listsAllFaults)) return false;
     return !this.#faults.affects(message, receiver, (fault) => {
       if (!isInTime(fault)) return false;
       if (fault.scope === 'crash' || fault.scope === 'server') return true;
       // The client may have noticed late that its connection was broken.
-      return !isUnbroken && fault.endAt > startAt && (fault.scope === 'network' || fault.node === node);
+      return !isUnbroken && fault.endSeq > startSeq && (fault.scope === 'network' || fault.node === node);
     });
   }
 
@@ -255,19 +257,19 @@ export class LossCheck {
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
       const needsOutcome = this.#faults.count === 0 && sent.some(({ outcome }) => outcome === 'accepted');
       for (const message of sent.reverse()) {
-        const { outcome, isProbe, committedAt } = message;
-        if (outcome !== undefined || isProbe || (committedAt !== never && !needsOutcome)) continue;
+        const { outcome, isProbe, committedSeq } = message;
+        if (outcome !== undefined || isProbe || (committedSeq !== never && !needsOutcome)) continue;
         const describe = () => {
           const name = nameOfMessage(message.id);
           const description =
-            committedAt === never
+            committedSeq === never
               ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its confirmation: it must retry, or report the outcome as unknown`
               : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing failed`;
           return { description, nodes: [sender] };
         };
         if (stage === 'finished' && isBeyondBudget?.(sender, room.name))
           anomalies.excuse('stuck', message, 'beyond-budget');
-        else anomalies.add({ check: 'unresolved', message, room: room.name, at: undefined, describe });
+        else anomalies.add({ check: 'unresolved', message, room: room.name, seq: undefined, describe });
       }
     }
   }

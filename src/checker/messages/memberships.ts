@@ -15,14 +15,14 @@ type MemberEvent = EventOf<
 >;
 
 export function changeMembership(room: Room, event: MemberEvent, options: MessageCheckerOptions): void {
-  const { type, node, at, atUs } = event;
+  const { type, node, seq, atUs } = event;
   const current = room.receiverOf(node);
   // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
-  const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endAt === never;
+  const isDurable = options.guarantees.to === 'subscribed' && current?.subscriptions.at(-1)?.endSeq === never;
   if (isDurable && (type === 'joined' || type === 'joining' || type === 'subscribed')) return;
   if (type === 'joined' || type === 'joining') {
     const receiver = room.addReceiver(node);
-    if (type === 'joined') receiver.joinedAt = at;
+    if (type === 'joined') receiver.joinedSeq = seq;
     // An earlier leave may still be on its way.
     else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;
     if (current !== undefined) leave(current, 'left', event);
@@ -48,21 +48,24 @@ export function restartClient(room: Room, event: EventOf<'restarted'>, { guarant
 export function receiverOf(node: NodeId, message: MessageRecord): Receiver | undefined {
   let receiver = message.room.receiverOf(node);
   if (receiver?.isPlacedByLog(message) !== true) return receiver?.state === 'left' ? undefined : receiver;
-  while (receiver !== undefined && message.lastAppliedAt < receiver.joinedAt) receiver = receiver.previous;
-  return receiver !== undefined && message.appliedAt < receiver.leftAt ? receiver : undefined;
+  while (receiver !== undefined && message.lastAppliedSeq < receiver.joinedSeq) receiver = receiver.previous;
+  return receiver !== undefined && message.appliedSeq < receiver.leftSeq ? receiver : undefined;
 }
 
 function subscribe(receiver: Receiver, moment: Moment): void {
-  const { at, atUs } = moment;
+  const { seq, atUs } = moment;
   endSubscription(receiver, moment);
-  receiver.subscriptions = [...receiver.subscriptions, { startAt: at, startUs: atUs, endAt: never, endUs: undefined }];
-  receiver.joinedAt = Math.min(receiver.joinedAt, at);
+  receiver.subscriptions = [
+    ...receiver.subscriptions,
+    { startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined },
+  ];
+  receiver.joinedSeq = Math.min(receiver.joinedSeq, seq);
 }
 
-function endSubscription({ subscriptions }: Receiver, { at, atUs }: Moment): void {
+function endSubscription({ subscriptions }: Receiver, { seq, atUs }: Moment): void {
   const open = subscriptions.at(-1);
-  if (open?.endAt !== never) return;
-  open.endAt = at;
+  if (open?.endSeq !== never) return;
+  open.endSeq = seq;
   open.endUs = atUs;
 }
 
@@ -76,6 +79,6 @@ function leave(receiver: Receiver, state: 'stuck' | 'leaving' | 'left', moment: 
   endSubscription(receiver, moment);
   if (receiver.state === 'left') return;
   receiver.state = state;
-  receiver.leavingAt = Math.min(receiver.leavingAt, moment.at);
-  if (state === 'left') receiver.leftAt = moment.at;
+  receiver.leavingSeq = Math.min(receiver.leavingSeq, moment.seq);
+  if (state === 'left') receiver.leftSeq = moment.seq;
 }

@@ -163,8 +163,8 @@ export class MessageChecker {
   }
 
   /** The messages of a room that were confirmed or delivered before an event. */
-  committed(room: RoomId, beforeAt = never): readonly MessageId[] {
-    return this.#room(room).messages.flatMap(({ id, committedAt }) => (committedAt < beforeAt ? [id] : []));
+  committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
+    return this.#room(room).messages.flatMap(({ id, committedSeq }) => (committedSeq < beforeSeq ? [id] : []));
   }
 
   /**
@@ -177,8 +177,8 @@ export class MessageChecker {
       ids.map((id) => defined(this.#messages.get(id), 'an affected message'));
     const missed = recordsOf(affectedMessageIds);
     return recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds).some((lost) => {
-      const crashedAt = this.#faults.crashes.find(({ startAt }) => startAt > lost.committedAt)?.startAt ?? never;
-      const isAfterCrash = ({ room, committedAt }: MessageRecord) => room === lost.room && committedAt > crashedAt;
+      const crashedSeq = this.#faults.crashes.find(({ startSeq }) => startSeq > lost.committedSeq)?.startSeq ?? never;
+      const isAfterCrash = ({ room, committedSeq }: MessageRecord) => room === lost.room && committedSeq > crashedSeq;
       return lost.firstReceiver !== undefined && missed.every(isAfterCrash);
     });
   }
@@ -187,7 +187,7 @@ export class MessageChecker {
     return getOrCreate(this.#rooms, name, () => new Room(name, this.#options.isCompressed ?? true));
   }
 
-  #sent({ node, room: name, message: id, content, isProbe = false, at, atUs }: EventOf<'sent'>): void {
+  #sent({ node, room: name, message: id, content, isProbe = false, seq, atUs }: EventOf<'sent'>): void {
     if (this.#messages.has(id)) return;
     const room = this.#room(name);
     const message = new MessageRecord(id, room);
@@ -196,16 +196,16 @@ export class MessageChecker {
     message.isProbe = isProbe;
     if (node === undefined) return;
     message.sender = node;
-    message.sentAt = at;
+    message.sentSeq = seq;
     message.sentUs = atUs;
     const previous = room.lastSent.get(node);
     room.lastSent.set(node, message);
-    if (previous === undefined || this.#options.happensBefore?.(previous.sentAt, at) === false) return;
+    if (previous === undefined || this.#options.happensBefore?.(previous.sentSeq, seq) === false) return;
     message.previousOfSender = previous;
     message.firstOfSender = previous.firstOfSender;
   }
 
-  #outcome({ message: id, outcome, at, atUs }: EventOf<'outcome'>): void {
+  #outcome({ message: id, outcome, seq, atUs }: EventOf<'outcome'>): void {
     const message = this.#messages.get(id);
     if (message === undefined) return;
     const { sender, firstReceiver, firstReplica, outcome: before = 'unknown' } = message;
@@ -216,7 +216,7 @@ export class MessageChecker {
       this.#report(
         'accepted-and-refused',
         message,
-        { node: sender, room, at },
+        { node: sender, room, seq },
         (name) => `${name} was first ${change}`,
       );
       return;
@@ -224,22 +224,22 @@ export class MessageChecker {
     message.outcome = outcome;
     message.wasUnknown ||= outcome === 'unknown';
     if (outcome === 'accepted') {
-      message.confirmedAt = at;
+      message.confirmedSeq = seq;
       this.#persistence.hasConfirmations = true;
-      commit(message, { at, atUs });
+      commit(message, { seq, atUs });
     }
     const node = firstReceiver ?? firstReplica;
     if (outcome !== 'refused' || node === undefined) return;
-    this.#reportRefused(message, { type: node === firstReceiver ? 'delivered' : 'applied', node, room, at });
+    this.#reportRefused(message, { type: node === firstReceiver ? 'delivered' : 'applied', node, room, seq });
   }
 
   #applied(event: EventOf<'applied'>): void {
     const message = this.#checkIntegrity(event, event);
     if (message === undefined) return;
     if (message.outcome === 'refused') this.#reportRefused(message, event);
-    message.lastAppliedAt = event.at;
-    if (message.appliedAt !== never) return;
-    message.appliedAt = event.at;
+    message.lastAppliedSeq = event.seq;
+    if (message.appliedSeq !== never) return;
+    message.appliedSeq = event.seq;
     message.appliedUs = event.atUs;
     message.firstReplica = event.node;
     message.room.applied.push(message);
@@ -249,7 +249,7 @@ export class MessageChecker {
   #delivered(event: EventOf<'delivered'>): void {
     const message = this.#checkIntegrity(event, event);
     if (message === undefined) return;
-    const { node, at, atUs = 0, position } = event;
+    const { node, seq, atUs = 0, position } = event;
     if (!message.isProbe) this.deliveryCount++;
     const receiver = receiverOf(node, message);
     if (receiver === undefined) {
@@ -269,17 +269,17 @@ export class MessageChecker {
       message.hasLateEcho ||= event.atUs === undefined || event.atUs !== message.sentUs;
     }
     receiver.hasDeliveredSinceBoot = true;
-    const current = receiver.leftAt === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');
+    const current = receiver.leftSeq === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');
     current.lastDeliveryUs = atUs;
     if (isRepeat) return;
-    if (incarnation !== undefined) this.#order.append(incarnation, message, at, position);
+    if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
     if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     // A new incarnation may replay old messages that were never owed to the earlier ones.
-    if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, at))
-      this.#order.addUnordered(receiver, message, at);
-    else this.#order.append(receiver, message, at, position);
+    if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
+      this.#order.addUnordered(receiver, message, seq);
+    else this.#order.append(receiver, message, seq, position);
   }
 
   #checkOverdue(event: EventOf<'disconnected'>): void {
@@ -291,10 +291,11 @@ export class MessageChecker {
     }
   }
 
-  #mayBeReplayed(message: MessageRecord, receiver: Receiver, at: number): boolean {
+  #mayBeReplayed(message: MessageRecord, receiver: Receiver, seq: number): boolean {
     const { guarantees } = this.#options;
-    const { sentAt } = message;
-    const isOwed = guarantees.to === 'subscribed' ? receiver.wasSubscribed(sentAt, at) : receiver.joinedAt <= sentAt;
+    const { sentSeq } = message;
+    const isOwed =
+      guarantees.to === 'subscribed' ? receiver.wasSubscribed(sentSeq, seq) : receiver.joinedSeq <= sentSeq;
     return !isOwed || allowsMissedMessages(guarantees) || this.#losses.isExempt(message, receiver.node);
   }
 
@@ -315,16 +316,16 @@ export class MessageChecker {
 
   /** The message came through the system. */
   #arrived(message: MessageRecord, receiver: Receiver, event: Receipt, isFirst: boolean): void {
-    const { node, at } = event;
+    const { node, seq } = event;
     if (message.outcome === 'refused') this.#reportRefused(message, event);
-    this.#persistence.delivered(message, receiver, at);
+    this.#persistence.delivered(message, receiver, seq);
     commit(message, event);
     message.firstReceiver ??= node;
     // A message proves an unconfirmed join if it was sent once any earlier leave had taken effect.
     const { sentUs = never } = message;
-    if (receiver.joinedAt === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedAt = at;
+    if (receiver.joinedSeq === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedSeq = seq;
     if (!isFirst) return;
-    if (receiver.firstArrivalAt === never) receiver.firstArrivalAt = at;
+    if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
     this.#latency.check(message, receiver, event);
   }
 
@@ -352,10 +353,10 @@ export class MessageChecker {
       if (message.outcome === 'refused') this.#reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
       // A later read must not go back behind an entry of the log that this one has shown.
-      if (message.appliedAt !== never) commit(message, read);
+      if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, read.node);
-      else if (mayHaveRetries) sequence.deliveries.add(message, read.at);
-      else this.#order.append(sequence, message, read.at);
+      else if (mayHaveRetries) sequence.deliveries.add(message, read.seq);
+      else this.#order.append(sequence, message, read.seq);
     }
     if (isFinal) this.#persistence.read(read, this.#messages);
     if (allowsMissedMessages(guarantees) || guarantees.to === 'one') return;
@@ -368,10 +369,10 @@ export class MessageChecker {
   #reportUnread(message: MessageRecord, read: EventOf<'read'>): void {
     const { guarantees, listsAllFaults } = this.#options;
     const commit = describeCommit(message, this.#options);
-    if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentAt)) {
+    if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentSeq)) {
       this.#anomalies.excuse('lost', message, listsAllFaults ? 'not-persisted' : 'faults-unknown');
     } else if (read.extent === 'final') {
-      const crashes = this.#faults.describeCrashesAfter(message.sentAt);
+      const crashes = this.#faults.describeCrashesAfter(message.sentSeq);
       const gone = crashes === undefined ? 'gone from the history' : `gone after ${crashes}`;
       this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}`);
     } else {
@@ -394,7 +395,7 @@ export class MessageChecker {
   }
 
   #reportNonMember(message: MessageRecord, receipt: Receipt): void {
-    const lack = message.appliedAt === never ? 'is no member' : 'was no member at its position';
+    const lack = message.appliedSeq === never ? 'is no member' : 'was no member at its position';
     const text = (name: string, who: string) => `${who} got ${name} in ${receipt.room}, but ${lack}`;
     this.#report('delivered-to-non-member', message, receipt, text);
   }
@@ -407,16 +408,16 @@ export class MessageChecker {
   }
 
   #reportAltered(message: MessageRecord, content: string, receipt: Receipt): void {
-    const { node, room, at } = receipt;
+    const { node, room, seq } = receipt;
     const describe = () => {
       const difference = firstDifference(defined(message.content, 'the original content'), content);
       const action = `${this.#options.nameOfNode(node)} ${verbOf(receipt)} ${nameOfMessage(message.id)}`;
       return { description: `${action} as ${describeDifference(difference)}`, nodes: [node], difference };
     };
-    this.#anomalies.add({ check: 'bytes-changed', message, room, at, describe });
+    this.#anomalies.add({ check: 'bytes-changed', message, room, seq, describe });
   }
 
-  #reportRefused(message: MessageRecord, receipt: Pick<Receipt, 'type' | 'node' | 'room' | 'at'>): void {
+  #reportRefused(message: MessageRecord, receipt: Pick<Receipt, 'type' | 'node' | 'room' | 'seq'>): void {
     const text = (name: string, who: string) => `${who} ${verbOf(receipt)} ${name}, which was refused`;
     this.#report('refused-yet-delivered', message, receipt, text);
   }
@@ -424,14 +425,14 @@ export class MessageChecker {
   #report(
     check: Anomaly['check'],
     message: MessageName,
-    { node, room, at }: Pick<Receipt, 'room' | 'at'> & { readonly node: NodeId | undefined },
+    { node, room, seq }: Pick<Receipt, 'room' | 'seq'> & { readonly node: NodeId | undefined },
     text: (message: string, node: string) => string,
   ): void {
     const describe = () => ({
       description: text(nameOfMessage(message.id), node === undefined ? '' : this.#options.nameOfNode(node)),
       nodes: [node],
     });
-    this.#anomalies.add({ check, message, room, at, describe });
+    this.#anomalies.add({ check, message, room, seq, describe });
   }
 }
 
@@ -439,8 +440,8 @@ function verbOf({ type }: Pick<Receipt, 'type'>): string {
   return type === 'applied' ? type : 'got';
 }
 
-function commit(message: MessageRecord, { at, atUs }: Moment): void {
-  if (message.committedAt !== never) return;
-  message.committedAt = at;
+function commit(message: MessageRecord, { seq, atUs }: Moment): void {
+  if (message.committedSeq !== never) return;
+  message.committedSeq = seq;
   message.committedUs = atUs;
 }

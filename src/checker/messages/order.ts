@@ -43,21 +43,21 @@ export class OrderCheck {
   }
 
   /** Appends a message that the sequence does not have yet. */
-  append(sequence: Sequence, message: MessageRecord, at: number, position?: number): void {
+  append(sequence: Sequence, message: MessageRecord, seq: number, position?: number): void {
     if (message.rank === unranked) assignRank(message, sequence.last);
     const inversion = this.#findInversion(sequence, message, position);
-    if (inversion !== undefined) this.#report(sequence, message, inversion, at);
-    sequence.deliveries.add(message, at);
+    if (inversion !== undefined) this.#report(sequence, message, inversion, seq);
+    sequence.deliveries.add(message, seq);
     sequence.last = message;
     sequence.lastPosition = position;
-    if (message.sentAt > (sequence.newest?.sentAt ?? -1)) sequence.newest = message;
+    if (message.sentSeq > (sequence.newest?.sentSeq ?? -1)) sequence.newest = message;
     if (sequence.newestBySender !== undefined) keepNewest(sequence.newestBySender, message);
   }
 
   /** Adds a message that may come in any order. It must stay out of the index by sender, so that is built first. */
-  addUnordered(sequence: Sequence, message: MessageRecord, at: number): void {
+  addUnordered(sequence: Sequence, message: MessageRecord, seq: number): void {
     indexBySender(sequence);
-    sequence.deliveries.add(message, at);
+    sequence.deliveries.add(message, seq);
   }
 
   #findInversion(sequence: Sequence, message: MessageRecord, position: number | undefined): Inversion | undefined {
@@ -65,19 +65,19 @@ export class OrderCheck {
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;
     const ofSender = message.wasUnknown ? undefined : newestOfSameSender(sequence, message);
-    if (ofSender !== undefined && ofSender.sentAt > message.sentAt) return { by: 'sender-order', earlier: ofSender };
-    if (happensBefore === undefined && newest !== undefined && message.committedAt < newest.sentAt) {
+    if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq) return { by: 'sender-order', earlier: ofSender };
+    if (happensBefore === undefined && newest !== undefined && message.committedSeq < newest.sentSeq) {
       return { by: 'real-time', earlier: newest };
     }
     // A restarted server may number from the start.
     const descends = position !== undefined && lastPosition !== undefined && position <= lastPosition;
-    if (descends && !this.#faults.mayHaveCrashed(last.sentAt)) return { by: 'positions', earlier: last };
+    if (descends && !this.#faults.mayHaveCrashed(last.sentSeq)) return { by: 'positions', earlier: last };
     const usesGraph = guarantees.order === 'total' && this.#violated.size < maxOutOfOrder;
     const agrees = usesGraph ? addEdge(last, message) : last.rank <= message.rank;
     return agrees ? undefined : { by: 'receivers', earlier: last };
   }
 
-  #report(sequence: Sequence, message: MessageRecord, inversion: Inversion, at: number): void {
+  #report(sequence: Sequence, message: MessageRecord, inversion: Inversion, seq: number): void {
     const { by, earlier } = inversion;
     const { order } = this.#options.guarantees;
     const isViolation = order === 'total' || (order === 'per-sender' && by === 'sender-order');
@@ -96,7 +96,7 @@ export class OrderCheck {
       message,
       related: earlier,
       room: message.room.name,
-      at,
+      seq,
       describe: () => this.#describe(sequence, message, inversion),
     });
   }
@@ -139,8 +139,8 @@ function indexBySender(sequence: Sequence): ReadonlyMap<MessageRecord, MessageRe
 }
 
 function keepNewest(bySender: Map<MessageRecord, MessageRecord>, message: MessageRecord): void {
-  const { sentAt, firstOfSender } = message;
-  if (sentAt > (bySender.get(firstOfSender)?.sentAt ?? -1)) bySender.set(firstOfSender, message);
+  const { sentSeq, firstOfSender } = message;
+  if (sentSeq > (bySender.get(firstOfSender)?.sentSeq ?? -1)) bySender.set(firstOfSender, message);
 }
 
 function assignRank(message: MessageRecord, previous: MessageRecord | undefined): void {

@@ -12,17 +12,17 @@ export type Read = Extract<HistoryFact, { type: 'read' }>;
  */
 export function missingFromRead(
   room: Room,
-  { extent, startedAt, baseline, beyondHead, items: rawItems }: Read,
+  { extent, startedSeq, baseline, beyondHead, items: rawItems }: Read,
   items: readonly MessageRecord[],
   { mayHaveRetries, isOrdered }: { readonly mayHaveRetries: boolean; readonly isOrdered: boolean },
 ): readonly MessageRecord[] {
   const returned = new Set(items);
   const denied = new Set(beyondHead);
-  const missing = room.messages.filter((message) => message.committedAt < startedAt && !returned.has(message));
+  const missing = room.messages.filter((message) => message.committedSeq < startedSeq && !returned.has(message));
   const first = items[0];
-  const confirmedAt = items.reduce((earliest, item) => Math.min(earliest, item.confirmedAt), never);
+  const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
   const isAfterStart = (message: MessageRecord) =>
-    mayHaveRetries ? confirmedAt < message.sentAt : first !== undefined && precedes(first, message);
+    mayHaveRetries ? confirmedSeq < message.sentSeq : first !== undefined && precedes(first, message);
   const isInside = (message: MessageRecord) =>
     isAfterStart(message) && (extent === 'newest' || precedes(message, lastOf(items)));
   if (extent !== 'final')
@@ -37,5 +37,5 @@ export function missingFromRead(
 }
 
 function precedes(earlier: MessageRecord, later: MessageRecord): boolean {
-  return earlier.committedAt < later.sentAt || earlier.successors.includes(later);
+  return earlier.committedSeq < later.sentSeq || earlier.successors.includes(later);
 }

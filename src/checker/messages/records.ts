@@ -33,7 +33,7 @@ export interface MessageCheckerOptions {
   /** Whether the history lists every fault. If not, a loss is undecided if an unlisted fault could excuse it. */
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
-  readonly happensBefore?: ((at: number, other: number) => boolean) | undefined;
+  readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
   /** Called for the first delivery of a message to each member, except for probes. */
@@ -51,9 +51,9 @@ export class MessageRecord {
   /** In `room.order`; -1 until it is applied or delivered. */
   orderIndex = -1;
   isProbe = false;
-  /** Undefined if the history does not show the sending. `sentAt` is then -1. */
+  /** Undefined if the history does not show the sending. `sentSeq` is then -1. */
   sender: NodeId | undefined;
-  sentAt = -1;
+  sentSeq = -1;
   sentUs: number | undefined;
   /** Undefined if the history does not show it. */
   content: string | undefined;
@@ -66,13 +66,13 @@ export class MessageRecord {
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
   /** When it was first confirmed or delivered. */
-  committedAt: number;
+  committedSeq: number;
   committedUs: number | undefined;
   /** When it was confirmed. Until then its sender may retry it. */
-  confirmedAt: number;
+  confirmedSeq: number;
   /** When replicas put it into the room's log. They may do so again if duplicates or losses are allowed. */
-  appliedAt: number;
-  lastAppliedAt: number;
+  appliedSeq: number;
+  lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
   /** A local echo does not count. */
@@ -91,10 +91,10 @@ export class MessageRecord {
     this.id = id;
     this.room = room;
     this.index = room.messages.push(this) - 1;
-    this.committedAt = never;
-    this.confirmedAt = never;
-    this.appliedAt = never;
-    this.lastAppliedAt = never;
+    this.committedSeq = never;
+    this.confirmedSeq = never;
+    this.appliedSeq = never;
+    this.lastAppliedSeq = never;
   }
 }
 
@@ -119,9 +119,9 @@ export class Sequence {
 }
 
 export interface Interval {
-  readonly startAt: number;
+  readonly startSeq: number;
   readonly startUs: number | undefined;
-  endAt: number;
+  endSeq: number;
   endUs: number | undefined;
 }
 
@@ -136,7 +136,7 @@ export class Receiver extends Sequence {
   hasDeliveredSinceBoot = false;
   lastDeliveryUs = 0;
   /** Messages that are applied, or else sent, after this event are owed. */
-  joinedAt: number;
+  joinedSeq: number;
   /**
    * For an unconfirmed join: the time by which any earlier leave has taken effect. The delivery of a message that is
    * sent from then on proves the membership.
@@ -144,10 +144,10 @@ export class Receiver extends Sequence {
   unconfirmedJoinUs: number | undefined;
   state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
   /** When the state ceased to be `member`, and when it became `left`. */
-  leavingAt: number;
-  leftAt: number;
+  leavingSeq: number;
+  leftSeq: number;
   /** The first delivery that was no local echo. */
-  firstArrivalAt: number;
+  firstArrivalSeq: number;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
   mayEcho = false;
   subscriptions: readonly Interval[] = none;
@@ -155,34 +155,34 @@ export class Receiver extends Sequence {
   constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
     super(node, deliveries);
     this.previous = previous;
-    this.joinedAt = never;
-    this.leavingAt = never;
-    this.leftAt = never;
-    this.firstArrivalAt = never;
+    this.joinedSeq = never;
+    this.leavingSeq = never;
+    this.leftSeq = never;
+    this.firstArrivalSeq = never;
   }
 
   /** Whether one subscription spans both events. A client that reports none counts from its first delivery. */
-  wasSubscribed(fromAt: number, untilAt: number): boolean {
-    if (this.subscriptions.length === 0) return this.firstArrivalAt < fromAt;
-    return (this.subscriptionBefore(fromAt)?.endAt ?? -1) >= untilAt;
+  wasSubscribed(fromSeq: number, untilSeq: number): boolean {
+    if (this.subscriptions.length === 0) return this.firstArrivalSeq < fromSeq;
+    return (this.subscriptionBefore(fromSeq)?.endSeq ?? -1) >= untilSeq;
   }
 
   /** The latest subscription that started before this event. */
-  subscriptionBefore(at: number): Interval | undefined {
-    return this.subscriptions[partitionPoint(this.subscriptions, ({ startAt }) => startAt < at) - 1];
+  subscriptionBefore(seq: number): Interval | undefined {
+    return this.subscriptions[partitionPoint(this.subscriptions, ({ startSeq }) => startSeq < seq) - 1];
   }
 
   /** Whether the log shows on which side of the join the message lies. */
-  isPlacedByLog({ appliedAt }: MessageRecord): boolean {
-    return appliedAt !== never && this.unconfirmedJoinUs === undefined;
+  isPlacedByLog({ appliedSeq }: MessageRecord): boolean {
+    return appliedSeq !== never && this.unconfirmedJoinUs === undefined;
   }
 }
 
 export class Room {
   readonly name: RoomId;
-  /** Invariant: sorted by `sentAt`. */
+  /** Invariant: sorted by `sentSeq`. */
   readonly messages: MessageRecord[] = [];
-  /** Invariant: sorted by `appliedAt`. */
+  /** Invariant: sorted by `appliedSeq`. */
   readonly applied: MessageRecord[] = [];
   /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */
   readonly order: MessageRecord[] = [];
@@ -197,7 +197,7 @@ export class Room {
   /** By node. A `Map` costs a room of 100,000 a second in cache misses. */
   readonly #latestReceivers: (Receiver | undefined)[] = [];
   readonly #runStore: RunStore<MessageRecord> | undefined;
-  /** By `firstOfSender`, the highest `sentAt` in `order`. */
+  /** By `firstOfSender`, the highest `sentSeq` in `order`. */
   readonly #newestInOrder = new Map<MessageRecord, number>();
 
   constructor(name: RoomId, isCompressed: boolean) {
@@ -225,18 +225,18 @@ export class Room {
   addToOrder(message: MessageRecord): void {
     if (message.orderIndex >= 0) return;
     message.orderIndex = this.order.push(message) - 1;
-    message.isOvertaken = (this.#newestInOrder.get(message.firstOfSender) ?? -1) > message.sentAt;
-    if (!message.isOvertaken) this.#newestInOrder.set(message.firstOfSender, message.sentAt);
+    message.isOvertaken = (this.#newestInOrder.get(message.firstOfSender) ?? -1) > message.sentSeq;
+    if (!message.isOvertaken) this.#newestInOrder.set(message.firstOfSender, message.sentSeq);
   }
 
-  sentBetween(fromAt: number, untilAt: number): readonly MessageRecord[] {
-    const countUntil = (at: number) => partitionPoint(this.messages, ({ sentAt }) => sentAt <= at);
-    return this.messages.slice(countUntil(fromAt), countUntil(untilAt));
+  sentBetween(fromSeq: number, untilSeq: number): readonly MessageRecord[] {
+    const countUntil = (seq: number) => partitionPoint(this.messages, ({ sentSeq }) => sentSeq <= seq);
+    return this.messages.slice(countUntil(fromSeq), countUntil(untilSeq));
   }
 
-  appliedBetween(fromAt: number, untilAt: number): readonly MessageRecord[] {
-    const countUntil = (at: number) => partitionPoint(this.applied, ({ appliedAt }) => appliedAt <= at);
-    return this.applied.slice(countUntil(fromAt), countUntil(untilAt));
+  appliedBetween(fromSeq: number, untilSeq: number): readonly MessageRecord[] {
+    const countUntil = (seq: number) => partitionPoint(this.applied, ({ appliedSeq }) => appliedSeq <= seq);
+    return this.applied.slice(countUntil(fromSeq), countUntil(untilSeq));
   }
 }
 

@@ -38,7 +38,7 @@ interface Member {
   readonly got: readonly MessageRecord[];
 }
 
-const isCommitted = ({ committedAt }: MessageRecord) => committedAt !== never;
+const isCommitted = ({ committedSeq }: MessageRecord) => committedSeq !== never;
 
 /** Call this only if no two members got messages in different orders. */
 export function findHiddenGap(room: Room, isFinished: boolean, options: MessageCheckerOptions): Anomaly | undefined {
@@ -63,7 +63,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
     message,
     related: other,
     room: room.name,
-    at: undefined, // No single event shows the gap.
+    seq: undefined, // No single event shows the gap.
     describe: () => ({
       description: `a client missed a message: every possible order of ${names} leaves a gap in the deliveries of some client`,
       nodes: [other.firstReceiver, message.firstReceiver],
@@ -112,24 +112,26 @@ function constraintsOf(
   isFinished: boolean,
   { happensBefore }: MessageCheckerOptions,
 ): Constraints {
-  const ends = Float64Array.from(room.messages, ({ committedAt }) => (happensBefore ? Number.MAX_VALUE : committedAt));
+  const ends = Float64Array.from(room.messages, ({ committedSeq }) =>
+    happensBefore ? Number.MAX_VALUE : committedSeq,
+  );
   const last = new Set<MessageRecord>();
   const afterJoins = new Map<MessageRecord, MessageRecord[]>();
   const bySender = new Map<NodeId | undefined, MessageRecord[]>();
   for (const message of room.messages)
     if (isCommitted(message)) getOrCreate(bySender, message.sender, () => []).push(message);
   for (const { receiver, got } of members) {
-    const { node, joinedAt, state } = receiver;
+    const { node, joinedSeq, state } = receiver;
     const first = itemAt(got, 0);
     if (isFinished && state === 'member') last.add(lastOf(got));
-    // `joinedAt` is negative for a member that joined before the history begins.
-    if (happensBefore === undefined || joinedAt < 0) {
-      ends[first.index] = Math.min(itemAt(ends, first.index), joinedAt);
+    // `joinedSeq` is negative for a member that joined before the history begins.
+    if (happensBefore === undefined || joinedSeq < 0) {
+      ends[first.index] = Math.min(itemAt(ends, first.index), joinedSeq);
       continue;
     }
     const own = bySender.get(node) ?? [];
-    const firstSent = own[partitionPoint(own, ({ sentAt }) => sentAt < joinedAt)];
-    if (firstSent === undefined || firstSent === first || !happensBefore(joinedAt, firstSent.sentAt)) continue;
+    const firstSent = own[partitionPoint(own, ({ sentSeq }) => sentSeq < joinedSeq)];
+    if (firstSent === undefined || firstSent === first || !happensBefore(joinedSeq, firstSent.sentSeq)) continue;
     getOrCreate(afterJoins, firstSent, () => []).push(first);
   }
   const ofSender: (MessageRecord | undefined)[] = [];
@@ -137,7 +139,7 @@ function constraintsOf(
     ofSender.push(previous && (isCommitted(previous) && !previous.wasUnknown ? previous : ofSender[previous.index]));
   }
   return {
-    startOf: (message) => (last.has(message) ? never : message.sentAt),
+    startOf: (message) => (last.has(message) ? never : message.sentSeq),
     endOf: ({ index }) => itemAt(ends, index),
     predecessorsOf: (message) => (afterJoins.get(message) ?? []).concat(ofSender[message.index] ?? []),
   };

@@ -322,9 +322,9 @@ export class ScheduledFaults {
     return faults.some(({ when }) => 'after' in when);
   }
 
-  /** Calls `at` for each fault with a fixed time. */
-  start(at: (atUs: number, rule: number, nth: number) => void): void {
-    for (const { atUs, rule, nth } of this.#timed) at(atUs, rule, nth);
+  /** Calls `schedule` for each fault with a fixed time. */
+  start(schedule: (atUs: number, rule: number, nth: number) => void): void {
+    for (const { atUs, rule, nth } of this.#timed) schedule(atUs, rule, nth);
   }
 
   onEvent(event: string, node: NodeId, due: OnFaultDue): void {

@@ -117,26 +117,26 @@ export class EventNames {
 
   #describe({ what, node, other, name, detail }: TraceEntry): string {
     // `world` stands for events of no single node.
-    const at = node === 0 ? 'world' : this.#nameOf(node);
+    const place = node === 0 ? 'world' : this.#nameOf(node);
     switch (what) {
       case 'receive':
       case 'corrupt':
-        return `${at} receives ${detail.kind} from ${this.#nameOf(other)}`;
+        return `${place} receives ${detail.kind} from ${this.#nameOf(other)}`;
       case 'send':
       case 'lost':
       case 'duplicate':
       case 'straggler':
-        return `${at} ${what === 'send' ? 'sends' : what} ${detail.kind} to ${this.#nameOf(other)}`;
+        return `${place} ${what === 'send' ? 'sends' : what} ${detail.kind} to ${this.#nameOf(other)}`;
       case 'observe':
-        return `${at} observes ${name}`;
+        return `${place} observes ${name}`;
       case 'timer':
-        return `${at} timer ${name}`;
+        return `${place} timer ${name}`;
       case 'disk':
-        return `${at} disk ${name}`;
+        return `${place} disk ${name}`;
       case 'operation':
-        return `${at} performs ${detail.kind}`;
+        return `${place} performs ${detail.kind}`;
       default:
-        return `${at} ${what}`;
+        return `${place} ${what}`;
     }
   }
 }

@@ -42,7 +42,7 @@ function lacksMoreThanLosses(history: RunHistory, room: RoomId): boolean {
   const lost = checker.verdict(true).findings.find(({ kind }) => kind === 'lost')?.affectedMessageIds ?? [];
   const explained = new Set([...returned, ...lost]);
   return (
-    returned.length === 0 || checker.committed(room, finalReads.get(room)?.startedAt).some((id) => !explained.has(id))
+    returned.length === 0 || checker.committed(room, finalReads.get(room)?.startedSeq).some((id) => !explained.has(id))
   );
 }
 
@@ -63,7 +63,7 @@ function baselineOf(run: EndedRun, runBaseline: RunBaseline): RunHistory | undef
 function partialRead({ finalReads, checker }: RunHistory, room: RoomId): readonly MessageId[] | undefined {
   const read = finalReads.get(room);
   const returned = new Set(read?.items.map(({ message }) => message));
-  const isComplete = returned.size > 0 && checker.committed(room, read?.startedAt).every((id) => returned.has(id));
+  const isComplete = returned.size > 0 && checker.committed(room, read?.startedSeq).every((id) => returned.has(id));
   return isComplete ? undefined : [...returned];
 }
 

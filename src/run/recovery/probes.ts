@@ -99,7 +99,7 @@ export class Probes {
     // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
     const members = room.clients
       .map((node) => defined(room.receiverOf(node), 'the receiver'))
-      .filter(({ state, joinedAt }) => state === 'member' && (joinedAt !== never || !checker.messages.hasFaults));
+      .filter(({ state, joinedSeq }) => state === 'member' && (joinedSeq !== never || !checker.messages.hasFaults));
     const senderIds = new Set(room.messages.map(({ sender }) => sender));
     const senders = members.filter(({ node }) => senderIds.has(node));
     const canSend = ({ node }: Receiver) => simulator.node(node).handles('broadcast');
@@ -132,7 +132,7 @@ export class Probes {
       state === 'member' && !(isBeyondBudget && checker.isBeyondBudget({ nodes: [node], room: room.name }));
     // The only member of a room is its only receiver, so there a late echo counts as a delivery.
     const isAccepted = (probe: MessageRecord) =>
-      probe.committedAt !== never || (members.length === 1 && probe.hasLateEcho);
+      probe.committedSeq !== never || (members.length === 1 && probe.hasLateEcho);
     const probers = probed.probers.filter(mustWork);
     const cannotSend = probers.filter(
       ({ node }) => !probes.some((probe) => probe.sender === node && isAccepted(probe)),
@@ -199,5 +199,5 @@ function isReceiver({ deliveries, subscriptions }: Receiver): boolean {
 }
 
 function isUnsubscribed({ subscriptions }: Receiver): boolean {
-  return (subscriptions.at(-1)?.endAt ?? never) !== never;
+  return (subscriptions.at(-1)?.endSeq ?? never) !== never;
 }

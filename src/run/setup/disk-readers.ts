@@ -197,7 +197,7 @@ function isSameSlot(a: LogSlot | undefined, b: LogSlot | undefined): boolean {
 
 function areSameSets(a: readonly (readonly NodeId[])[], b: readonly (readonly NodeId[])[]): boolean {
   if (a === b) return true;
-  return a.length === b.length && a.every((set, at) => isSameSet(set, b[at] as readonly NodeId[]));
+  return a.length === b.length && a.every((set, index) => isSameSet(set, b[index] as readonly NodeId[]));
 }
 
 function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {

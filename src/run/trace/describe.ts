@@ -126,7 +126,7 @@ export function describeLostData({ file, isNameLost, ranges }: LostData): string
   if (isNameLost) return `the new file ${file} (its directory was not synced)`;
   let count = 0;
   for (const { before, after } of ranges)
-    count += before.reduce((sum, byte, at) => sum + Number(byte !== after[at]), 0);
+    count += before.reduce((sum, byte, index) => sum + Number(byte !== after[index]), 0);
   return `${countBytes(count)} of ${file} (not synced)`;
 }
 

@@ -75,8 +75,8 @@ function followFilter(followed: string, nodes: readonly string[], entries: reado
   const [, room, position] = /^(.+)#(\d+)$/.exec(followed) ?? [];
   if (room === undefined) return ({ detail }: TraceEntry) => mentions(detail, followed);
   const isAtPosition = ({ what, detail }: TraceEntry) => {
-    const [where, at] = what === 'observe' ? detail : [];
-    return where === room && at === Number(position);
+    const [where, reportedPosition] = what === 'observe' ? detail : [];
+    return where === room && reportedPosition === Number(position);
   };
   const ids = new Set(entries.flatMap((entry) => (isAtPosition(entry) ? messageIdsIn(entry) : [])));
   return (entry: TraceEntry) => isAtPosition(entry) || [...ids].some((messageId) => mentions(entry.detail, messageId));

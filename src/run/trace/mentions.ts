@@ -68,10 +68,10 @@ function contains(bytes: Uint8Array, messageId: MessageId): boolean {
 export function indexOfId(bytes: Uint8Array, messageId: MessageId): number {
   const codes = Array.from(messageId, (character) => character.charCodeAt(0));
   const [first = -1] = codes;
-  for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1)) {
-    if (!codes.every((code, nth) => bytes[at + nth] === code)) continue;
-    const next = bytes.subarray(at + codes.length, at + codes.length + 2);
-    if (!continuesId.test(String.fromCharCode(...next))) return at;
+  for (let offset = bytes.indexOf(first); offset >= 0; offset = bytes.indexOf(first, offset + 1)) {
+    if (!codes.every((code, nth) => bytes[offset + nth] === code)) continue;
+    const next = bytes.subarray(offset + codes.length, offset + codes.length + 2);
+    if (!continuesId.test(String.fromCharCode(...next))) return offset;
   }
   return -1;
 }
@@ -79,13 +79,20 @@ export function indexOfId(bytes: Uint8Array, messageId: MessageId): number {
 /** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */
 function maskedPayloads(bytes: Uint8Array): readonly Uint8Array[] {
   const payloads: Uint8Array[] = [];
-  for (let at = 0; at + 6 <= bytes.length && (itemAt(bytes, at) & 0x70) === 0 && itemAt(bytes, at + 1) >= 0x80; ) {
-    const shortLength = itemAt(bytes, at + 1) & 0x7f;
-    const maskAt = at + (shortLength < 126 ? 2 : shortLength === 126 ? 4 : 10);
+  for (
+    let offset = 0;
+    offset + 6 <= bytes.length && (itemAt(bytes, offset) & 0x70) === 0 && itemAt(bytes, offset + 1) >= 0x80;
+  ) {
+    const shortLength = itemAt(bytes, offset + 1) & 0x7f;
+    const maskOffset = offset + (shortLength < 126 ? 2 : shortLength === 126 ? 4 : 10);
     const length =
-      shortLength < 126 ? shortLength : bytes.subarray(at + 2, maskAt).reduce((sum, byte) => sum * 256 + byte, 0);
-    at = maskAt + 4 + length;
-    payloads.push(bytes.subarray(maskAt + 4, at).map((byte, nth) => byte ^ itemAt(bytes, maskAt + (nth & 3))));
+      shortLength < 126
+        ? shortLength
+        : bytes.subarray(offset + 2, maskOffset).reduce((sum, byte) => sum * 256 + byte, 0);
+    offset = maskOffset + 4 + length;
+    payloads.push(
+      bytes.subarray(maskOffset + 4, offset).map((byte, nth) => byte ^ itemAt(bytes, maskOffset + (nth & 3))),
+    );
   }
   return payloads;
 }

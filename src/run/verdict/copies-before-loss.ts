@@ -81,7 +81,7 @@ function messageOfViolation(
   const details = entries.flatMap(({ what, name, detail }) =>
     what === 'observe' && (name === 'applied' || name === 'delivered') ? [detail] : [],
   );
-  const first = details.find(([where, at]) => where === room && at === position);
+  const first = details.find(([where, reportedPosition]) => where === room && reportedPosition === position);
   const known = first?.[2].id ?? messageId;
   if (known === undefined) return undefined;
   const positioned = first ?? details.find(([, , message]) => message.id === known);

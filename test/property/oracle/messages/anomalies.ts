@@ -68,7 +68,8 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
   swap: {
     plant(events, target) {
       const next = events.find(
-        (event): event is Delivery => event.type === 'delivered' && event.node === target.node && event.at > target.at,
+        (event): event is Delivery =>
+          event.type === 'delivered' && event.node === target.node && event.seq > target.seq,
       );
       return next === undefined
         ? events
@@ -77,8 +78,8 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
     kind: ({ order }) => (order === 'none' ? undefined : 'out-of-order'),
   },
   delay: {
-    plant: (events, { at }) =>
-      events.map((event) => (event.at < at ? event : { ...event, atUs: event.atUs! + latencyLimitUs })),
+    plant: (events, { seq }) =>
+      events.map((event) => (event.seq < seq ? event : { ...event, atUs: event.atUs! + latencyLimitUs })),
     kind: () => 'late',
   },
   ignore: {
@@ -89,7 +90,7 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
 };
 
 export function plant(name: string, events: Events, target: Delivery): Events {
-  return anomalies[name]!.plant(events, target).map((event, at) =>
-    event.type === 'read' ? { ...event, at, startedAt: at } : { ...event, at },
+  return anomalies[name]!.plant(events, target).map((event, seq) =>
+    event.type === 'read' ? { ...event, seq, startedSeq: seq } : { ...event, seq },
   );
 }

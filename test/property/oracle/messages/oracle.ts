@@ -17,12 +17,12 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     ...ids((message) => message.isRefused && exists(view, message)),
   ];
   const sequences = sequencesOf(view);
-  const isSeenBefore = (a: Message, b: Message, until = end.at) =>
-    sequences.some((times) => (times.get(a.id) ?? end.at) < (times.get(b.id) ?? -1) && times.get(b.id)! < until);
+  const isSeenBefore = (a: Message, b: Message, until = end.seq) =>
+    sequences.some((times) => (times.get(a.id) ?? end.seq) < (times.get(b.id) ?? -1) && times.get(b.id)! < until);
   const seenOrder = guarantees.order === 'total' ? closure(messages, isSeenBefore) : () => false;
   const isInverted: Relation = (a, b) =>
     ((mustPrecede(view, a, b) || seenOrder(a, b)) && isSeenBefore(b, a)) ||
-    (isSentFirst(view, a, b) && isSeenBefore(b, a, a.abandonedAt));
+    (isSentFirst(view, a, b) && isSeenBefore(b, a, a.abandonedSeq));
   const inverted = ids((a) => messages.some((b) => isInverted(a, b) || isInverted(b, a)));
   const hasAgreedOrder = guarantees.order === 'total' && inverted.length === 0;
   const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
@@ -31,7 +31,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     read?.includes(message.id) === false &&
     message.commit !== end &&
     !view.allowsMissedMessages &&
-    !isForgotten(view, message, end.at);
+    !isForgotten(view, message, end.seq);
   const lost = ids((message) => isGone(message) || (missed.has(message) && !exists(view, message)), unexpected);
   const undelivered = ids((message) => missed.has(message), lost, unexpected);
   const findings = {
@@ -58,17 +58,17 @@ export function expectedUncertain(view: View): { readonly undecided: number; rea
   const consumers = sessions.filter(({ stays }) => stays);
   const isUncertainJob = (message: Message) =>
     consumers.some((each) => isUncertain(view, message, each)) &&
-    !consumers.some((each) => isAllowed(view, message, each, end.at));
+    !consumers.some((each) => isAllowed(view, message, each, end.seq));
   const uncertain = messages.filter((message) =>
     guarantees.to === 'one'
       ? isUncertainJob(message)
       : sessions.some((session) => {
-          if (session.got.some((each) => each.message === message.id) || message.at < session.joinedAt) return false;
+          if (session.got.some((each) => each.message === message.id) || message.seq < session.joinedSeq) return false;
           const skip = session.got.find((each) =>
             messages.some((other) => other.id === each.message && mustPrecede(view, message, other)),
           );
-          if (message.at > session.leftAt && skip === undefined) return false;
-          return isUncertain(view, message, session) && !isAllowed(view, message, session, (skip ?? end).at);
+          if (message.seq > session.leftSeq && skip === undefined) return false;
+          return isUncertain(view, message, session) && !isAllowed(view, message, session, (skip ?? end).seq);
         }),
   );
   const undecided = uncertain.filter(({ isEchoed }) => isEchoed).length;
@@ -80,8 +80,8 @@ function followsLoss({ messages, faults }: View, undelivered: readonly string[],
   return faults.some(
     ({ scope, from }) =>
       scope === 'crash' &&
-      messages.some(({ id, arrivals, commit }) => lost.includes(id) && arrivals.length > 0 && commit.at < from.at) &&
-      messages.every(({ id, commit }) => !undelivered.includes(id) || commit.at > from.at),
+      messages.some(({ id, arrivals, commit }) => lost.includes(id) && arrivals.length > 0 && commit.seq < from.seq) &&
+      messages.every(({ id, commit }) => !undelivered.includes(id) || commit.seq > from.seq),
   );
 }
 
@@ -102,26 +102,27 @@ function isDuplicated({ guarantees, sessions }: View, { id, arrivals }: Message)
 function sequencesOf(view: View): readonly ReadonlyMap<string, number>[] {
   const { guarantees, sessions, messages, allowsMissedMessages, read = [] } = view;
   const lists = sessions.flatMap((session) => {
-    const { got, incarnations, joinedAt } = session;
-    const isOwed = ({ message: id, at }: Session['got'][number]) => {
+    const { got, incarnations, joinedSeq } = session;
+    const isOwed = ({ message: id, seq }: Session['got'][number]) => {
       const message = messages.find((each) => each.id === id)!;
-      return guarantees.to === 'subscribed' ? isSubscriber(view, message, session, at) : message.at > joinedAt;
+      return guarantees.to === 'subscribed' ? isSubscriber(view, message, session, seq) : message.seq > joinedSeq;
     };
     const isOrdered = (each: Session['got'][number]) =>
       incarnations[0]!.includes(each) || (!allowsMissedMessages && isOwed(each));
     return [...incarnations, got.filter(isOrdered)];
   });
-  const lastOfAll = read.map((message, nth) => ({ message, at: 1e9 + nth }));
-  return [lastOfAll, ...lists].map((got) => new Map(got.map(({ message, at }) => [message, at] as const).reverse()));
+  const lastOfAll = read.map((message, nth) => ({ message, seq: 1e9 + nth }));
+  return [lastOfAll, ...lists].map((got) => new Map(got.map(({ message, seq }) => [message, seq] as const).reverse()));
 }
 
 function isSentFirst({ guarantees }: View, a: Message, b: Message): boolean {
-  return guarantees.order !== 'none' && a.process === b.process && a.at < b.at;
+  return guarantees.order !== 'none' && a.process === b.process && a.seq < b.seq;
 }
 
 function mustPrecede(view: View, a: Message, b: Message): boolean {
   return (
-    (isSentFirst(view, a, b) && a.abandonedAt === end.at) || (view.guarantees.order === 'total' && a.commit.at < b.at)
+    (isSentFirst(view, a, b) && a.abandonedSeq === end.seq) ||
+    (view.guarantees.order === 'total' && a.commit.seq < b.seq)
   );
 }
 
@@ -138,7 +139,7 @@ function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrd
   if (guarantees.to === 'one') {
     return (
       message.arrivals.length === 0 &&
-      !sessions.some((session) => session.stays && isExempt(view, message, session, end.at))
+      !sessions.some((session) => session.stays && isExempt(view, message, session, end.seq))
     );
   }
   return sessions.some((session) => {
@@ -146,14 +147,16 @@ function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrd
     const got = session.got.map((each) => messages.find(({ id }) => id === each.message)!);
     const skip = session.got.find((_, nth) => precedes(message, got[nth]!));
     const isAfterStart =
-      message.at > session.joinedAt || (hasAgreedOrder && got.some((each) => precedes(each, message)));
-    return isAfterStart && (session.stays || skip !== undefined) && !isExempt(view, message, session, (skip ?? end).at);
+      message.seq > session.joinedSeq || (hasAgreedOrder && got.some((each) => precedes(each, message)));
+    return (
+      isAfterStart && (session.stays || skip !== undefined) && !isExempt(view, message, session, (skip ?? end).seq)
+    );
   });
 }
 
-/** `skippedAt`: from this event on, the message can no longer come in order. Later faults explain nothing. */
-function isExempt(view: View, message: Message, session: Session, skippedAt: number): boolean {
-  return isAllowed(view, message, session, skippedAt) || isUncertain(view, message, session);
+/** `skippedSeq`: from this event on, the message can no longer come in order. Later faults explain nothing. */
+function isExempt(view: View, message: Message, session: Session, skippedSeq: number): boolean {
+  return isAllowed(view, message, session, skippedSeq) || isUncertain(view, message, session);
 }
 
 /** Nothing shows that the system has the message, and a fault may have hit it. */
@@ -161,29 +164,29 @@ function isUncertain(view: View, message: Message, session: Session): boolean {
   return message.commit === end && !message.isRefused && faultsOnPath(view, message, session).length > 0;
 }
 
-function isAllowed(view: View, message: Message, session: Session, skippedAt: number): boolean {
+function isAllowed(view: View, message: Message, session: Session, skippedSeq: number): boolean {
   const { delivery, to } = view.guarantees;
-  const earlier = faultsOnPath(view, message, session).filter(({ from }) => from.at < skippedAt);
-  const isSubscribed = isSubscriber(view, message, session, skippedAt);
+  const earlier = faultsOnPath(view, message, session).filter(({ from }) => from.seq < skippedSeq);
+  const isSubscribed = isSubscriber(view, message, session, skippedSeq);
   if (to === 'subscribed' && !isSubscribed) return true;
   if (
     to === 'connected'
-      ? !isConnected(view, message, session, earlier, skippedAt)
-      : isForgotten(view, message, skippedAt)
+      ? !isConnected(view, message, session, earlier, skippedSeq)
+      : isForgotten(view, message, skippedSeq)
   )
     return true;
   return delivery === 'at-most-once' && (earlier.length > 0 || (session.subscriptions.length > 0 && !isSubscribed));
 }
 
-function isSubscriber(view: View, message: Message, session: Session, untilAt: number): boolean {
+function isSubscriber(view: View, message: Message, session: Session, untilSeq: number): boolean {
   if (session.subscriptions.length === 0) return passedBefore(view, message, session).length > 0;
-  return session.subscriptions.some(({ from, until }) => from.at < message.at && until.at >= untilAt);
+  return session.subscriptions.some(({ from, until }) => from.seq < message.seq && until.seq >= untilSeq);
 }
 
-function isForgotten({ guarantees, faults }: View, message: Message, skippedAt: number): boolean {
+function isForgotten({ guarantees, faults }: View, message: Message, skippedSeq: number): boolean {
   return (
     !guarantees.persisted &&
-    faults.some(({ scope, from, until }) => scope === 'crash' && until.at > message.at && from.at < skippedAt)
+    faults.some(({ scope, from, until }) => scope === 'crash' && until.seq > message.seq && from.seq < skippedSeq)
   );
 }
 
@@ -192,7 +195,7 @@ function isConnected(
   message: Message,
   session: Session,
   faults: readonly Fault[],
-  skippedAt: number,
+  skippedSeq: number,
 ): boolean {
   const deadlineUs = (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
   const inTime = faults.filter(({ from }) => from.atUs <= deadlineUs);
@@ -200,16 +203,16 @@ function isConnected(
   if (inTime.some(({ scope }) => scope === 'crash' || scope === 'server')) return false;
   return session.subscriptions.some(({ from, until }) => {
     const mayBeBroken = inTime.some(
-      (fault) => fault.until.at > from.at && (fault.scope === 'network' || fault.node === session.node),
+      (fault) => fault.until.seq > from.seq && (fault.scope === 'network' || fault.node === session.node),
     );
-    return from.at < message.at && (until.at >= skippedAt || (until.atUs >= deadlineUs && !mayBeBroken));
+    return from.seq < message.seq && (until.seq >= skippedSeq || (until.atUs >= deadlineUs && !mayBeBroken));
   });
 }
 
 /** The messages that reached the client through the system before this one was sent. */
 function passedBefore({ messages }: View, message: Message, { got }: Session): readonly Message[] {
   return messages.filter(({ id, arrivals }) =>
-    arrivals.some((each) => each.at < message.at && each === got.find((first) => first.message === id)),
+    arrivals.some((each) => each.seq < message.seq && each === got.find((first) => first.message === id)),
   );
 }
 
@@ -217,7 +220,7 @@ function passedBefore({ messages }: View, message: Message, { got }: Session): r
 function faultsOnPath(view: View, message: Message, session: Session): readonly Fault[] {
   const passed = passedBefore(view, message, session);
   return view.faults.filter(({ scope, node, until }) => {
-    const since = passed.filter(({ at }) => at > until.at);
+    const since = passed.filter(({ seq }) => seq > until.seq);
     if (scope === 'client' && node !== message.sender) return node === session.node && since.length === 0;
     if (scope !== 'client' && message.atUs < until.atUs + latencyLimitUs) return true;
     return !since.some(({ process }) => process === message.process);
@@ -226,10 +229,10 @@ function faultsOnPath(view: View, message: Message, session: Session): readonly 
 
 function isLate(view: View, message: Message, session: Session): boolean {
   const first = session.got.find((each) => each.message === message.id);
-  if (first === undefined || !message.arrivals.includes(first) || message.at < session.joinedAt) return false;
+  if (first === undefined || !message.arrivals.includes(first) || message.seq < session.joinedSeq) return false;
   return (
     first.atUs - message.atUs > latencyLimitUs &&
-    !faultsOnPath(view, message, session).some(({ from }) => from.at < first.at)
+    !faultsOnPath(view, message, session).some(({ from }) => from.seq < first.seq)
   );
 }
 

@@ -67,7 +67,7 @@ export class System {
     }
     if (this.#guarantees.to === 'members' && this.#choices.once(2)) {
       const items = this.#log.map(({ id }) => ({ message: id, content: 'as sent' }));
-      this.#add({ type: 'read', node: 1, room, extent: 'final', startedAt: this.#events.length, items });
+      this.#add({ type: 'read', node: 1, room, extent: 'final', startedSeq: this.#events.length, items });
     }
     return this.#events;
   }
@@ -90,7 +90,7 @@ export class System {
 
   #add(fact: HistoryFact): void {
     this.#nowUs += 100;
-    this.#events.push({ at: this.#events.length, atUs: this.#nowUs, ...fact });
+    this.#events.push({ seq: this.#events.length, atUs: this.#nowUs, ...fact });
   }
 
   /** A sender that `forgets` reports the outcome as unknown at once, as a client of core NATS does. */

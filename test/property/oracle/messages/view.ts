@@ -6,7 +6,7 @@ import type { Guarantees } from '../../../../src/contract/index.ts';
 
 export type Event<Type = HistoryEvent['type']> = HistoryEvent & { readonly type: Type; readonly atUs: number };
 
-export const end = { at: Number.POSITIVE_INFINITY, atUs: Number.POSITIVE_INFINITY };
+export const end = { seq: Number.POSITIVE_INFINITY, atUs: Number.POSITIVE_INFINITY };
 
 export type View = ReturnType<typeof viewOf>;
 export type Message = View['messages'][number];
@@ -16,18 +16,19 @@ export type Fault = View['faults'][number];
 export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) {
   const all = <Type extends HistoryEvent['type']>(...types: Type[]) =>
     events.filter((event): event is Event<Type> => types.includes(event.type as Type));
-  const next = ({ at, node }: { at: number; node?: number | undefined }, ...types: HistoryEvent['type'][]) =>
-    all(...types).find((event) => event.at > at && 'node' in event && event.node === node) ?? end;
+  const next = ({ seq, node }: { seq: number; node?: number | undefined }, ...types: HistoryEvent['type'][]) =>
+    all(...types).find((event) => event.seq > seq && 'node' in event && event.node === node) ?? end;
   const [sent, delivered, restarts] = [all('sent'), all('delivered'), all('restarted')];
 
   const isDurable = guarantees.to === 'subscribed';
   const sessions = all('joined').map((join) => {
-    const leftAt = next(join, 'left').at;
-    const isInside = ({ node, at }: { node: number; at: number }) => node === join.node && join.at < at && at < leftAt;
+    const leftSeq = next(join, 'left').seq;
+    const isInside = ({ node, seq }: { node: number; seq: number }) =>
+      node === join.node && join.seq < seq && seq < leftSeq;
     const got = delivered.filter((each) => isInside(each) && sent.some(({ message }) => message === each.message));
     const starts = [join, ...restarts.filter((each) => isInside(each) && !each.isDurable)];
     const incarnations = starts.map((start, nth) =>
-      got.filter(({ at }) => start.at < at && at < (starts[nth + 1] ?? end).at),
+      got.filter(({ seq }) => start.seq < seq && seq < (starts[nth + 1] ?? end).seq),
     );
     const subscriptions = all('subscribed')
       .filter(isInside)
@@ -35,11 +36,19 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
         from,
         until: next(from, 'unsubscribed', 'left', ...(isDurable ? [] : ['restarted' as const])),
       }));
-    return { node: join.node, joinedAt: join.at, leftAt, stays: leftAt === end.at, got, incarnations, subscriptions };
+    return {
+      node: join.node,
+      joinedSeq: join.seq,
+      leftSeq,
+      stays: leftSeq === end.seq,
+      got,
+      incarnations,
+      subscriptions,
+    };
   });
 
   const mayEcho = guarantees.order !== 'total' && guarantees.to !== 'one';
-  const messages = sent.map(({ message: id, node: sender, at, atUs }) => {
+  const messages = sent.map(({ message: id, node: sender, seq, atUs }) => {
     const outcomes = all('outcome').filter(({ message }) => message === id);
     const arrivals = sessions.flatMap(({ node, incarnations }) =>
       incarnations.flatMap((got) =>
@@ -50,7 +59,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     return {
       id,
       sender,
-      at,
+      seq,
       atUs,
       outcomes,
       arrivals,
@@ -58,11 +67,11 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
       isEchoed:
         mayEcho && sessions.some(({ node, got }) => node === sender && got.some(({ message }) => message === id)),
       /** Identifies the incarnation of the sender. */
-      process: `${sender} ${next({ at, node: sender }, 'restarted').at}`,
-      hasLivingSender: next({ at, node: sender }, 'restarted') === end,
-      commit: proofs.sort((a, b) => a.at - b.at)[0] ?? end,
+      process: `${sender} ${next({ seq, node: sender }, 'restarted').seq}`,
+      hasLivingSender: next({ seq, node: sender }, 'restarted') === end,
+      commit: proofs.sort((a, b) => a.seq - b.seq)[0] ?? end,
       isRefused: outcomes.some(({ outcome }) => outcome === 'refused'),
-      abandonedAt: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).at,
+      abandonedSeq: (outcomes.find(({ outcome }) => outcome === 'unknown') ?? end).seq,
     };
   });
 
@@ -71,8 +80,9 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     node: fault.node,
     from: fault,
     until:
-      all('recovered').find(({ at, scope, node }) => at > fault.at && scope === fault.scope && node === fault.node) ??
-      end,
+      all('recovered').find(
+        ({ seq, scope, node }) => seq > fault.seq && scope === fault.scope && node === fault.node,
+      ) ?? end,
   }));
   const allowsMissedMessages = guarantees.to === 'connected' || guarantees.delivery === 'at-most-once';
   const read = all('read')[0]?.items.map(({ message }) => message);

@@ -30,9 +30,9 @@ it.each([
     { type: 'joined', node: 2, room },
     ...broadcast('gone', [1, 2]),
     ...middle,
-    { type: 'read', node: 1, room, extent: 'final', startedAt: 9, items: [{ message: 'missed' }] },
+    { type: 'read', node: 1, room, extent: 'final', startedSeq: 9, items: [{ message: 'missed' }] },
   ];
-  for (const [at, fact] of facts.entries()) checker.record({ ...fact, at });
+  for (const [seq, fact] of facts.entries()) checker.record({ ...fact, seq });
   const { findings, counts } = checker.verdict(true);
   expect(findings.map(({ kind }) => kind)).toEqual(kinds);
   expect(counts.violated).toEqual({ lost: 1, 'not-delivered': 1 });
