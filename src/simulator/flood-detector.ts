@@ -14,7 +14,9 @@ const windowUs = 100_000;
  * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
  * observation. A run that exceeds the budget is flooded.
  */
-const [baseEvents, eventsPerPair, eventsPerReport] = [50_000, 10, 100];
+const baseEvents = 50_000;
+const eventsPerPair = 10;
+const eventsPerReport = 100;
 const eventsBetweenChecks = 10_000;
 const maxListed = 3;
 

@@ -181,8 +181,10 @@ export class Simulator {
     try {
       endReason = this.#runBatches();
     } catch (error) {
-      if (error instanceof OutOfResources) [endReason, this.exhaustedResource] = ['resources', error.message];
-      else failure = { error };
+      if (error instanceof OutOfResources) {
+        endReason = 'resources';
+        this.exhaustedResource = error.message;
+      } else failure = { error };
     }
     for (const node of this.nodes) if (node !== undefined) this.#runner.powerOff(node);
     const changes = undoChanges();
@@ -245,7 +247,8 @@ export class Simulator {
   #runBatch(isOver: () => boolean): void {
     const { limits, observer, keepGoing = false } = this.#options;
     const log = this.#log;
-    const [dispatcher, floods] = [this.#dispatcher, this.#floods];
+    const dispatcher = this.#dispatcher;
+    const floods = this.#floods;
     while (this.#endReason === undefined && !isOver()) {
       const endReason = dispatcher.handleNext();
       if (endReason !== undefined) this.#endReason = endReason;

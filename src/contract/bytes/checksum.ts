@@ -2,6 +2,7 @@
  * CRC-32C (Castagnoli), the checksum of iSCSI, ext4 and most logs on disks. It detects every burst of up to
  * 32 wrong bits. It protects against accidents, not against attackers.
  */
+// biome-ignore-all lint/style/noNonNullAssertion: checked reads take 10% longer (345 ns for 256 bytes, not 315 ns)
 
 /** Slicing-by-4 tables: the remainder of each byte, and of the byte followed by one, two and three zero bytes. */
 const table = new Int32Array(256);

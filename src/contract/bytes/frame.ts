@@ -73,8 +73,11 @@ function computedChecksum(bytes: Uint8Array, from: number, to: number): number {
   return continueCrc32c(crc32c(bytes, from, from + 4), bytes, from + frameOverheadBytes, to);
 }
 
+/** Bytes past the end count as 0, so that a decoder does not throw on truncated input. */
 function u32At(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
+  let value = 0;
+  for (let i = 0; i < 4; i++) value |= (bytes[at + i] ?? 0) << (8 * i);
+  return value >>> 0;
 }
 
 function putU32(bytes: Uint8Array, at: number, value: number): void {

@@ -2,7 +2,9 @@
  * The checker identifies a message by the id at the start of its bytes, and by a digest of all bytes. It does
  * not trust the protocol's own ids. The digest protects against bugs, not against attackers.
  */
+
 import type { Message, MessageId } from '../index.ts';
+import { byteAt } from './byte-at.ts';
 import { latinText } from './text.ts';
 
 const space = 0x20;
@@ -55,10 +57,12 @@ export function messageOf(bytes: Uint8Array): Message {
 }
 
 function wordAt(bytes: Uint8Array, at: number): number {
-  return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+  return (
+    byteAt(bytes, at) | (byteAt(bytes, at + 1) << 8) | (byteAt(bytes, at + 2) << 16) | (byteAt(bytes, at + 3) << 24)
+  );
 }
 
 /** The last word, of fewer than four bytes. The digest includes the length, so padding with zeros is safe. */
 function lastWordAt(bytes: Uint8Array, at: number): number {
-  return bytes[at]! | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+  return byteAt(bytes, at) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
 }

@@ -1,4 +1,5 @@
 /** Reads the format of `ByteWriter`. The bytes come from disks and networks, so they may be anything. */
+// biome-ignore-all lint/style/noNonNullAssertion: `#take` checks the range; a second check makes reads 70% slower
 import { copyOf, newBytes } from './slab.ts';
 import { utf8Text } from './text.ts';
 

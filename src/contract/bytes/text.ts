@@ -2,6 +2,7 @@
  * Decodes strings. Almost every packet and record holds the same few names, so recent strings are interned by hash. A
  * lookup is faster than creating a string, and maps need not hash a cached string again.
  */
+import { byteAt } from './byte-at.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -14,10 +15,10 @@ export function latinText(bytes: Uint8Array, from: number, to: number): string {
   const length = to - from;
   if (length > longestCached) return decodeLatin(bytes, from, to);
   let hash = length;
-  for (let at = from; at < to; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
+  for (let at = from; at < to; at++) hash = Math.imul(hash ^ byteAt(bytes, at), 0x01000193);
   const slot = (hash ^ (hash >>> 15)) & (cache.length - 1);
-  const cached = cache[slot]!;
-  if (cached.length === length && matchesLatin(cached, bytes, from)) return cached;
+  const cached = cache[slot];
+  if (cached?.length === length && matchesLatin(cached, bytes, from)) return cached;
   const text = decodeLatin(bytes, from, to);
   cache[slot] = text;
   return text;
@@ -35,7 +36,7 @@ export function utf8Text(bytes: Uint8Array, from: number, to: number): string | 
 
 function isAscii(bytes: Uint8Array, from: number, to: number): boolean {
   let bits = 0;
-  for (let at = from; at < to; at++) bits |= bytes[at]!;
+  for (let at = from; at < to; at++) bits |= byteAt(bytes, at);
   return bits < 0x80;
 }
 
@@ -46,6 +47,6 @@ function matchesLatin(text: string, bytes: Uint8Array, from: number): boolean {
 
 function decodeLatin(bytes: Uint8Array, from: number, to: number): string {
   let text = '';
-  for (let at = from; at < to; at++) text += String.fromCharCode(bytes[at]!);
+  for (let at = from; at < to; at++) text += String.fromCharCode(byteAt(bytes, at));
   return text;
 }

@@ -8,6 +8,7 @@
  * final state must match a command that is not superseded.
  */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type {
   Finding,
@@ -227,11 +228,15 @@ class CommandsApplied implements Property {
 
   #requestVoters(node: NodeId, shard: number, numbers: string): void {
     const wanted = replicasNumbered(
-      this.#replicas.get(shard)!.map(({ id }) => id),
+      this.#replicasOf(shard).map(({ id }) => id),
       numbers,
     );
     if (wanted.length > 0)
       this.#wantedVoters.set(this.#add(this.#votersOf(shard), node, this.#namesOf(wanted)), wanted);
+  }
+
+  #replicasOf(shard: number) {
+    return defined(this.#replicas.get(shard), 'the shard');
   }
 
   #placementOf(room: RoomId): Register {
@@ -240,7 +245,7 @@ class CommandsApplied implements Property {
 
   /** Updates the register from the disks: it takes the voters of the newest log whose last entry is on a majority. */
   #votersOf(shard: number): Register {
-    const replicas = this.#replicas.get(shard)!;
+    const replicas = this.#replicasOf(shard);
     const describe = (sets: readonly (readonly NodeId[])[] = []) =>
       sets.map((set) => this.#namesOf(set)).join(' jointly with ');
     const initial = () => new Register(describe(replicas[0]?.disk?.votersAt({ log: `s${shard}`, epoch: 0, index: 0 })));

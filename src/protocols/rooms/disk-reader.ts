@@ -3,6 +3,7 @@
  * are read incrementally; any other change makes it read the log again.
  */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { digest, InMemoryFile, messageIdOf } from '../../contract/bytes/index.ts';
 import type { DiskReader, DurableMessage, LogSlot, MessageId, NodeId, RoomId } from '../../contract/index.ts';
@@ -97,9 +98,8 @@ export class RoomsDiskReader implements DiskReader {
   contents(above?: LogSlot): readonly DurableMessage[] {
     this.#currentLog();
     const messages = this.#messages;
-    let first = above === undefined ? 0 : messages.length;
-    while (first > 0 && messages[first - 1]!.slot.index > above!.index) first--;
-    return messages.slice(first);
+    if (above === undefined) return messages.slice();
+    return messages.slice(messages.findLastIndex(({ slot }) => slot.index <= above.index) + 1);
   }
 
   #currentLog(): LogReader<DurableEntry> {
@@ -109,8 +109,8 @@ export class RoomsDiskReader implements DiskReader {
     while (this.#messages.length > this.#snapshotMessages) this.#removeLastMessage();
     this.#configurations = new ConfigurationHistory(this.#voters, this.#snapshotHeader.configurations);
     this.#logReader = this.#newLogReader();
-    const numbers = [...this.#segments.keys()].sort((a, b) => a - b);
-    for (const number of numbers) this.#logReader.read(number, this.#segments.get(number)!.bytes);
+    const segments = [...this.#segments].sort(([a], [b]) => a - b);
+    for (const [number, { bytes }] of segments) this.#logReader.read(number, bytes);
     return this.#logReader;
   }
 
@@ -135,9 +135,9 @@ export class RoomsDiskReader implements DiskReader {
   }
 
   #newestSnapshot(): Snapshot | undefined {
-    const indexes = [...this.#snapshots.keys()].sort((a, b) => b - a);
-    for (const index of indexes) {
-      const snapshot = readSnapshot(this.#snapshots.get(index)!.bytes);
+    const newestFirst = [...this.#snapshots].sort(([a], [b]) => b - a);
+    for (const [index, { bytes }] of newestFirst) {
+      const snapshot = readSnapshot(bytes);
       if (snapshot?.base.index === index) return snapshot;
     }
     return undefined;
@@ -166,7 +166,7 @@ export class RoomsDiskReader implements DiskReader {
   }
 
   #removeLastMessage(): void {
-    const message = this.#messages.pop()!;
+    const message = defined(this.#messages.pop(), 'the last message');
     const messages = this.#rooms.get(message.room);
     if (messages?.get(message.messageId) === message) messages.delete(message.messageId);
   }

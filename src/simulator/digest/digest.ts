@@ -1,3 +1,4 @@
+import { defined } from '../../base/assert.ts';
 import type { Message, NodeId, RoomId } from '../../contract/index.ts';
 import { eventKindOf } from '../engine/events.ts';
 import { mix32 } from '../random/index.ts';
@@ -112,10 +113,10 @@ export class RunDigest {
 
   checkpoints(): Checkpoints {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
-    const [words, every] = [this.#words, this.#every];
+    const every = this.#every;
     const items: Checkpoint[] = [];
-    for (let at = 0; at < words.length; at += 2) {
-      items.push({ event: this.#after + (items.length + 1) * every, a: words[at]!, b: words[at + 1]! });
+    for (let at = 0; at < this.#words.length; at += 2) {
+      items.push({ event: this.#after + (items.length + 1) * every, a: this.#word(at), b: this.#word(at + 1) });
     }
     return { every, items };
   }
@@ -140,14 +141,18 @@ export class RunDigest {
     this.#b = mix32((this.#b ^ forB) + 0x5f356495);
   }
 
+  #word(at: number): number {
+    return defined(this.#words[at], 'a word of a checkpoint');
+  }
+
   #keepCheckpoint(): void {
     const words = this.#words;
     words.push(this.#a, this.#b);
     if (words.length > 2 * MAX_CHECKPOINTS) {
       this.#every *= 2;
       for (let at = 0; at < MAX_CHECKPOINTS; at += 2) {
-        words[at] = words[2 * at + 2]!;
-        words[at + 1] = words[2 * at + 3]!;
+        words[at] = this.#word(2 * at + 2);
+        words[at + 1] = this.#word(2 * at + 3);
       }
       words.length = MAX_CHECKPOINTS;
     }

@@ -3,6 +3,7 @@
  * keeps a change without the earlier truncations, because Linux journals those.
  */
 
+import { defined } from '../../base/assert.ts';
 import { hashAppend, hashBytes } from '../digest/value-hash.ts';
 import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
@@ -197,7 +198,7 @@ export class FileContent {
     const { kept, torn } = survivingSectors(candidates, this.#sectorBytes, loss, constraints);
     const sectors = kept.map((sector) => ({ sector, bytes: this.#survivingBytes(sector, torn.get(sector)) }));
     for (const { sector, bytes } of sectors) {
-      const write = this.#dirty.get(sector)!;
+      const write = defined(this.#dirty.get(sector), 'the write of a surviving sector');
       this.#durable.resize(Math.max(this.#durable.size, Math.min((sector + 1) * this.#sectorBytes, write.size)));
       this.#store(sector, write, bytes);
     }
@@ -268,8 +269,9 @@ export class FileContent {
   /** Up to and including change `nth`. Returns the smallest of their sizes. */
   #makeTruncationsDurable(nth: number): number {
     let smallestSize = Infinity;
-    while (this.#truncations.length > 0 && this.#truncations[0]!.nth <= nth) {
-      const { size } = this.#truncations.shift()!;
+    while (this.#truncations[0] !== undefined && this.#truncations[0].nth <= nth) {
+      const { size } = this.#truncations[0];
+      this.#truncations.shift();
       this.#durable.resize(size);
       smallestSize = Math.min(smallestSize, size);
     }
@@ -286,9 +288,12 @@ export class FileContent {
 
   /** `half` is set for a torn sector: only its first (1) or second (2) half is new. */
   #survivingBytes(sector: number, half: 1 | 2 | undefined): Uint8Array {
-    const [fresh, old] = [this.#cache.sector(sector), this.#durable.sector(sector)];
+    const fresh = this.#cache.sector(sector);
     if (half === undefined) return fresh;
-    const [first, second] = half === 1 ? [fresh, old] : [old, fresh];
-    return first.map((byte, at) => (at < this.#sectorBytes >> 1 ? byte : second[at]!));
+    const middle = this.#sectorBytes >> 1;
+    const torn = new Uint8Array(this.#durable.sector(sector));
+    if (half === 1) torn.set(fresh.subarray(0, middle));
+    else torn.set(fresh.subarray(middle), middle);
+    return torn;
   }
 }

@@ -4,6 +4,7 @@
  * write-back is left out: it looks like a change that a power loss kept.
  */
 
+import { defined } from '../../base/assert.ts';
 import { copyOf } from '../../contract/bytes/index.ts';
 import type { NodeId } from '../../contract/index.ts';
 import type { OperationId } from '../random/index.ts';
@@ -85,7 +86,7 @@ export class FlatVolume implements Volume {
   rename(from: string, to: string, operationId: OperationId): void {
     if (from === to) return;
     this.#edit(operationId, (entries) => {
-      entries.set(to, entries.get(from)!);
+      entries.set(to, defined(entries.get(from), 'the file to rename'));
       entries.delete(from);
     });
   }

@@ -3,6 +3,7 @@
  * of that directory and those that they depend on, and no others: fsync(2) guarantees no more. A power loss keeps the
  * remaining changes up to some point, in order, like the journals of ext4 and XFS.
  */
+import { defined } from '../../base/assert.ts';
 import { type DiskDecision, diskDecision, type OperationId } from '../random/index.ts';
 import type { PowerLoss } from './context.ts';
 
@@ -67,7 +68,7 @@ export function keptPrefix(decisions: readonly DiskDecision[], loss: PowerLoss):
   let kept = 0;
   for (let firstLost = decisions.length; kept < firstLost; ) {
     const middle = (kept + firstLost) >> 1;
-    if (loss.isKept(decisions[middle]!)) kept = middle + 1;
+    if (loss.isKept(defined(decisions[middle], 'the decision of a change'))) kept = middle + 1;
     else firstLost = middle;
   }
   return kept;

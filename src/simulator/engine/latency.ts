@@ -62,7 +62,8 @@ class LatencyTable implements LatencyDistribution {
       [999, Math.min(Math.max(p999Us, p99Us), maxUs)],
       [CELLS, maxUs],
     ] as const;
-    let [from, fromUs] = [0, 0];
+    let from = 0;
+    let fromUs = 0;
     for (const [to, toUs] of knots) {
       if (!Number.isInteger(toUs) || toUs < fromUs || toUs > 0xffffffff) {
         throw new Error(`quantiles are non-decreasing integers from 0 to 2^32 - 1: ${fromUs}us, then ${toUs}us`);
@@ -70,7 +71,8 @@ class LatencyTable implements LatencyDistribution {
       for (let cell = from; cell <= to; cell++) {
         this.#table[cell] = fromUs + Math.floor(((toUs - fromUs) * (cell - from)) / Math.max(1, to - from));
       }
-      [from, fromUs] = [to, toUs];
+      from = to;
+      fromUs = toUs;
     }
     this.medianUs = p50Us;
   }

@@ -38,7 +38,7 @@ export class HandlerRunner {
       returned = node.process?.receive(from, packet);
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
-      this.#recordThrown(thrown);
+      this.#recordThrown(node, thrown);
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
@@ -57,7 +57,7 @@ export class HandlerRunner {
       returned = handler();
       if (node.machine !== undefined) endMachineEvent(node.machine);
     } catch (thrown) {
-      this.#recordThrown(thrown);
+      this.#recordThrown(node, thrown);
     }
     guard.isGuarding = false;
     this.runningHost = undefined;
@@ -161,14 +161,14 @@ export class HandlerRunner {
     node.process = undefined;
   }
 
-  #recordThrown(thrown: unknown): void {
+  #recordThrown(node: SimNode, thrown: unknown): void {
     guard.isGuarding = false;
     if (thrown instanceof OutOfResources) {
-      this.#reportContractViolations(this.#node!);
-      throw new OutOfResources(`${this.#node!.name} ${thrown.message}`);
+      this.#reportContractViolations(node);
+      throw new OutOfResources(`${node.name} ${thrown.message}`);
     }
     // The kernel is tutti's code, so its exception is not the program's fault.
-    if (this.#node?.machine !== undefined) throw thrown;
+    if (node.machine !== undefined) throw thrown;
     if (thrown instanceof HostMisuse || thrown instanceof BannedCall) return;
     if (thrown instanceof SealError) this.recordContractViolation('impure', thrown.message, thrown);
     else this.recordContractViolation('threw', `throws ${describeThrown(thrown)}`, thrown);

@@ -3,6 +3,7 @@
  * observation, and the arguments are well-formed. An invalid one is reported as a bug of the protocol. Position NaN,
  * for example, would make every comparison false, and a check would pass.
  */
+import { defined } from '../../base/assert.ts';
 import {
   type ArgumentKind,
   isPosition,
@@ -117,7 +118,8 @@ export class ObservationValidator {
 
   /** The index of the first invalid argument; -1 when all are valid. */
   #findInvalid(node: NodeId, name: ObservationName, values: readonly unknown[]): number {
-    return checksByName.get(name)!.findIndex((check, index) => !check.isValid(values[index], this, node));
+    const argumentChecks = defined(checksByName.get(name), 'the observation');
+    return argumentChecks.findIndex((check, index) => !check.isValid(values[index], this, node));
   }
 
   /** Undefined if the value is not a node id. */

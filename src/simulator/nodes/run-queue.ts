@@ -2,6 +2,7 @@
  * The pending tasks of a program's process. They wait while a fault pauses or slows the node. The node's `work` says
  * when any task may run, and its `inbox` when a network read may. A delayed task gets its own simulator event.
  */
+import { defined } from '../../base/assert.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { ProcessTask } from './machine.ts';
@@ -45,7 +46,7 @@ export class RunQueue {
     for (let left = maxTasksPerEvent; left > 0; left--) {
       const index = this.#firstReady();
       if (index < 0) break;
-      const { task } = this.#waiting.splice(index, 1)[0]!;
+      const { task } = defined(this.#waiting.splice(index, 1)[0], 'the ready task');
       // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
       if (task.readsNetwork) this.#node.inbox?.charge(this.#queue.nowUs);

@@ -2,6 +2,7 @@
  * The decisions about packets. This is a hot path, so an id such as `send s1>s3 append #1 loss` is built only to record
  * or replay a decision.
  */
+import { defined } from '../../base/assert.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { idOf, type NodeNameLookup, type PacketId, packetDecision, packetDecisionKinds } from './decision.ts';
 import { hashText, mix32, type RandomKey } from './hash.ts';
@@ -187,7 +188,8 @@ export class PacketDecisions {
   #resolveWithLookup(decisionKind: number, defaultValue: number, drawn: number): number {
     let value = this.#seedKey === undefined ? defaultValue : drawn;
     if (this.#overrides.hasAny || (value !== defaultValue && this.#record !== undefined)) {
-      const decision = packetDecision(this.packetId(), packetDecisionKinds[decisionKind]!);
+      const kind = defined(packetDecisionKinds[decisionKind], 'the kind of decision');
+      const decision = packetDecision(this.packetId(), kind);
       const decisionId = idOf(decision);
       value = this.#overrides.get(decision, decisionId) ?? value;
       if (

@@ -3,6 +3,7 @@
  * listeners of `process`, the exit code. New functions, such as polyfills, stay. Left out: properties that are not
  * functions, and modules such as `node:fs`.
  */
+import { defined } from '../../base/assert.ts';
 
 interface Builtin {
   readonly name: string;
@@ -67,8 +68,8 @@ export function watchBuiltins(): () => readonly string[] {
   builtins ??= listBuiltins();
   const functions = builtins;
   const before: unknown[] = [];
-  for (let nth = 0; nth < functions.length; nth++) before[nth] = read(functions[nth]!);
-  const listeners = processEvents.map((event) => listenersOf.call(process, event));
+  for (let nth = 0; nth < functions.length; nth++) before[nth] = read(defined(functions[nth], 'the builtin'));
+  const listeners = processEvents.map((event) => ({ event, original: listenersOf.call(process, event) }));
   const { exitCode } = process;
   const enumerable = enumerableKeys(Object.prototype);
   return () => {
@@ -76,7 +77,7 @@ export function watchBuiltins(): () => readonly string[] {
     let count = 0;
     // Only indices, because iterators and `push` may be among what has changed.
     for (let nth = 0; nth < functions.length; nth++) {
-      const builtin = functions[nth]!;
+      const builtin = defined(functions[nth], 'the builtin');
       if (read(builtin) === before[nth]) continue;
       restore(builtin, before[nth]);
       changed[count++] = builtin.name;
@@ -87,8 +88,8 @@ export function watchBuiltins(): () => readonly string[] {
       defineProperty(Object.prototype, key, { enumerable: false });
       changed.push(`Object.prototype.${key}`);
     }
-    for (const [nth, event] of processEvents.entries()) {
-      if (restoreListeners(event, listeners[nth]!)) changed.push(`the listeners of process for "${event}"`);
+    for (const { event, original } of listeners) {
+      if (restoreListeners(event, original)) changed.push(`the listeners of process for "${event}"`);
     }
     if (process.exitCode !== exitCode) {
       process.exitCode = exitCode;

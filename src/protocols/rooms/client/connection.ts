@@ -3,6 +3,7 @@
  * answer, the client connects to the next one, with a new connection number, and ignores packets of earlier
  * connections. Retries back off exponentially, with jitter.
  */
+import { defined } from '../../../base/assert.ts';
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { GatewayIdAndEpoch } from '../gateway/clients.ts';
 import type { Settings } from '../state/settings.ts';
@@ -168,7 +169,7 @@ export class ClientConnection {
   }
 
   get #gateway(): NodeId {
-    return this.#gateways[this.#gatewayIndex % this.#gateways.length]!;
+    return defined(this.#gateways[this.#gatewayIndex % this.#gateways.length], 'the gateway');
   }
 
   #open(): void {

@@ -7,7 +7,7 @@
  */
 import type { Host, Outcome, RoomId } from '../../../contract/index.ts';
 import type { Request } from '../state/entry.ts';
-import { runningDigests } from '../state/room.ts';
+import { nextDigest } from '../state/room.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Packet, PacketOf, SessionProgress } from '../wire/packets.ts';
 
@@ -128,7 +128,7 @@ export class Outbox {
     const count = through + 1 - this.#first;
     if (count <= 0) return true;
     const requests = this.#pending.slice(0, count).map(({ request }) => request);
-    const own = runningDigests(this.#digest, requests).at(-1)!;
+    const own = requests.reduce(nextDigest, this.#digest);
     const isOwn = this.#options.rules.isSameDigest(digest, own);
     if (isOwn) this.#settle(count, 'accepted');
     else this.#settle(this.#messagesInFlight, 'refused', 'another request has its number');

@@ -104,7 +104,7 @@ export class ClientStore {
     }
     this.#isBusy = true;
     const batch = this.#pending.splice(0);
-    const bytes = writeRecords(batch.length === 1 ? batch[0]!.records : batch.flatMap(({ records }) => records));
+    const bytes = writeRecords(batch.flatMap(({ records }) => records));
     const synced = ifSuccessful(() => {
       this.#isBusy = false;
       this.#size += bytes.length;

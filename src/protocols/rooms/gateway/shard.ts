@@ -5,6 +5,7 @@
  * has left never sees later messages.
  */
 
+import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
 import type { Effect } from '../state/entry.ts';
@@ -54,7 +55,7 @@ export class GatewayShard {
     const { cache: maxEffects } = settings;
     this.#recentEffects = new RecentEffects(maxEffects, 0);
     // The first replica leads a new shard; afterwards any guess is as good.
-    this.#leader = replicas[0]!;
+    this.#leader = defined(replicas[0], 'the first replica');
     this.#tick();
   }
 
@@ -203,7 +204,8 @@ export class RoutingTable {
 
   #routeOf(room: RoomId): Route {
     return getOrCreate(this.#routes, room, () => {
-      return { shard: this.#shards[shardOf(room, this.#shards.length) - 1]!, epoch: 0 };
+      const shard = defined(this.#shards[shardOf(room, this.#shards.length) - 1], 'the shard of the room');
+      return { shard, epoch: 0 };
     });
   }
 }

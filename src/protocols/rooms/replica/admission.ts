@@ -3,6 +3,7 @@
  * the log is appended; duplicates are answered or dropped. Other requests get `busy`, `unknownSession` or no answer,
  * and the client repeats them.
  */
+import { defined } from '../../../base/assert.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { EntryBody, Sender } from '../state/entry.ts';
 import { runningDigests } from '../state/room.ts';
@@ -76,7 +77,7 @@ export class Admission {
       const number = first + nth;
       if (number <= last) host.observe.sometimes('duplicate-dropped');
       if (!rules.isNext(number, last)) continue;
-      const sender = { client, nonce, session, number, digest: digests[nth + 1]! };
+      const sender = { client, nonce, session, number, digest: defined(digests[nth + 1], 'the digest of the request') };
       if (!this.#propose({ kind: 'request', sender, request })) {
         this.#reportBusy(gateway, { client, nonce, room });
         return;

@@ -3,6 +3,7 @@
  * and commits what a majority has on disk. It steps down if it does not hear from a majority for an election timeout
  * (Ongaro's thesis, section 6.2).
  */
+import { defined } from '../../../base/assert.ts';
 import type { NodeId, RoomId } from '../../../contract/index.ts';
 import type { Configuration } from '../state/configuration.ts';
 import { isMajority } from '../state/rules.ts';
@@ -201,7 +202,8 @@ export class Leader implements Role {
 
   /** Transfers leadership to this voter; if it is 0, to the most up-to-date one. */
   #transferLeadership(transferee: NodeId): void {
-    this.#transfer.begin(transferee || this.#progress.mostUpToDate(this.#replica.voterSets.at(-1)!));
+    const voters = defined(this.#replica.voterSets.at(-1), 'the newest set of voters');
+    this.#transfer.begin(transferee || this.#progress.mostUpToDate(voters));
   }
 
   /** If the leader does not know the room, it first makes sure that its state is current. */

@@ -3,6 +3,7 @@
  * are pipelined, a few packets ahead of the acknowledgements. After a rejection the leader probes with empty appends
  * until the logs match, then continues from there.
  */
+import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import type { Entry } from '../state/entry.ts';
 import { snapshotFile } from '../storage/files.ts';
@@ -214,7 +215,7 @@ export class ProgressTracker {
         entries,
       };
     }
-    host.send(node, this.#last!);
+    host.send(node, defined(this.#last, 'the packet'));
   }
 }
 

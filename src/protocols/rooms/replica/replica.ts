@@ -3,6 +3,7 @@
  * votes are handled here, in every role (Raft, section 5.1 and figure 2). After a disk error the replica stops until it
  * is restarted. As a vote or a leader, node 0 means nobody.
  */
+import { defined } from '../../../base/assert.ts';
 import type { Host, NodeId, Operation, Process } from '../../../contract/index.ts';
 import { replicasNumbered } from '../state/configuration.ts';
 import type { TermAndVote } from '../state/rules.ts';
@@ -241,7 +242,7 @@ class OperatorCommands {
   /** The shard's replicas, including those that do not vote. */
   get #replicas(): readonly NodeId[] {
     const { shard, shards } = this.#replica.options;
-    return shards[shard - 1]!;
+    return defined(shards[shard - 1], 'the shard');
   }
 
   perform({ name, arguments: args }: Command): void {

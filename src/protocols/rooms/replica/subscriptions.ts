@@ -52,12 +52,12 @@ export class Subscriptions {
       return;
     }
     // A full packet may not hold all new effects.
-    const through = effects.length === maxPerPacket ? effects.at(-1)!.index : Math.max(after, recentEffects.through);
+    const lastOfFullPacket = effects[maxPerPacket - 1];
+    const through = lastOfFullPacket?.index ?? Math.max(after, recentEffects.through);
     subscription.sent = through;
-    const last = this.#last;
-    if (last?.after !== after || last.through !== through) {
+    if (this.#last?.after !== after || this.#last.through !== through) {
       this.#last = { kind: 'effects', term: hardState.term, isReset: false, after, through, effects };
     }
-    host.send(gateway, this.#last!);
+    host.send(gateway, this.#last);
   }
 }

@@ -3,6 +3,7 @@
  * committed or not; if that entry is truncated, the configuration before it applies again. The entry holds the whole
  * state of a change, so that a new leader can finish it.
  */
+import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 
 /** One set of voters; or two while a change is joint, and then a majority of each has to agree. */
@@ -48,7 +49,7 @@ export class ConfigurationHistory {
 
   /** The newest configuration. Elections and commits use it. */
   get current(): LoggedConfiguration {
-    return this.#all.at(-1)!;
+    return defined(this.#all.at(-1), 'the newest configuration');
   }
 
   /**
@@ -62,7 +63,9 @@ export class ConfigurationHistory {
   /** The configuration that applies at this index. */
   at(index: number): LoggedConfiguration {
     const { current } = this;
-    return current.index <= index ? current : this.#all.findLast((logged) => logged.index <= index)!;
+    if (current.index <= index) return current;
+    const earlier = this.#all.findLast((logged) => logged.index <= index);
+    return defined(earlier, 'the configuration at the index');
   }
 
   /** All voters and learners of the configurations from this index on. They receive the log. */

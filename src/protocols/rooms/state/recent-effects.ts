@@ -35,8 +35,7 @@ export class RecentEffects {
   /** Effects of the entries after `index`, at most `limit`; undefined if some of them were dropped. */
   effectsAfter(index: number, limit = Number.POSITIVE_INFINITY): readonly Effect[] | undefined {
     if (index < this.#after) return undefined;
-    let first = this.#effects.length;
-    while (first > 0 && this.#effects[first - 1]!.index > index) first--;
+    const first = this.#effects.findLastIndex((effect) => effect.index <= index) + 1;
     return this.#effects.slice(first, first + limit);
   }
 

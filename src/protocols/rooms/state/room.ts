@@ -220,6 +220,10 @@ export function nextDigest(before: number, request: Request): number {
 /** The digest before the first request, then the digest after each one. */
 export function runningDigests(before: number, requests: readonly Request[]): readonly number[] {
   const digests = [before];
-  for (const request of requests) digests.push(nextDigest(digests.at(-1)!, request));
+  let digest = before;
+  for (const request of requests) {
+    digest = nextDigest(digest, request);
+    digests.push(digest);
+  }
   return digests;
 }

@@ -82,8 +82,8 @@ interface MergedRange {
   readonly file: string;
   readonly from: number;
   to: number;
-  /** Indexes of the requested ranges in it. */
-  readonly parts: number[];
+  /** The requested ranges in it, each with its index in the request. */
+  readonly parts: { readonly nth: number; readonly from: number; readonly to: number }[];
 }
 
 /**
@@ -103,9 +103,8 @@ export function readRanges(
     disk.read(merged.file, merged.from, merged.to - merged.from, (error, bytes) => {
       if (error !== undefined) hasFailed = true;
       else {
-        for (const nth of merged.parts) {
-          const from = ranges[nth]!.from - merged.from;
-          frames[nth] = bytes.subarray(from, from + ranges[nth]!.sizeBytes);
+        for (const { nth, from, to } of merged.parts) {
+          frames[nth] = bytes.subarray(from - merged.from, to - merged.from);
         }
       }
       if (--left === 0) then(hasFailed ? undefined : frames);
@@ -120,8 +119,8 @@ function mergeRanges(ranges: readonly FileRange[]): readonly MergedRange[] {
     const to = from + sizeBytes;
     if (last?.file === file && last.to <= from && from - last.to <= maxGapBytes) {
       last.to = to;
-      last.parts.push(nth);
-    } else mergedRanges.push({ file, from, to, parts: [nth] });
+      last.parts.push({ nth, from, to });
+    } else mergedRanges.push({ file, from, to, parts: [{ nth, from, to }] });
   }
   return mergedRanges;
 }

@@ -6,6 +6,7 @@
  * far the log once reached.
  */
 
+import { defined } from '../../../base/assert.ts';
 import type { Entry } from '../state/entry.ts';
 import { correctRules, type LogPosition, type Rules } from '../state/rules.ts';
 import { type Batch, findBatch, logStart, readBatch } from './batch.ts';
@@ -103,13 +104,12 @@ export class LogReader<Item extends { readonly term: number }> {
     this.#isEndUnknown = false;
     // Each batch records the damage that was known, and not yet repaired, when it was written.
     const { entries, damagedThrough } = batch;
-    this.maxIndexBySegment.set(
-      batch.segment,
-      Math.max(this.maxIndexBySegment.get(batch.segment) ?? 0, entries.at(-1)!.index),
-    );
-    if (!this.#isContiguous(batch)) {
+    const first = defined(entries[0], 'the first entry of a batch');
+    const last = defined(entries.at(-1), 'the last entry of a batch');
+    this.maxIndexBySegment.set(batch.segment, Math.max(this.maxIndexBySegment.get(batch.segment) ?? 0, last.index));
+    if (!this.#isContiguous(batch, first.index)) {
       for (const { index, term } of entries) this.detachedTerms.set(index, term);
-      const { index, term } = entries.at(-1)!;
+      const { index, term } = last;
       this.#damagedThrough = correctRules.isUpToDate({ index, term }, damagedThrough)
         ? { index, term }
         : damagedThrough;
@@ -118,7 +118,7 @@ export class LogReader<Item extends { readonly term: number }> {
     const { base, add } = this.#options;
     this.#damagedThrough = damagedThrough;
     if (damagedThrough.index === 0 && this.detachedTerms.size > 0) this.detachedTerms.clear();
-    const keptItems = Math.max(0, entries[0]!.index - base.index - 1);
+    const keptItems = Math.max(0, first.index - base.index - 1);
     while (this.items.length > keptItems) this.#removeLast(damagedThrough.index > 0);
     let from = batch.to;
     for (const { frame } of entries) from -= frame.length;
@@ -128,16 +128,15 @@ export class LogReader<Item extends { readonly term: number }> {
     }
   }
 
-  /** Whether the log has the entry before the batch. */
-  #isContiguous({ entries, previousTerm }: Batch): boolean {
+  /** Whether the log has the entry before the batch, which begins at index `first`. */
+  #isContiguous({ entries, previousTerm }: Batch, first: number): boolean {
     const { index, term } = this.#options.base;
-    const first = entries[0]!.index;
     if (first <= index) return (entries[index - first]?.term ?? term) === term;
     return (first === index + 1 ? term : this.items[first - index - 2]?.term) === previousTerm;
   }
 
   #removeLast(isDetached: boolean): void {
-    const item = this.items.pop()!;
+    const item = defined(this.items.pop(), 'the last item');
     if (isDetached) this.detachedTerms.set(this.#options.base.index + this.items.length + 1, item.term);
     this.#options.remove?.(item);
   }

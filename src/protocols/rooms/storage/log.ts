@@ -3,6 +3,7 @@
  * disk. One batch is written at a time, and entries that arrive meanwhile form the next.
  */
 
+import { defined } from '../../../base/assert.ts';
 import { storedChecksum } from '../../../contract/bytes/index.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { ConfigurationHistory } from '../state/configuration.ts';
@@ -154,26 +155,28 @@ export class Log {
   read(indexes: readonly number[], then: (entries: readonly Entry[] | undefined) => void): void {
     const found = indexes.map((index) => this.#findEntry(index));
     const entries = found.map((each) => each?.entry);
-    const evicted = [...entries.keys()].filter((nth) => entries[nth] === undefined);
+    const evicted = [...indexes.entries()].filter(([nth]) => entries[nth] === undefined);
     if (evicted.length === 0) {
       then(entries as readonly Entry[]);
       return;
     }
-    const ranges = evicted.map((nth) => found[nth]?.range);
+    const ranges = evicted.map(([nth]) => found[nth]?.range);
     if (!ranges.every((range) => range !== undefined)) {
       then(undefined);
       return;
     }
     readRanges(this.#options.disk, ranges, (frames) => {
-      for (const [at, nth] of evicted.entries()) entries[nth] = frames && readEntry(frames[at]!, 0);
+      for (const [at, [nth]] of evicted.entries()) {
+        entries[nth] = frames && readEntry(defined(frames[at], 'the frame of a range'), 0);
+      }
       const wrong = evicted.find(
-        (nth) => entries[nth]?.index !== indexes[nth] || entries[nth]?.term !== found[nth]?.term,
+        ([nth, index]) => entries[nth]?.index !== index || entries[nth]?.term !== found[nth]?.term,
       );
       if (wrong === undefined) then(entries as readonly Entry[]);
-      else if (evicted.some((nth, at) => this.#findEntry(indexes[nth]!)?.range !== ranges[at]))
-        this.read(indexes, then);
+      else if (evicted.some(([, index], at) => this.#findEntry(index)?.range !== ranges[at])) this.read(indexes, then);
       else {
-        if (frames !== undefined) this.#markDamaged(indexes[wrong]!);
+        const [, index] = wrong;
+        if (frames !== undefined) this.#markDamaged(index);
         then(undefined);
       }
     });
@@ -183,7 +186,7 @@ export class Log {
   append(entry: Entry): void {
     if (entry.index !== this.last + 1)
       throw new Error(`the next entry must have index ${this.last + 1}, not ${entry.index}`);
-    this.#options.rules.assert(entry.term >= this.termAt(this.last)!, 'terms in the log never decrease');
+    this.#options.rules.assert(entry.term >= this.lastPosition.term, 'terms in the log never decrease');
     this.#entries.push({ term: entry.term, entry, range: undefined });
     this.#sizeBytes += entry.frame.length;
     this.configurations.append(entry.index, configurationOf(entry));
@@ -205,7 +208,10 @@ export class Log {
   /** Frees the memory of entries up to `applied` that are durable. */
   evictFromMemoryThrough(applied: number): void {
     const upTo = Math.min(applied, this.#durable, this.last - this.#options.cache);
-    while (this.#evictedThrough < upTo) this.#entryAt(++this.#evictedThrough)!.entry = undefined;
+    while (this.#evictedThrough < upTo) {
+      this.#evictedThrough++;
+      defined(this.#entryAt(this.#evictedThrough), 'the entry to evict').entry = undefined;
+    }
   }
 
   /**
@@ -260,7 +266,7 @@ export class Log {
     const { index, term } = this.lastPosition;
     const after = this.positionAt(this.#durable);
     const batch = this.#entries.slice(after.index - this.base.index);
-    const entries = batch.map(({ entry }) => entry!);
+    const entries = batch.map(({ entry }) => defined(entry, 'an entry that is not durable yet'));
     const { isUpToDate } = this.#options.rules;
     const damagedThrough =
       this.isDamaged && isUpToDate({ index, term }, this.#damagedThrough) ? logStart : this.#damagedThrough;
@@ -366,7 +372,8 @@ class Segments {
     const { segment, end: from } = isNew ? { segment: last.segment + 1, end: 0 } : last;
     const bytes = writeBatch({ segment, from, previousChecksum: last.checksum, previousTerm, damagedThrough }, entries);
     this.#tail = { segment, end: from + bytes.length, checksum: storedChecksum(bytes, 0) };
-    this.#maxIndexBySegment.set(segment, Math.max(this.#maxIndexBySegment.get(segment) ?? 0, entries.at(-1)!.index));
+    const lastIndex = defined(entries.at(-1), 'the last entry of a batch').index;
+    this.#maxIndexBySegment.set(segment, Math.max(this.#maxIndexBySegment.get(segment) ?? 0, lastIndex));
 
     const file = segmentFile(segment);
     const done = () => {

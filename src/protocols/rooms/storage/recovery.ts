@@ -15,6 +15,7 @@
  * has each committed entry, and found the candidate's log at least as up to date as its own.
  */
 
+import { defined } from '../../../base/assert.ts';
 import { initialChecksum } from './batch.ts';
 import {
   type DiskOptions,
@@ -122,12 +123,12 @@ class Recovery {
       base: snapshot.base,
       isTornTail: this.#options.rules.isTornTail,
       add: (entry, segment, from) => {
-        const range = { file: segments.get(segment)!, from, sizeBytes: entry.frame.length };
+        const range = { file: defined(segments.get(segment), 'the segment'), from, sizeBytes: entry.frame.length };
         return { term: entry.term, entry, range };
       },
     });
     this.#readAll([...segments.values()], (files) => {
-      for (const [nth, bytes] of files.entries()) logReader.read(numbers[nth]!, bytes);
+      for (const [nth, bytes] of files.entries()) logReader.read(defined(numbers[nth], 'the segment number'), bytes);
       const last = files.at(-1);
       if (last === undefined || logReader.isEndUnknown) this.#options.onFailure();
       else this.#truncateTornTail(logReader, last, () => this.#finish(logReader, snapshot, termAndVote, last.length));

@@ -69,14 +69,15 @@ export function extendChecksum(checksum: number, bytes: Uint8Array, from = 0): n
 /** Undefined if the bytes are incomplete or damaged. The snapshot shares memory with them. */
 export function readSnapshot(bytes: Uint8Array): Snapshot | undefined {
   const head = readFrame(bytes, 0);
-  const stateFrame = head && readFrame(bytes, head.next);
+  if (head === undefined) return undefined;
+  const stateFrame = readFrame(bytes, head.next);
   if (stateFrame === undefined) return undefined;
-  const reader = new ByteReader(head!.payload);
+  const reader = new ByteReader(head.payload);
   const { base, count, terms, configurations } = headerFormat.read(reader);
   if (!reader.atEnd) return undefined;
   const entries: { readonly entry: Entry; readonly from: number }[] = [];
   let from = stateFrame.next;
-  let checksum = extendChecksum(extendChecksum(0, bytes), bytes, head!.next);
+  let checksum = extendChecksum(extendChecksum(0, bytes), bytes, head.next);
   while (entries.length < count) {
     const entry = readEntry(bytes, from);
     if (entry === undefined) return undefined;
