@@ -209,17 +209,6 @@ const plainPacket: fc.Arbitrary<Packet> = fc.oneof(
     digest,
     joinRequest: fc.option(fc.string(), { nil: undefined }),
   }),
-  fc.record({ ...kindOf('setTyping'), ...client, connectionNumber: number, room }),
-  fc.record({ ...kindOf('presence'), ...client, connectionNumber: number, room }),
-  fc.record({
-    ...kindOf('presenceResponse'),
-    ...client,
-    connectionNumber: number,
-    room,
-    memberCount: node,
-    members: nodes,
-  }),
-  fc.record({ ...kindOf('typing'), ...moment, room, client: node }),
   fc.record({ ...kindOf('read'), ...client, readId: number, room, from: number, limit: number }),
   fc.record({
     ...kindOf('readResponse'),
@@ -279,9 +268,7 @@ describe('packets', () => {
 describe('any packets in any order', () => {
   /** What comes from a gateway's own shards is not in doubt. */
   const isOfClients = ({ kind }: Packet) =>
-    ['hello', 'disconnect', 'ack', 'openSession', 'submit', 'read', 'sessionStatus', 'setTyping', 'presence'].includes(
-      kind,
-    );
+    ['hello', 'disconnect', 'ack', 'openSession', 'submit', 'read', 'sessionStatus'].includes(kind);
 
   it('do not make a client throw', () => {
     const law = fc.property(fc.array(packet, { maxLength: 40 }), (heard) => {
@@ -310,7 +297,6 @@ describe('any packets in any order', () => {
         rules: correctRules,
         settings: knobs(),
         shards,
-        gateways: [8],
       });
       for (const [from, each] of heard) gateway.receive(9 + from, each);
     });

@@ -75,7 +75,7 @@ function layoutWith(rules: Rules, topology: Topology): readonly NodeSpec<Packet>
       return {
         name: `gw${nth + 1}`,
         role: 'gateway',
-        boot: (host) => new Gateway(host, { rules, settings, shards: shardReplicas, gateways }),
+        boot: (host) => new Gateway(host, { rules, settings, shards: shardReplicas }),
       };
     }),
     ...Array.from({ length: clients }, (_, nth): NodeSpec<Packet> | ReadableSpec => {
@@ -148,10 +148,6 @@ const sometimes = [
   'client-redirected',
   // A gateway reached its rate limit for new connections.
   'connection-deferred',
-  'typing-shown',
-  'presence-shown',
-  // A typing or presence notice exceeded the rate limit.
-  'signal-dropped',
 ];
 
 /** The protocol with these rules. */
@@ -198,8 +194,6 @@ export function roomsWith(rules: Rules): Protocol<Packet> {
     // The commands of operators. `drain` moves clients or leadership away from a node, `serve` accepts clients again,
     // `lead` asks for leadership, and `voters` changes the voters.
     commands: {
-      // Both take a `room`. `typing` shows its other members that the user types, and `presence` asks who is online.
-      client: ['typing', 'presence'],
       gateway: [
         { name: 'drain', followedBy: 'serve' },
         { name: 'serve' },

@@ -198,7 +198,7 @@ describe('a user', () => {
     const { send, state, packets } = await logInEve(cluster);
     const number = fc.oneof(fc.nat(2), fc.nat(50), fc.constantFrom(2 ** 31, 2 ** 32, Number.MAX_SAFE_INTEGER));
     const cursors = fc.record({ room: fc.constant(room), joinNumber: fc.nat(1), position: number });
-    const kinds = 'hello disconnect ack openSession submit sessionStatus read setTyping presence'.split(' ');
+    const kinds = 'hello disconnect ack openSession submit sessionStatus read'.split(' ');
     // The codec takes the fields that the kind has.
     const lies = fc.record({
       kind: fc.constantFrom(...kinds),

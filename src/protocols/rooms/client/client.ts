@@ -124,10 +124,6 @@ export class Client implements Process<Packet>, ConnectionOwner {
         this.#reads ??= new ClientReads({ host: this.#host, nonce: this.#nonce, send: (packet) => this.#send(packet) });
         this.#reads.add(operation);
         break;
-      case 'command':
-        if (operation.name === 'typing') this.#connection.signal('setTyping', `${operation.arguments.room}`);
-        if (operation.name === 'presence') this.#connection.signal('presence', `${operation.arguments.room}`);
-        break;
     }
   }
 
@@ -166,12 +162,6 @@ export class Client implements Process<Packet>, ConnectionOwner {
         break;
       case 'sessionStatusResponse':
         if (packet.nonce === this.#nonce) this.#outboxes?.get(packet.room)?.onSessionStatus(packet);
-        break;
-      case 'typing':
-        if (this.#connection.isSentSinceAccept(packet)) this.#host.observe.sometimes('typing-shown');
-        break;
-      case 'presenceResponse':
-        if (this.#connection.isCurrentConnection(packet)) this.#host.observe.sometimes('presence-shown');
         break;
       case 'readResponse':
         this.#retries = 0;

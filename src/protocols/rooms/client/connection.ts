@@ -4,8 +4,7 @@
  * connections. Retries back off exponentially, with jitter.
  */
 import { defined } from '../../../base/assert.ts';
-import type { Host, NodeId, RoomId } from '../../../contract/index.ts';
-import type { GatewayIdAndEpoch } from '../gateway/clients.ts';
+import type { Host, NodeId } from '../../../contract/index.ts';
 import type { Settings } from '../state/settings.ts';
 import type { Cursor, Packet, PacketOf } from '../wire/packets.ts';
 
@@ -77,16 +76,11 @@ export class ClientConnection {
     return this.#isOnline && nonce === this.#nonce && connectionNumber === this.#connectionNumber;
   }
 
-  /** Whether a page is for this connection. If so, it counts as the gateway's answer. */
-  accepts(page: PacketOf<'page'>): boolean {
-    const isAccepted = this.isSentSinceAccept(page);
+  /** Whether a page was sent after this connection was accepted. If so, it counts as the gateway's answer. */
+  accepts({ gatewayId, connectionEpoch }: PacketOf<'page'>): boolean {
+    const isAccepted = this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
     if (isAccepted) this.onGatewayHeard();
     return isAccepted;
-  }
-
-  /** Whether a packet for all members of a room was sent after this connection was accepted. */
-  isSentSinceAccept({ gatewayId, connectionEpoch }: GatewayIdAndEpoch): boolean {
-    return this.#isUp && gatewayId === this.#gatewayId && connectionEpoch >= this.#connectionEpoch;
   }
 
   onHelloResponse(packet: PacketOf<'helloResponse'>): void {
@@ -138,12 +132,6 @@ export class ClientConnection {
         cursor,
         needsRetransmission,
       });
-  }
-
-  /** Typing and presence. Dropped while disconnected. */
-  signal(kind: 'setTyping' | 'presence', room: RoomId): void {
-    const { id: client } = this.#host;
-    if (this.#isUp) this.send({ kind, client, nonce: this.#nonce, connectionNumber: this.#connectionNumber, room });
   }
 
   /**

@@ -7,7 +7,7 @@ import type { Host, NodeId, Operation, Process, RoomId } from '../../../contract
 import type { Effect } from '../state/entry.ts';
 import type { DeliveryRules } from '../state/rules.ts';
 import type { Settings } from '../state/settings.ts';
-import type { ClientMembership, Packet, PacketOf, SignalPacket } from '../wire/packets.ts';
+import type { ClientMembership, Packet, PacketOf } from '../wire/packets.ts';
 import { type Connection, GatewayClients } from './clients.ts';
 import { OperatorRequests } from './operator-requests.ts';
 import { GatewayRoom } from './room.ts';
@@ -17,8 +17,6 @@ export interface GatewayOptions {
   readonly rules: DeliveryRules;
   readonly settings: Settings;
   readonly shards: readonly Omit<ShardOptions, 'settings'>[];
-  /** All gateways, this one included. */
-  readonly gateways: readonly NodeId[];
 }
 
 export class Gateway implements Process<Packet> {
@@ -32,9 +30,8 @@ export class Gateway implements Process<Packet> {
   readonly #clients: GatewayClients;
   /** The rooms that clients of this gateway are members of. */
   readonly #rooms = new Map<RoomId, GatewayRoom>();
-  readonly #signals: GatewaySignals;
 
-  constructor(host: Host<Packet>, { rules, settings, shards, gateways }: GatewayOptions) {
+  constructor(host: Host<Packet>, { rules, settings, shards }: GatewayOptions) {
     this.#host = host;
     this.#settings = settings;
     this.#rules = rules;
@@ -48,7 +45,6 @@ export class Gateway implements Process<Packet> {
     this.#clients = new GatewayClients(host, settings, ({ client, rooms }) => {
       for (const room of rooms) this.#removeMember(room, client);
     });
-    this.#signals = new GatewaySignals({ host, settings, gateways, clients: this.#clients, rooms: this.#rooms });
   }
 
   perform(operation: Operation): void {
@@ -131,12 +127,6 @@ export class Gateway implements Process<Packet> {
       case 'sessionStatusResponse':
       case 'readResponse':
         this.#host.send(packet.client, packet);
-        break;
-      case 'setTyping':
-      case 'typing':
-      case 'presence':
-      case 'presenceResponse':
-        this.#signals.receive(from, packet);
         break;
     }
   }
@@ -299,112 +289,4 @@ export class Gateway implements Process<Packet> {
     room?.removeMember(client, joinNumber);
     if (room?.isIdle) this.#rooms.delete(name);
   }
-}
-
-/** The most members shown as typing per room and time window, and the most names in an answer about presence. */
-const maxNames = 3;
-
-export interface GatewaySignalsOptions {
-  readonly host: Host<Packet>;
-  readonly settings: Settings;
-  /** All gateways, this one included. */
-  readonly gateways: readonly NodeId[];
-  readonly clients: GatewayClients;
-  readonly rooms: ReadonlyMap<RoomId, GatewayRoom>;
-}
-
-/**
- * Typing and presence. Gateways forward these signals to each other, and to their own clients that are not behind on
- * messages. Signals are dropped rather than queued: a room sees only a few members typing per time window, and a large
- * room none.
- */
-export class GatewaySignals {
-  readonly #options: GatewaySignalsOptions;
-  readonly #otherGateways: readonly NodeId[];
-  /** Start of the current window, by the monotonic clock. */
-  #windowStartUs = Number.NEGATIVE_INFINITY;
-  /** Packets sent to clients in the current window. */
-  #sentInWindow = 0;
-  /** Members shown as typing in the current window, by room. */
-  readonly #shownTyping = new Map<RoomId, Set<NodeId>>();
-
-  constructor(options: GatewaySignalsOptions) {
-    this.#options = options;
-    this.#otherGateways = options.gateways.filter((gateway) => gateway !== options.host.id);
-  }
-
-  receive(from: NodeId, packet: SignalPacket): void {
-    const { clients, host, rooms } = this.#options;
-    const room = rooms.get(packet.room);
-    if (this.#otherGateways.includes(from)) {
-      if (packet.kind === 'presenceResponse') host.send(packet.client, packet);
-      else if (room === undefined) return;
-      else if (packet.kind === 'typing') this.#showTyping(room, packet);
-      else if (packet.kind === 'presence') host.send(from, presenceOf(room, packet));
-      return;
-    }
-    if (packet.kind === 'typing' || packet.kind === 'presenceResponse') return;
-    if (clients.current(from, packet) === undefined || room?.has(from) !== true) return;
-    if (packet.kind === 'presence') {
-      if (!this.#trySpendBudget(1 + this.#otherGateways.length)) return;
-      host.send(from, presenceOf(room, packet));
-      for (const other of this.#otherGateways) host.send(other, packet);
-      return;
-    }
-    const typing = {
-      kind: 'typing',
-      gatewayId: clients.gatewayId,
-      connectionEpoch: clients.connectionEpoch,
-      room: packet.room,
-      client: from,
-    } as const;
-    if (this.#showTyping(room, typing)) for (const other of this.#otherGateways) host.send(other, typing);
-  }
-
-  /** Tells the room's members at this gateway. False if they were already notified, or a limit is reached. */
-  #showTyping(room: GatewayRoom, packet: PacketOf<'typing'>): boolean {
-    const { clients } = this.#options;
-    this.#renewWindow();
-    const known = this.#shownTyping.get(packet.room) ?? new Set();
-    if (known.has(packet.client) || known.size >= maxNames || !this.#trySpendBudget(room.size)) return false;
-    this.#shownTyping.set(packet.room, known.add(packet.client));
-    room.showTyping({ ...packet, gatewayId: clients.gatewayId, connectionEpoch: clients.connectionEpoch });
-    return true;
-  }
-
-  /** Starts a new window if the last one is over. A window lasts as long as a client's keep-alive interval. */
-  #renewWindow(): void {
-    const { host, settings } = this.#options;
-    const nowUs = host.monotonicUs();
-    if (nowUs - this.#windowStartUs < settings.helloUs) return;
-    this.#windowStartUs = nowUs;
-    this.#sentInWindow = 0;
-    this.#shownTyping.clear();
-  }
-
-  /** Counts packets to clients against the limit of the current window. Returns false if they do not fit. */
-  #trySpendBudget(packets: number): boolean {
-    const { host, settings } = this.#options;
-    const { signals: maxPackets } = settings;
-    this.#renewWindow();
-    const isAllowed = this.#sentInWindow + packets <= maxPackets;
-    if (isAllowed) this.#sentInWindow += packets;
-    else host.observe.sometimes('signal-dropped');
-    return isAllowed;
-  }
-}
-
-function presenceOf(
-  room: GatewayRoom,
-  { client, nonce, connectionNumber, room: name }: PacketOf<'presence'>,
-): PacketOf<'presenceResponse'> {
-  return {
-    kind: 'presenceResponse',
-    client,
-    nonce,
-    connectionNumber,
-    room: name,
-    memberCount: room.size,
-    members: room.members(maxNames),
-  };
 }

@@ -69,32 +69,6 @@ export class GatewayRoom {
     return this.#subscribers.size === 0;
   }
 
-  get size(): number {
-    return this.#subscribers.size;
-  }
-
-  has(client: NodeId): boolean {
-    return this.#subscribers.has(client);
-  }
-
-  /** At most `limit` of the members here. */
-  members(limit: number): readonly NodeId[] {
-    const some: NodeId[] = [];
-    for (const client of this.#subscribers.keys()) {
-      if (some.length >= limit) break;
-      some.push(client);
-    }
-    return some;
-  }
-
-  /** Tells members who have all messages that another one is typing. */
-  showTyping(typing: PacketOf<'typing'>): void {
-    const { host } = this.#options;
-    for (const [client, { sent }] of this.#subscribers) {
-      if (client !== typing.client && sent >= this.#head) host.send(client, typing);
-    }
-  }
-
   /** Forgets the room, but keeps the cursors of its members in case the gateway opens the room again. */
   close(): void {
     const { room } = this.#options;

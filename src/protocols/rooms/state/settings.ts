@@ -55,12 +55,6 @@ export const settingDefinitions = {
     min: 1,
     max: 1 << 20,
   },
-  signals: {
-    summary: 'Typing and presence packets that a gateway sends to clients within helloUs; more are dropped.',
-    default: 1_000,
-    min: 0,
-    max: 1 << 20,
-  },
   page: { summary: 'Most messages in one packet to a client.', default: 32, min: 1, max: 1_000 },
   window: {
     summary: 'Most unacknowledged messages in flight to one member of a room.',

@@ -17,8 +17,6 @@ export function admits(packet: Packet, { id, mayUseRoom, maySend }: ClientRights
     case 'openSession':
     case 'sessionStatus':
     case 'read':
-    case 'setTyping':
-    case 'presence':
       return packet.client === id && mayUseRoom(packet.room);
     case 'submit':
       // `ClientRights` cannot grant membership changes, so joins and leaves are rejected.

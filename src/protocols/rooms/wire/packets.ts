@@ -147,29 +147,9 @@ type WithoutGroup<Grouped> = Grouped extends unknown ? Omit<Grouped, 'group'> : 
 /** Packets between replicas of a shard, before `send` adds their group. */
 export type ReplicaPacketBody = WithoutGroup<ReplicaPacket>;
 
-/** A client's connection, and a room. */
-const roomConnection = { ...processId, room: text, connectionNumber: u53 };
-
-/** Typing and presence. They are neither stored nor retransmitted. */
-const signalPackets = {
-  /** Client to gateway: its user is typing. */
-  setTyping: roomConnection,
-  /**
-   * Gateway to other gateways and to clients: member `client` is typing. `gatewayId` names the sending process, and
-   * `connectionEpoch` counts the connections that it has accepted.
-   */
-  typing: { room: text, gatewayId: u32, connectionEpoch: u53, client: u32 },
-  /** Client to gateway, and on to the other gateways: asks which members of the room are connected. */
-  presence: roomConnection,
-  /** The answer of each gateway: how many members are connected to it, and the ids of some. */
-  presenceResponse: { ...roomConnection, memberCount: u32, members: list(u32) },
-};
-export type SignalPacket = VariantsOf<typeof signalPackets>;
-
 /** All packets except `relay`, which wraps one of these. */
 const directPackets = {
   ...replicaPackets,
-  ...signalPackets,
 
   // Between gateways and replicas.
   /** Gateway to leader: subscribes to the effects of entries after `after`; undefined if it has none yet. */
