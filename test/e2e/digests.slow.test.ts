@@ -49,11 +49,11 @@ describe('the scenario', () => {
 
 describe('the regression', () => {
   for (const path of shipped.filter((name) => /regressions\/.*\.json$/.test(name))) {
-    it(`${basename(path)} holds, runs as pinned, and uses the decisions that it used`, () => {
-      const { outcome, result, unusedDecisions } = replay(path);
+    it(`${basename(path)} holds, and runs as pinned`, () => {
+      const { outcome, result } = replay(path);
       // Not pinned, so that recording new digests cannot approve a bug that has returned.
       expect(outcome).toBe('holds');
-      check(`regressions/${basename(path)}`, { digest: result.digest, idle: unusedDecisions.length });
+      check(`regressions/${basename(path)}`, result.digest);
     });
   }
 });

@@ -214,7 +214,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
     const position = this.#rooms.lastKnownPosition(room);
     // A session expires after `settings.sessions` requests of other clients.
     const isIdle = outbox !== undefined && position - outbox.positionAtLastRequest >= this.#options.settings.sessions;
-    if (isIdle || !this.#rooms.isFollowing(room)) outbox?.renewSession();
+    if (this.#options.rules.mayHaveExpired(isIdle, this.#rooms.isFollowing(room))) outbox?.renewSession();
     outbox?.add(request, position);
   }
 

@@ -212,8 +212,7 @@ export class Gateway implements Process<Packet> {
       if (change.kind === 'movedAway') this.#reroute(name, this.#shards[change.targetShard - 1], change.epoch);
       if (change.kind === 'movedIn') {
         this.#reroute(name, shard, change.epoch);
-        // A membership lookup that ran before the room arrived does not include it.
-        this.#lookUpAll(shard);
+        if (this.#rules.needsLookupOnArrival()) this.#lookUpAll(shard);
       }
       if (change.kind === 'deleted') this.#forget(name);
       if (sender !== undefined) this.#applyEffect(shard, effect, sender.client);

@@ -195,7 +195,7 @@ export class GatewayRoom {
    * new request, for ever.
    */
   #fetch(first: number, last: number): void {
-    const { requestPage, host, settings, room } = this.#options;
+    const { requestPage, host, settings, room, rules } = this.#options;
     const nowUs = host.monotonicUs();
     for (const [from, requestedUs] of this.#requestedPages) {
       if (nowUs - requestedUs < settings.retryUs) break;
@@ -203,7 +203,8 @@ export class GatewayRoom {
       this.#pendingPages.delete(from);
     }
     for (let from = first; from <= Math.min(last, this.#head); from += settings.page) {
-      if ((from === first ? this.#pendingPages : this.#requestedPages).has(from)) continue;
+      if (this.#pendingPages.has(from)) continue;
+      if (from > first && !rules.mayPrefetch(this.#requestedPages.has(from))) continue;
       this.#requestedPages.delete(from);
       this.#requestedPages.set(from, nowUs);
       this.#pendingPages.add(from);

@@ -28,12 +28,21 @@ export interface DeliveryRules {
    * session.
    */
   mayReplaceSession(inFlight: number): boolean;
+  /**
+   * Whether a client must assume that its session has expired. `isIdle`: it has seen enough requests of others since
+   * its own. A client that does not follow the room cannot count them.
+   */
+  mayHaveExpired(isIdle: boolean, isFollowing: boolean): boolean;
   /** The session that follows an expired one; 0 to request a new one. */
   sessionAfter(expired: number): number;
   /**
    * The effects that a gateway applies after it has looked up the client's rooms: all that arrived during the lookup.
    */
   effectsSince(effects: readonly Effect[]): readonly Effect[];
+  /** Whether a gateway looks up memberships again when a room arrives in a shard. Earlier lookups lack the room. */
+  needsLookupOnArrival(): boolean;
+  /** Whether a gateway may request a page that no client needs yet. */
+  mayPrefetch(wasRequestedLately: boolean): boolean;
   /** The position after which a client resumes: the last that it delivered, not the newest that it received. */
   resumeCursor(delivered: number, newest: number): number;
   /** The client's position after a page. The page may end before `head`. */
@@ -49,8 +58,11 @@ export const correctDeliveryRules: DeliveryRules = {
   isSameDigest: (known, own) => known === own,
   lastRequestInSnapshot: (last) => last,
   mayReplaceSession: (inFlight) => inFlight === 0,
+  mayHaveExpired: (isIdle, isFollowing) => isIdle || !isFollowing,
   sessionAfter: () => 0,
   effectsSince: (effects) => effects,
+  needsLookupOnArrival: () => true,
+  mayPrefetch: (wasRequestedLately) => !wasRequestedLately,
   resumeCursor: (delivered) => delivered,
   cursorAfterPage: (lastOfPage) => lastOfPage,
   resumePoint: (acknowledged) => acknowledged,

@@ -1,0 +1,33 @@
+/**
+ * Each shipped regression can still fail: with its bug restored, it has the recorded finding. That run must use every
+ * recorded decision. A correct run need not, because some decisions are about packets that only the bug sends.
+ */
+import { readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { replay } from '../../src/api/index.ts';
+import { roomsWith } from '../../src/protocols/rooms/index.ts';
+import { correctRules, type Rules } from '../../src/protocols/rooms/state/rules.ts';
+
+const folder = 'scenarios/regressions';
+
+/** For each file, a wrong rule of `rooms` that restores its bug. */
+const mutants: Readonly<Record<string, Partial<Rules>>> = {
+  'fetched-ever-more.json': { mayPrefetch: () => true },
+  'left-then-spoke-after-a-restart.json': { mayHaveExpired: (isIdle) => isIdle },
+  'spoke-late-in-a-deleted-room.json': { mayHaveExpired: (_isIdle, isFollowing) => !isFollowing },
+  'visited-before-a-room-was-heard-of.json': { needsLookupOnArrival: () => false },
+};
+
+it('every regression has a mutant', () => {
+  expect(Object.keys(mutants).sort()).toEqual(readdirSync(folder).sort());
+});
+
+it.each(Object.entries(mutants))('%s fails only with its mutant, which uses every decision', (name, wrongRules) => {
+  const replayWith = (rules: Rules) => replay(`${folder}/${name}`, { protocol: roomsWith(rules) });
+  expect(replayWith(correctRules).outcome).toBe('holds');
+
+  const { outcome, violation, failure, unusedDecisions } = replayWith({ ...correctRules, ...wrongRules });
+  expect(outcome).toBe('fails');
+  expect(violation?.signature).toBe(failure.violation.signature);
+  expect(unusedDecisions).toEqual([]);
+});
