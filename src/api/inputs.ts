@@ -126,7 +126,7 @@ export function withInputErrors<Value>(prepared: PreparedScenario, action: () =>
   try {
     return action();
   } catch (error) {
-    if (error instanceof ScheduleError) throw InputError.of(`schedule.${error.at.join('.')}`, error.message);
+    if (error instanceof ScheduleError) throw InputError.of(`schedule.${error.keyPath.join('.')}`, error.message);
     if (error instanceof SetupError) throw new InputError([asScenarioError(error, prepared)]);
     throw error;
   }

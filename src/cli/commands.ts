@@ -170,9 +170,9 @@ function requireCurrentFolder(): void {
 
 /** @throws InputError. No argument may be empty, and most empty ones come from an unset shell variable. */
 function requireNoEmptyWord(words: readonly string[]): void {
-  const at = words.findIndex((word) => /^(--[a-z-]+=)?$/.test(word));
-  if (at < 0) return;
-  const commandLine = ['tutti', ...words.slice(0, at), words[at] || '""'].join(' ');
+  const index = words.findIndex((word) => /^(--[a-z-]+=)?$/.test(word));
+  if (index < 0) return;
+  const commandLine = ['tutti', ...words.slice(0, index), words[index] || '""'].join(' ');
   throw InputError.of(commandLine, 'the last word is empty', 'is a shell variable not set?');
 }
 

@@ -32,9 +32,9 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
     const reply = perform({
       tracer,
       keepGoing,
-      onProgress: (at) => {
-        if (isRun) onReached(at.virtualUs);
-        progress.update(at);
+      onProgress: (reached) => {
+        if (isRun) onReached(reached.virtualUs);
+        progress.update(reached);
       },
     });
     if (reply.kind !== 'ran') return reply;

@@ -263,10 +263,10 @@ function operationToJson({
 /** The position is as exact as the message of `JSON.parse`. */
 function jsonSyntaxError(error: unknown, text: string, file: string): ScenarioError {
   const { message } = error as Error;
-  const at = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));
-  const before = text.slice(0, at).split('\n');
+  const offset = Number(/position (\d+)/.exec(message)?.[1] ?? (/end of JSON/.test(message) ? text.length : 0));
+  const before = text.slice(0, offset).split('\n');
   const location = { file, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
-  const isTruncated = /end of JSON|Unterminated/.test(message) || at >= text.trimEnd().length;
+  const isTruncated = /end of JSON|Unterminated/.test(message) || offset >= text.trimEnd().length;
   const problem = isTruncated ? 'the file is incomplete' : 'is not JSON';
   return errorAt(location, problem, 'use the file as tutti wrote it');
 }
@@ -347,7 +347,7 @@ export function prepareFailure(
 
 /** The error with its position in the file. Undefined if it concerns the protocol's code. */
 export function setupErrorIn({ file, text }: FailureFile, error: SetupError): ScenarioError | undefined {
-  const path = error instanceof ScheduleError ? ['schedule', ...error.at] : ['scenario', ...error.path];
+  const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
   return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message);
 }
 

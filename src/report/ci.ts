@@ -27,9 +27,9 @@ export function annotations(
   });
   const errorCommands = errors.map(({ file, line, column, message, remedy }) => {
     const hasLocation = line !== null;
-    const at = { file: hasLocation ? file : undefined, line: line ?? undefined, col: column ?? undefined };
+    const location = { file: hasLocation ? file : undefined, line: line ?? undefined, col: column ?? undefined };
     const text = hasLocation ? message : `${file}: ${message}`;
-    return workflowCommand({ ...at, title: 'tutti' }, remedy === null ? text : `${text}\n${remedy}`);
+    return workflowCommand({ ...location, title: 'tutti' }, remedy === null ? text : `${text}\n${remedy}`);
   });
   return [...errorCommands, ...problemCommands];
 }

@@ -90,15 +90,15 @@ function* reportLines({ runs, ...rest }: Report): Generator<string> {
   // Strings in JSON have no line ends, so this text can only be the outermost `runs`.
   const member = '\n  "runs": []';
   const withoutRuns = JSON.stringify({ ...rest, runs: [] }, undefined, 2);
-  const at = withoutRuns.lastIndexOf(member);
+  const offset = withoutRuns.lastIndexOf(member);
   if (runs.length === 0) yield withoutRuns;
   else {
-    yield `${withoutRuns.slice(0, at)}\n  "runs": [`;
+    yield `${withoutRuns.slice(0, offset)}\n  "runs": [`;
     for (const [index, run] of runs.entries()) {
       const text = JSON.stringify(run, undefined, 2).replace(/^/gm, '    ');
       yield index < runs.length - 1 ? `${text},` : text;
     }
-    yield `  ]${withoutRuns.slice(at + member.length)}`;
+    yield `  ]${withoutRuns.slice(offset + member.length)}`;
   }
 }
 

@@ -272,11 +272,7 @@ const keyIndexes = new WeakMap<YAMLMap, ReadonlyMap<string, number>>();
 function pairOf(map: YAMLMap, key: string | number): Pair | undefined {
   const text = String(key);
   if (map.items.length > 64) {
-    const index = getOrCreate(
-      keyIndexes,
-      map,
-      () => new Map(map.items.map((pair, position) => [keyText(pair), position])),
-    );
+    const index = getOrCreate(keyIndexes, map, () => new Map(map.items.map((pair, nth) => [keyText(pair), nth])));
     const pair = map.items[index.get(text) ?? -1];
     if (pair !== undefined && keyText(pair) === text) return pair;
   }

@@ -165,7 +165,7 @@ function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options
       prepared.fingerprint,
     ]),
   ];
-  return fingerprintOf([['', optionsText], ...texts.map((text, at) => [`${at}`, JSON.stringify(text)] as const)]);
+  return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
 }
 
 function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase[] {

@@ -121,7 +121,7 @@ export function survivalOf(
 ): Survival {
   const runRows = runs.map((run) => rowOf(run, testCase));
   const rows = rowsOf(testCase).flatMap((row) => {
-    const own = runs.filter(({ verdict }, at) => runRows[at] === row && verdict !== 'vacuous');
+    const own = runs.filter(({ verdict }, index) => runRows[index] === row && verdict !== 'vacuous');
     return own.length === 0 ? [] : survivalRow(row, own, fileOf);
   });
   const picked = new Set(runs.map(({ seed }) => rowOfClasses(pickedClasses(seed, testCase))));

@@ -22,7 +22,7 @@ const maxListed = 3;
 
 export class FloodDetector {
   /** The event number at which to call `findFlood` next. */
-  checkAt = eventsBetweenChecks;
+  nextCheckEvent = eventsBetweenChecks;
   readonly #parts: FloodDetectorParts;
   /** The counts of events and reports when the current window began. */
   #window = { event: 0, reports: 0, startUs: 0 };
@@ -34,7 +34,7 @@ export class FloodDetector {
   /** A description of the flood; undefined if there is none. */
   findFlood(): string | undefined {
     const { log, nodes, queue } = this.#parts;
-    this.checkAt = log.event + eventsBetweenChecks;
+    this.nextCheckEvent = log.event + eventsBetweenChecks;
     const elapsedUs = queue.nowUs - this.#window.startUs;
     const events = log.event - this.#window.event;
     const reports = log.reports - this.#window.reports;

@@ -254,7 +254,7 @@ export class Simulator {
       if (endReason !== undefined) this.#endReason = endReason;
       else if (observer.isDecided && !keepGoing) this.#endReason ??= 'violation';
       else if (log.event >= limits.events) this.#endReason ??= 'events';
-      else if (log.event >= floods.checkAt) this.#endIfFlooded();
+      else if (log.event >= floods.nextCheckEvent) this.#endIfFlooded();
     }
   }
 

@@ -1,6 +1,6 @@
 /** The byte at an offset that must be in range. In loops over bytes, the check takes no measurable time. */
-export function byteAt(bytes: Uint8Array, at: number): number {
-  const byte = bytes[at];
-  if (byte === undefined) throw new RangeError(`offset ${at} is outside of ${bytes.length} bytes`);
+export function byteAt(bytes: Uint8Array, offset: number): number {
+  const byte = bytes[offset];
+  if (byte === undefined) throw new RangeError(`offset ${offset} is outside of ${bytes.length} bytes`);
   return byte;
 }

@@ -74,12 +74,12 @@ function computedChecksum(bytes: Uint8Array, from: number, to: number): number {
 }
 
 /** Bytes past the end count as 0, so that a decoder does not throw on truncated input. */
-function u32At(bytes: Uint8Array, at: number): number {
+function u32At(bytes: Uint8Array, offset: number): number {
   let value = 0;
-  for (let i = 0; i < 4; i++) value |= (bytes[at + i] ?? 0) << (8 * i);
+  for (let i = 0; i < 4; i++) value |= (bytes[offset + i] ?? 0) << (8 * i);
   return value >>> 0;
 }
 
-function putU32(bytes: Uint8Array, at: number, value: number): void {
-  for (let i = 0; i < 4; i++) bytes[at + i] = value >>> (8 * i);
+function putU32(bytes: Uint8Array, offset: number, value: number): void {
+  for (let i = 0; i < 4; i++) bytes[offset + i] = value >>> (8 * i);
 }

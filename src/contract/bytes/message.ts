@@ -33,8 +33,8 @@ export function digest(bytes: Uint8Array): number {
   const whole = length & ~3;
   let a = length ^ 0x9e3779b9;
   let b = length ^ 0x243f6a88;
-  for (let at = 0; at < length; at += 4) {
-    const word = at < whole ? wordAt(bytes, at) : lastWordAt(bytes, at);
+  for (let offset = 0; offset < length; offset += 4) {
+    const word = offset < whole ? wordAt(bytes, offset) : lastWordAt(bytes, offset);
     a = Math.imul(a ^ word, 0x21f0aaad);
     a ^= a >>> 15;
     b = Math.imul(b + word, 0x735a2d97);
@@ -56,13 +56,16 @@ export function messageOf(bytes: Uint8Array): Message {
   return { id: messageIdOf(bytes), bytes };
 }
 
-function wordAt(bytes: Uint8Array, at: number): number {
+function wordAt(bytes: Uint8Array, offset: number): number {
   return (
-    byteAt(bytes, at) | (byteAt(bytes, at + 1) << 8) | (byteAt(bytes, at + 2) << 16) | (byteAt(bytes, at + 3) << 24)
+    byteAt(bytes, offset) |
+    (byteAt(bytes, offset + 1) << 8) |
+    (byteAt(bytes, offset + 2) << 16) |
+    (byteAt(bytes, offset + 3) << 24)
   );
 }
 
 /** The last word, of fewer than four bytes. The digest includes the length, so padding with zeros is safe. */
-function lastWordAt(bytes: Uint8Array, at: number): number {
-  return byteAt(bytes, at) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+function lastWordAt(bytes: Uint8Array, offset: number): number {
+  return byteAt(bytes, offset) | ((bytes[offset + 1] ?? 0) << 8) | ((bytes[offset + 2] ?? 0) << 16);
 }

@@ -15,14 +15,14 @@ import { utf8Text } from './text.ts';
 export class ByteReader {
   readonly #bytes: Uint8Array;
   readonly #to: number;
-  #at: number;
+  #offset: number;
   #failed = false;
 
   /** Reads from `from` (inclusive) to `to` (exclusive); both are clamped to the length. */
   constructor(bytes: Uint8Array, from = 0, to = bytes.length) {
     this.#bytes = bytes;
     this.#to = Math.min(Math.max(to, 0), bytes.length);
-    this.#at = Math.min(Math.max(from, 0), this.#to);
+    this.#offset = Math.min(Math.max(from, 0), this.#to);
   }
 
   /** Whether a read has failed. */
@@ -32,7 +32,7 @@ export class ByteReader {
 
   /** Whether everything was read, and no read failed. */
   get atEnd(): boolean {
-    return !this.#failed && this.#at === this.#to;
+    return !this.#failed && this.#offset === this.#to;
   }
 
   /** Marks the bytes as invalid. */
@@ -41,20 +41,20 @@ export class ByteReader {
   }
 
   u8(): number {
-    const at = this.#take(1);
-    return this.#failed ? 0 : this.#bytes[at]!;
+    const offset = this.#take(1);
+    return this.#failed ? 0 : this.#bytes[offset]!;
   }
 
   u16(): number {
-    const at = this.#take(2);
-    return this.#failed ? 0 : this.#bytes[at]! | (this.#bytes[at + 1]! << 8);
+    const offset = this.#take(2);
+    return this.#failed ? 0 : this.#bytes[offset]! | (this.#bytes[offset + 1]! << 8);
   }
 
   u32(): number {
-    const at = this.#take(4);
+    const offset = this.#take(4);
     if (this.#failed) return 0;
     const bytes = this.#bytes;
-    return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
+    return (bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)) >>> 0;
   }
 
   u53(): number {
@@ -68,8 +68,8 @@ export class ByteReader {
 
   text(): string {
     const length = this.u32();
-    const at = this.#take(length);
-    const text = this.#failed ? undefined : utf8Text(this.#bytes, at, at + length);
+    const offset = this.#take(length);
+    const text = this.#failed ? undefined : utf8Text(this.#bytes, offset, offset + length);
     if (text === undefined) this.#failed = true;
     return text ?? '';
   }
@@ -82,21 +82,21 @@ export class ByteReader {
   /** As `bytes`, without a copy. */
   view(): Uint8Array {
     const length = this.u32();
-    const at = this.#take(length);
-    return this.#failed ? newBytes(0) : this.#bytes.subarray(at, at + length);
+    const offset = this.#take(length);
+    return this.#failed ? newBytes(0) : this.#bytes.subarray(offset, offset + length);
   }
 
   /** A copy of the next `length` bytes. */
   raw(length: number): Uint8Array {
-    const at = this.#take(length);
-    return this.#failed ? newBytes(0) : copyOf(this.#bytes, at, at + length);
+    const offset = this.#take(length);
+    return this.#failed ? newBytes(0) : copyOf(this.#bytes, offset, offset + length);
   }
 
   /** Advances by `length` and returns the old offset; fails if fewer bytes are left. */
   #take(length: number): number {
-    const at = this.#at;
-    if (!(length >= 0 && length <= this.#to - at)) this.#failed = true;
-    else this.#at = at + length;
-    return at;
+    const offset = this.#offset;
+    if (!(length >= 0 && length <= this.#to - offset)) this.#failed = true;
+    else this.#offset = offset + length;
+    return offset;
   }
 }

@@ -15,7 +15,7 @@ export function latinText(bytes: Uint8Array, from: number, to: number): string {
   const length = to - from;
   if (length > longestCached) return decodeLatin(bytes, from, to);
   let hash = length;
-  for (let at = from; at < to; at++) hash = Math.imul(hash ^ byteAt(bytes, at), 0x01000193);
+  for (let offset = from; offset < to; offset++) hash = Math.imul(hash ^ byteAt(bytes, offset), 0x01000193);
   const slot = (hash ^ (hash >>> 15)) & (cache.length - 1);
   const cached = cache[slot];
   if (cached?.length === length && matchesLatin(cached, bytes, from)) return cached;
@@ -36,7 +36,7 @@ export function utf8Text(bytes: Uint8Array, from: number, to: number): string | 
 
 function isAscii(bytes: Uint8Array, from: number, to: number): boolean {
   let bits = 0;
-  for (let at = from; at < to; at++) bits |= byteAt(bytes, at);
+  for (let offset = from; offset < to; offset++) bits |= byteAt(bytes, offset);
   return bits < 0x80;
 }
 
@@ -47,6 +47,6 @@ function matchesLatin(text: string, bytes: Uint8Array, from: number): boolean {
 
 function decodeLatin(bytes: Uint8Array, from: number, to: number): string {
   let text = '';
-  for (let at = from; at < to; at++) text += String.fromCharCode(byteAt(bytes, at));
+  for (let offset = from; offset < to; offset++) text += String.fromCharCode(byteAt(bytes, offset));
   return text;
 }

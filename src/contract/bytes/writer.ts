@@ -4,12 +4,12 @@ import { copyOf, newBytes } from './slab.ts';
 const encoder = new TextEncoder();
 
 /** Writes a short ASCII text without the cost of calling `TextEncoder`. Returns false for any other text. */
-function putShortAscii(bytes: Uint8Array, at: number, text: string): boolean {
+function putShortAscii(bytes: Uint8Array, offset: number, text: string): boolean {
   if (text.length > 48) return false;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
     if (code >= 0x80) return false;
-    bytes[at + i] = code;
+    bytes[offset + i] = code;
   }
   return true;
 }
@@ -45,12 +45,12 @@ export class ByteWriter {
     if (value >>> 0 !== value) return this.#unsigned(value, 4, 0xffffffff);
     this.#reserve(4);
     const bytes = this.#bytes;
-    let at = this.#length;
-    bytes[at++] = value;
-    bytes[at++] = value >>> 8;
-    bytes[at++] = value >>> 16;
-    bytes[at++] = value >>> 24;
-    this.#length = at;
+    let offset = this.#length;
+    bytes[offset++] = value;
+    bytes[offset++] = value >>> 8;
+    bytes[offset++] = value >>> 16;
+    bytes[offset++] = value >>> 24;
+    this.#length = offset;
     return this;
   }
 
@@ -67,10 +67,10 @@ export class ByteWriter {
   text(value: string): this {
     // No UTF-16 unit takes more than three bytes.
     this.#reserve(4 + 3 * value.length);
-    const at = this.#length + 4;
-    const written = putShortAscii(this.#bytes, at, value)
+    const offset = this.#length + 4;
+    const written = putShortAscii(this.#bytes, offset, value)
       ? value.length
-      : encoder.encodeInto(value, this.#bytes.subarray(at)).written;
+      : encoder.encodeInto(value, this.#bytes.subarray(offset)).written;
     this.u32(written);
     this.#length += written;
     return this;

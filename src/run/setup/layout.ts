@@ -95,8 +95,8 @@ export function checkNodeNames(scenario: Scenario, layout: Layout): void {
   const check = (name: string, ...path: (string | number)[]) => requireNode(layout, name, path);
   for (const [index, { node }] of scenario.operations.entries()) check(node, 'operations', index);
   for (const [index, rule] of scenario.faults.entries()) {
-    for (const [target, at] of targetsOf(rule)) {
-      if (target.kind === 'named') for (const name of target.names) check(name, 'faults', index, ...at);
+    for (const [target, keyPath] of targetsOf(rule)) {
+      if (target.kind === 'named') for (const name of target.names) check(name, 'faults', index, ...keyPath);
     }
   }
 }
@@ -227,13 +227,13 @@ export function nodesByRegionOf(
   return nodesByRegion;
 }
 
-/** The schedule does not fit the scenario or the protocol. `at` is a key path in the schedule. */
+/** The schedule does not fit the scenario or the protocol. `keyPath` points into the schedule. */
 export class ScheduleError extends SetupError {
-  readonly at: readonly (string | number)[];
+  readonly keyPath: readonly (string | number)[];
 
-  constructor(message: string, at: readonly (string | number)[]) {
+  constructor(message: string, keyPath: readonly (string | number)[]) {
     super(message);
-    this.at = at;
+    this.keyPath = keyPath;
   }
 }
 
@@ -245,8 +245,8 @@ export function resolveOperations(
   const resolved = scheduled.map(({ atUs, node, operation }, index) => {
     const id = layout.nodeId(node);
     if (id !== undefined) return { atUs, node: id, operation };
-    const at = ['operations', index, 'node'];
-    throw new ScheduleError(`operation ${index + 1} of the schedule names an unknown node: "${node}"`, at);
+    const keyPath = ['operations', index, 'node'];
+    throw new ScheduleError(`operation ${index + 1} of the schedule names an unknown node: "${node}"`, keyPath);
   });
   return resolved.sort((one, other) => one.atUs - other.atUs);
 }

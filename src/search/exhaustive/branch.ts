@@ -259,8 +259,8 @@ export type KnownStates = Float64Array<SharedArrayBuffer>;
 
 export function sortIntoSharedMemory(states: ReadonlySet<number>): KnownStates {
   const known = new Float64Array(new SharedArrayBuffer(8 * states.size));
-  let at = 0;
-  for (const state of states) known[at++] = state;
+  let index = 0;
+  for (const state of states) known[index++] = state;
   return known.sort();
 }
 

@@ -115,8 +115,8 @@ export class RunDigest {
     if (this.events === this.#nextCheckpoint) this.#keepCheckpoint();
     const every = this.#every;
     const items: Checkpoint[] = [];
-    for (let at = 0; at < this.#words.length; at += 2) {
-      items.push({ event: this.#after + (items.length + 1) * every, a: this.#word(at), b: this.#word(at + 1) });
+    for (let offset = 0; offset < this.#words.length; offset += 2) {
+      items.push({ event: this.#after + (items.length + 1) * every, a: this.#word(offset), b: this.#word(offset + 1) });
     }
     return { every, items };
   }
@@ -141,8 +141,8 @@ export class RunDigest {
     this.#b = mix32((this.#b ^ forB) + 0x5f356495);
   }
 
-  #word(at: number): number {
-    return defined(this.#words[at], 'a word of a checkpoint');
+  #word(offset: number): number {
+    return defined(this.#words[offset], 'a word of a checkpoint');
   }
 
   #keepCheckpoint(): void {
@@ -150,9 +150,9 @@ export class RunDigest {
     words.push(this.#a, this.#b);
     if (words.length > 2 * MAX_CHECKPOINTS) {
       this.#every *= 2;
-      for (let at = 0; at < MAX_CHECKPOINTS; at += 2) {
-        words[at] = this.#word(2 * at + 2);
-        words[at + 1] = this.#word(2 * at + 3);
+      for (let offset = 0; offset < MAX_CHECKPOINTS; offset += 2) {
+        words[offset] = this.#word(2 * offset + 2);
+        words[offset + 1] = this.#word(2 * offset + 3);
       }
       words.length = MAX_CHECKPOINTS;
     }

@@ -69,7 +69,7 @@ export class Sealer {
   /** The last sealed packets and their hashes, as a ring buffer. */
   readonly #recent: Sealable[] = new Array(RECENT).fill(NO_PACKET);
   readonly #recentHashes = new Int32Array(RECENT);
-  #recentAt = 0;
+  #recentIndex = 0;
 
   /**
    * Returns the content hash, a signed 32-bit integer. The order of properties does not matter.
@@ -106,9 +106,9 @@ export class Sealer {
       const problem = findNonPlain(packet);
       throw problem === undefined ? thrown : new SealError(problem);
     }
-    this.#recentAt = (this.#recentAt + 1) % RECENT;
-    this.#recent[this.#recentAt] = packet;
-    this.#recentHashes[this.#recentAt] = contentHash;
+    this.#recentIndex = (this.#recentIndex + 1) % RECENT;
+    this.#recent[this.#recentIndex] = packet;
+    this.#recentHashes[this.#recentIndex] = contentHash;
     return contentHash;
   }
 

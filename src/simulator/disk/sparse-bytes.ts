@@ -58,14 +58,14 @@ export class SparseBytes {
   /** Keeps references to `bytes`. */
   write(offset: number, bytes: Uint8Array): void {
     for (const sector of this.sectorsOf(offset, bytes.length)) {
-      const at = sector * this.#sectorBytes - offset;
-      if (at >= 0 && at + this.#sectorBytes <= bytes.length) {
-        this.sectors.set(sector, bytes.subarray(at, at + this.#sectorBytes));
+      const targetOffset = sector * this.#sectorBytes - offset;
+      if (targetOffset >= 0 && targetOffset + this.#sectorBytes <= bytes.length) {
+        this.sectors.set(sector, bytes.subarray(targetOffset, targetOffset + this.#sectorBytes));
         continue;
       }
       const old = this.sectors.get(sector);
       const merged = old === undefined ? newBytes(this.#sectorBytes) : copyOf(old);
-      copyOverlap(bytes, merged, -at);
+      copyOverlap(bytes, merged, -targetOffset);
       this.sectors.set(sector, merged);
     }
     if (bytes.length > 0) this.#size = Math.max(this.#size, offset + bytes.length);
@@ -81,9 +81,9 @@ export class SparseBytes {
   }
 }
 
-/** Copies `source` to the offset `at` of `target`, which may be negative. Bytes outside `target` are left out. */
-export function copyOverlap(source: Uint8Array, target: Uint8Array, at: number): void {
-  const from = Math.max(0, -at);
-  const to = Math.min(source.length, target.length - at);
-  if (from < to) target.set(to - from === source.length ? source : source.subarray(from, to), at + from);
+/** Copies `source` into `target` at `targetOffset`, which may be negative. Bytes outside `target` are left out. */
+export function copyOverlap(source: Uint8Array, target: Uint8Array, targetOffset: number): void {
+  const from = Math.max(0, -targetOffset);
+  const to = Math.min(source.length, target.length - targetOffset);
+  if (from < to) target.set(to - from === source.length ? source : source.subarray(from, to), targetOffset + from);
 }

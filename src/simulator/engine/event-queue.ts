@@ -55,24 +55,24 @@ export class TimingWheel {
     const low = offset & LOW_MASK;
     const isNear = low === offset && low >= this.#low;
     if (!isNear) this.#assertReachable(timeUs);
-    let at = this.#free;
-    if (at === 0) {
-      at = this.#unused;
+    let record = this.#free;
+    if (record === 0) {
+      record = this.#unused;
       this.#unused += 4;
-      if (at === this.#events.length) this.#grow();
+      if (record === this.#events.length) this.#grow();
     } else {
-      this.#free = this.#events[at] as number;
+      this.#free = this.#events[record] as number;
     }
     const events = this.#events;
-    events[at] = 0;
-    events[at + 1] = low;
-    events[at + 2] = a;
-    events[at + 3] = b;
+    events[record] = 0;
+    events[record + 1] = low;
+    events[record + 2] = a;
+    events[record + 3] = b;
     this.size++;
     if (isNear) {
-      this.#insert(at, low);
+      this.#insert(record, low);
     } else {
-      this.#overflowEvents.push(at);
+      this.#overflowEvents.push(record);
       this.#overflowRotations.push(Math.floor(timeUs / ROTATION_US));
     }
   }
@@ -91,20 +91,20 @@ export class TimingWheel {
     const slot = (word << 5) + 31 - Math.clz32(bits & -bits);
     const slots = this.#slots;
     const events = this.#events;
-    const at = slots[2 * slot] as number;
-    const next = events[at] as number;
+    const record = slots[2 * slot] as number;
+    const next = events[record] as number;
     slots[2 * slot] = next;
     if (next === 0) {
       const rest = bits & (bits - 1);
       occupied[word] = rest;
       if (rest === 0) this.#summary[0] = summary & (summary - 1);
     }
-    this.#low = events[at + 1] as number;
+    this.#low = events[record + 1] as number;
     this.nowUs = this.#baseUs + this.#low;
-    this.a = events[at + 2] as number;
-    this.b = events[at + 3] as number;
-    events[at] = this.#free;
-    this.#free = at;
+    this.a = events[record + 2] as number;
+    this.b = events[record + 3] as number;
+    events[record] = this.#free;
+    this.#free = record;
     this.size--;
     return true;
   }
@@ -117,21 +117,21 @@ export class TimingWheel {
   /** Visits all pending events, unsorted. Events with equal times are visited in their order. */
   forEach(visit: (timeUs: number, a: number, b: number) => void): void {
     const events = this.#events;
-    const visitRecord = (at: number, baseUs: number) =>
-      visit(baseUs + (events[at + 1] as number), events[at + 2] as number, events[at + 3] as number);
+    const visitRecord = (record: number, baseUs: number) =>
+      visit(baseUs + (events[record + 1] as number), events[record + 2] as number, events[record + 3] as number);
     for (let word = 0; word < this.#occupied.length; word++) {
       for (let bits = this.#occupied[word] as number; bits !== 0; bits &= bits - 1) {
         const slot = (word << 5) + 31 - Math.clz32(bits & -bits);
-        for (let at = this.#slots[2 * slot] as number; at !== 0; at = events[at] as number)
-          visitRecord(at, this.#baseUs);
+        for (let record = this.#slots[2 * slot] as number; record !== 0; record = events[record] as number)
+          visitRecord(record, this.#baseUs);
       }
     }
-    for (const [index, at] of this.#overflowEvents.entries())
-      visitRecord(at, (this.#overflowRotations[index] as number) * ROTATION_US);
+    for (const [index, record] of this.#overflowEvents.entries())
+      visitRecord(record, (this.#overflowRotations[index] as number) * ROTATION_US);
   }
 
   /** Appends a record to the list of its slot, relative to `#low`. */
-  #insert(at: number, low: number): void {
+  #insert(record: number, low: number): void {
     const difference = low ^ this.#low;
     let slot: number;
     if (difference < 1 << 10) slot = low & DIGIT_MASK;
@@ -139,13 +139,13 @@ export class TimingWheel {
     else slot = 2048 + (low >>> 20);
     const slots = this.#slots;
     if (slots[2 * slot] === 0) {
-      slots[2 * slot] = at;
+      slots[2 * slot] = record;
       this.#occupied[slot >>> 5] = (this.#occupied[slot >>> 5] as number) | (1 << slot);
       this.#summary[slot >>> 10] = (this.#summary[slot >>> 10] as number) | (1 << (slot >>> 5));
     } else {
-      this.#events[slots[2 * slot + 1] as number] = at;
+      this.#events[slots[2 * slot + 1] as number] = record;
     }
-    slots[2 * slot + 1] = at;
+    slots[2 * slot + 1] = record;
   }
 
   #assertReachable(timeUs: number): void {
@@ -174,16 +174,16 @@ export class TimingWheel {
     const rest = bits & (bits - 1);
     this.#occupied[word] = rest;
     if (rest === 0) this.#summary[wheel] = summary & (summary - 1);
-    let at = this.#slots[2 * slot] as number;
+    let record = this.#slots[2 * slot] as number;
     this.#slots[2 * slot] = 0;
     const shift = 10 * wheel;
     const events = this.#events;
-    this.#low = ((events[at + 1] as number) >>> shift) << shift;
-    while (at !== 0) {
-      const next = events[at] as number;
-      events[at] = 0;
-      this.#insert(at, events[at + 1] as number);
-      at = next;
+    this.#low = ((events[record + 1] as number) >>> shift) << shift;
+    while (record !== 0) {
+      const next = events[record] as number;
+      events[record] = 0;
+      this.#insert(record, events[record + 1] as number);
+      record = next;
     }
   }
 
@@ -197,11 +197,11 @@ export class TimingWheel {
     this.#low = 0;
     let kept = 0;
     for (let i = 0; i < overflowEvents.length; i++) {
-      const at = overflowEvents[i] as number;
+      const record = overflowEvents[i] as number;
       if (overflowRotations[i] === rotation) {
-        this.#insert(at, this.#events[at + 1] as number);
+        this.#insert(record, this.#events[record + 1] as number);
       } else {
-        overflowEvents[kept] = at;
+        overflowEvents[kept] = record;
         overflowRotations[kept] = overflowRotations[i] as number;
         kept++;
       }

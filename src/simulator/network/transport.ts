@@ -51,10 +51,10 @@ export class InFlightPackets {
     }
     if (this.#packets[this.#latest] === packet) (this.#copies[this.#latest] as number)++;
     else this.#store(packet, contentHash);
-    const at = slot * 4;
-    this.#records[at] = from;
-    this.#records[at + 1] = this.#latest;
-    this.#records[at + 2] = cause;
+    const offset = slot * 4;
+    this.#records[offset] = from;
+    this.#records[offset + 1] = this.#latest;
+    this.#records[offset + 2] = cause;
     return slot;
   }
 
@@ -76,9 +76,9 @@ export class InFlightPackets {
 
   /** Frees the slot. */
   remove(slot: number): void {
-    const at = slot * 4;
-    const index = this.#records[at + 1] as number;
-    this.#records[at + 3] = this.#free;
+    const offset = slot * 4;
+    const index = this.#records[offset + 1] as number;
+    this.#records[offset + 3] = this.#free;
     this.#free = slot;
     const left = (this.#copies[index] as number) - 1;
     this.#copies[index] = left;

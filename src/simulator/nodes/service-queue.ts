@@ -31,10 +31,10 @@ export class ServiceQueue {
   }
 
   takeFirst(serve: (kindAndNode: number, slot: number) => void): void {
-    const at = this.#next;
+    const offset = this.#next;
     this.#next += 2;
-    const kindAndNode = this.#waiting[at] as number;
-    const slot = this.#waiting[at + 1] as number;
+    const kindAndNode = this.#waiting[offset] as number;
+    const slot = this.#waiting[offset + 1] as number;
     if (this.isEmpty) {
       this.#waiting = [];
       this.#next = 0;
@@ -48,8 +48,8 @@ export class ServiceQueue {
     const first = this.#next;
     this.#waiting = [];
     this.#next = 0;
-    for (let at = first; at < waiting.length; at += 2) {
-      queue.push(queue.nowUs, waiting[at] as number, waiting[at + 1] as number);
+    for (let offset = first; offset < waiting.length; offset += 2) {
+      queue.push(queue.nowUs, waiting[offset] as number, waiting[offset + 1] as number);
     }
   }
 

@@ -22,20 +22,20 @@ export class OccurrenceCounter {
    */
   next(from: number, to: number, what: number): number {
     const records = this.#records;
-    let at = this.#slot(from, to, what);
-    if (records[at + 3] === 0) {
+    let offset = this.#slot(from, to, what);
+    if (records[offset + 3] === 0) {
       if (this.#used * 2 > this.#mask) {
         this.#grow();
         return this.next(from, to, what);
       }
       this.#used++;
-      records[at] = from;
-      records[at + 1] = to;
-      records[at + 2] = what;
+      records[offset] = from;
+      records[offset + 1] = to;
+      records[offset + 2] = what;
     }
-    at += 3;
-    const count = (records[at] as number) + 1;
-    records[at] = count;
+    offset += 3;
+    const count = (records[offset] as number) + 1;
+    records[offset] = count;
     return count;
   }
 
@@ -45,9 +45,12 @@ export class OccurrenceCounter {
     h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
     let index = (h ^ (h >>> 13)) & this.#mask;
     for (;;) {
-      const at = index * 4;
-      if (records[at + 3] === 0 || (records[at] === from && records[at + 1] === to && records[at + 2] === what))
-        return at;
+      const offset = index * 4;
+      if (
+        records[offset + 3] === 0 ||
+        (records[offset] === from && records[offset + 1] === to && records[offset + 2] === what)
+      )
+        return offset;
       index = (index + 1) & this.#mask;
     }
   }
@@ -56,10 +59,10 @@ export class OccurrenceCounter {
     const old = this.#records;
     this.#mask = this.#mask * 4 + 3;
     this.#records = new Int32Array(4 * (this.#mask + 1));
-    for (let at = 0; at < old.length; at += 4) {
-      if (old[at + 3] === 0) continue;
-      const to = this.#slot(old[at] as number, old[at + 1] as number, old[at + 2] as number);
-      for (let word = 0; word < 4; word++) this.#records[to + word] = old[at + word] as number;
+    for (let offset = 0; offset < old.length; offset += 4) {
+      if (old[offset + 3] === 0) continue;
+      const to = this.#slot(old[offset] as number, old[offset + 1] as number, old[offset + 2] as number);
+      for (let word = 0; word < 4; word++) this.#records[to + word] = old[offset + word] as number;
     }
   }
 }

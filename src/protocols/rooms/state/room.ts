@@ -105,7 +105,7 @@ export interface Session extends LastRequest {
   /** The room's newest position when the session was opened. The session's messages have higher positions. */
   readonly floor: number;
   /** The value of `uses` when this session was last used. */
-  usedAt: number;
+  lastUse: number;
 }
 
 /** The room remembers up to `expiredSessionsFactor * sessionExpiryRequests` expired sessions. */
@@ -174,18 +174,18 @@ export class Sessions {
     const known = this.find(client, nonce);
     const isKnown = known !== undefined && known.number > previousSession;
     if (known !== undefined && !isKnown) this.#expire(known);
-    const session = isKnown ? known : { client, nonce, floor, number: ++this.#opened, last: 0, digest: 0, usedAt: 0 };
+    const session = isKnown ? known : { client, nonce, floor, number: ++this.#opened, last: 0, digest: 0, lastUse: 0 };
     this.touch(session);
     return session;
   }
 
   touch(session: Session): void {
-    session.usedAt = ++this.#uses;
+    session.lastUse = ++this.#uses;
     const key = sessionKey(session);
     this.#sessions.delete(key);
     this.#sessions.set(key, session);
     for (const idle of this.#sessions.values()) {
-      if (idle.usedAt > this.#uses - this.#expiryUses) break;
+      if (idle.lastUse > this.#uses - this.#expiryUses) break;
       this.#expire(idle);
     }
   }

@@ -163,14 +163,14 @@ function performRequest(room: Room, index: number, client: NodeId, request: Requ
 }
 
 /**
- * `opened` counts the sessions so far. `uses` counts their openings and requests. `usedAt` is the value of `uses` at a
+ * `opened` counts the sessions so far. `uses` counts their openings and requests. `lastUse` is the value of `uses` at a
  * session's last use; the session expires `sessionExpiryRequests` uses later.
  */
 const sessionsFormat = record({
   opened: u53,
   uses: u53,
   sessions: list(
-    record<Session>({ client: u32, nonce: u32, floor: u53, number: u53, last: u53, digest: u32, usedAt: u53 }),
+    record<Session>({ client: u32, nonce: u32, floor: u53, number: u53, last: u53, digest: u32, lastUse: u53 }),
   ),
   expired: list(pair(u53, record({ last: u53, digest: u32 }))),
 });

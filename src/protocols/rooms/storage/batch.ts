@@ -70,15 +70,15 @@ export function readBatch(bytes: Uint8Array, segment: number, from: number): Bat
   const previousTerm = reader.u53();
   const damagedThrough = { term: reader.u53(), index: reader.u53() };
   const entries: Entry[] = [];
-  let at = from + batchOverheadBytes;
+  let offset = from + batchOverheadBytes;
   for (let left = reader.u53(); left > 0; left--) {
     // The frame's checksum was right, so the entries' checksums need no check.
-    const entry = decodeEntry(bytes, at, endOfValidFrame(bytes, at));
+    const entry = decodeEntry(bytes, offset, endOfValidFrame(bytes, offset));
     if (entry === undefined || entry.index !== (entries.at(-1)?.index ?? entry.index - 1) + 1) return undefined;
     entries.push(entry);
-    at += entry.frame.length;
+    offset += entry.frame.length;
   }
-  if (at !== to || (entries[0]?.index ?? 0) < 1) return undefined;
+  if (offset !== to || (entries[0]?.index ?? 0) < 1) return undefined;
   return {
     segment,
     from,
@@ -93,8 +93,8 @@ export function readBatch(bytes: Uint8Array, segment: number, from: number): Bat
 
 /** The next valid batch after `from`, past any bad bytes. */
 export function findBatch(bytes: Uint8Array, segment: number, from: number): Batch | undefined {
-  for (let at = from + 1; at + batchOverheadBytes <= bytes.length; at++) {
-    const batch = readBatch(bytes, segment, at);
+  for (let offset = from + 1; offset + batchOverheadBytes <= bytes.length; offset++) {
+    const batch = readBatch(bytes, segment, offset);
     if (batch !== undefined) return batch;
   }
   return undefined;

@@ -166,14 +166,15 @@ export class Log {
       return;
     }
     readRanges(this.#options.disk, ranges, (frames) => {
-      for (const [at, [nth]] of evicted.entries()) {
-        entries[nth] = frames && readEntry(defined(frames[at], 'the frame of a range'), 0);
+      for (const [rangeIndex, [nth]] of evicted.entries()) {
+        entries[nth] = frames && readEntry(defined(frames[rangeIndex], 'the frame of a range'), 0);
       }
       const wrong = evicted.find(
         ([nth, index]) => entries[nth]?.index !== index || entries[nth]?.term !== found[nth]?.term,
       );
       if (wrong === undefined) then(entries as readonly Entry[]);
-      else if (evicted.some(([, index], at) => this.#findEntry(index)?.range !== ranges[at])) this.read(indexes, then);
+      else if (evicted.some(([, index], rangeIndex) => this.#findEntry(index)?.range !== ranges[rangeIndex]))
+        this.read(indexes, then);
       else {
         const [, index] = wrong;
         if (frames !== undefined) this.#markDamaged(index);

@@ -201,7 +201,8 @@ function canvasPen(context: CanvasRenderingContext2D): Pen {
     line(points, color, isDashed) {
       use(color);
       context.setLineDash(isDashed ? [4, 3] : []);
-      for (let at = 0; at < points.length; at += 2) context.lineTo(points[at] as number, points[at + 1] as number);
+      for (let index = 0; index < points.length; index += 2)
+        context.lineTo(points[index] as number, points[index + 1] as number);
       context.stroke();
       context.setLineDash([]);
     },
