@@ -18,6 +18,9 @@ const slow = 'test/**/*.slow.test.ts';
 /** These tests mock modules, install the guard or send signals. They always run the source, where mocks work. */
 const isolated = 'test/**/*.isolated.test.ts';
 
+/** `.ci/run` counts the tests in this file. */
+const report = process.env.TUTTI_TEST_REPORT;
+
 export default defineConfig(({ mode }) => {
   const plugins = mode === 'build' ? [built] : [];
   const setupFiles = process.env.NODE_V8_COVERAGE ? ['test/support/save-coverage.ts'] : [];
@@ -32,6 +35,7 @@ export default defineConfig(({ mode }) => {
       ],
     },
     test: {
+      ...(report && { reporters: ['default', 'json'], outputFile: report }),
       projects: [
         { extends: true, test: { name: 'isolated', include: [isolated], setupFiles } },
         { extends: true, plugins, test: { name: 'slow', include: [slow], setupFiles } },

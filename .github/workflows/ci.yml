@@ -15,7 +15,8 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    # The run takes about half an hour. The limit only ends a run that hangs.
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       # The oldest supported version. .ci/run fetches the newer ones.

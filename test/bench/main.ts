@@ -18,15 +18,24 @@ const parts: Readonly<Record<string, () => Promise<() => Iterable<Row> | AsyncIt
   linux: async () => (await import('./linux.ts')).linuxRows,
 };
 
-const wanted = process.argv[2];
+/** These programs measure the search. They run only on request, and read their own options. */
+const programs: Readonly<Record<string, () => Promise<unknown>>> = {
+  mutants: () => import('./mutants.ts'),
+  'decision-stability': () => import('./decision-stability.ts'),
+};
+
+const [wanted] = process.argv.splice(2, 1);
 if (wanted === undefined) {
   for (const name of Object.keys(parts)) {
     const { status } = spawnSync(process.execPath, [fileURLToPath(import.meta.url), name], { stdio: 'inherit' });
     if (status !== 0) process.exitCode = 1;
   }
+} else if (programs[wanted] !== undefined) {
+  await programs[wanted]();
 } else {
   const load = parts[wanted];
-  if (load === undefined) throw new Error(`no part "${wanted}"; there are ${Object.keys(parts).join(', ')}`);
+  if (load === undefined)
+    throw new Error(`no part "${wanted}"; there are ${Object.keys({ ...parts, ...programs }).join(', ')}`);
   console.log(heading);
   for await (const row of (await load())()) console.log(rowText(row));
 }

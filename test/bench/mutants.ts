@@ -1,6 +1,6 @@
 /**
- * `npm run mutants`: the processor time that `chaos: everything` needs to catch each mutant. A catch counts only if the
- * sound protocol holds with the same seed. Exits with 1 if it does not.
+ * `npm run bench mutants`: the processor time that `chaos: everything` needs to catch each mutant. A catch counts only
+ * if the sound protocol holds with the same seed. Exits with 1 if it does not.
  *
  * Options after `--`: `--starts 3` searches from so many places, `--seconds 60` limits each search,
  * `--only REGEX` selects mutants by name, `--first 1` is the first seed.

@@ -1,6 +1,6 @@
 /**
  * Faults that runs do not count show among the decisions of the scenario that the catalogue names.
- * `digests.slow.test.ts` checks those that are counted.
+ * `digests.test.ts` checks those that are counted.
  */
 import { expect, it } from 'vitest';
 import { registry } from '../../src/harness/built-in-protocols.ts';

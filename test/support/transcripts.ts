@@ -3,8 +3,8 @@
  * continued by `> `). Below each is its output, both streams, and `[code]` if the exit code is not 0. A line `…`
  * stands for any number of lines. Each document runs in its own folder, and a plain `cd` lasts. A block that begins
  * with its name (`# my.yaml`, `// my.mjs`) becomes a file there, and a diff block changes the file that each of its
- * hunks names (`@@ server.mjs @@`). In an `sh` block, each `npx tutti` runs and must exit with 0 or 1. Everything else
- * is prose, also a `bash` block.
+ * hunks names (`@@ server.mjs @@`). In an `sh` block, each `npx tutti` runs and must exit with 0, or as its comment
+ * says (`exits with 1`). Everything else is prose, also a `bash` block.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -104,7 +104,9 @@ function applyDiff(diff: string, folder: string): void {
 async function runEach(commands: readonly string[], work: string, env: NodeJS.ProcessEnv): Promise<void> {
   for (const command of commands) {
     const output = await outcomeOf(command, work, env);
-    if (/^ {4}\[(?!1])\w+]\n$/m.test(output)) throw new Error(`${command}\n${output}`);
+    const expected = /#.*exits with (\d+)/.exec(command)?.[1] ?? '0';
+    const actual = /\[(\w+)]\n$/.exec(output)?.[1] ?? '0';
+    if (actual !== expected) throw new Error(`expected exit code ${expected}: ${command}\n${output}`);
   }
 }
 

@@ -5,7 +5,7 @@ import { copySuite, moduleOf, passesOnNode, publicTests, shuffle, simulateTest }
 
 const simulatedModules = /^es-module|\/test-(net|http|fs|timers|dns)[-.]/;
 
-const command = new Command('npm run conformance --')
+const command = new Command('npm run test:conformance --')
   .argument('<folder>', "Node's source tree, of the version that runs this command")
   .argument('[tests...]', 'files that list tests, one on each line, and patterns that their names must match')
   .option('--draw <count>', 'draw tests that are in no list, use public interfaces only and pass on real Node', Number)

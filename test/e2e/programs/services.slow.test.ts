@@ -17,7 +17,7 @@ const services = [
 
 const scenarioOf = (service: string) => `test/fixtures/services/${service}/chat.yaml`;
 
-/** `npm run services` tries more. */
+/** `TUTTI_SEEDS=20` tries more. */
 const seeds = process.env.TUTTI_SEEDS ?? '2';
 
 /** Verdict and digest of each seed. */

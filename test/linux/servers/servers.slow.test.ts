@@ -1,4 +1,4 @@
-/** Common servers, started as in a real deployment. `npm run servers` runs all, and the slow tests the cheap ones. */
+/** Common servers, started as in a real deployment. `npm run test:servers` runs all, and the slow tests the cheap ones. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { prepareScenario } from '../../../src/api/inputs.ts';

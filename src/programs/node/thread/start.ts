@@ -1,5 +1,5 @@
 /**
- * The entry of the worker thread of a simulated Node process. It runs the bundle that `npm run bundle` makes of this
+ * The entry of the worker thread of a simulated Node process. It runs the bundle that `npm run build` makes of this
  * folder. Node's own loaders would take longer, and would load parts of Node before their bindings are replaced.
  */
 import type { ThreadData } from '../threads.ts';

@@ -1,5 +1,5 @@
 /**
- * `npm run identity`: of 200 runs with everything on, each with one fault taken away, how many of
+ * `npm run bench decision-stability`: of 200 runs with everything on, each with one fault taken away, how many of
  * the other faults still happen and hit the same target. `-- --runs 1000` for more. Exits 1 when it is less
  * than nine in ten at the median, or a decision that is still asked for has another value.
  */

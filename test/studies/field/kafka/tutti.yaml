@@ -2,9 +2,9 @@ name: kafka
 summary: One Kafka broker that syncs each message, and deletes none.
 programs:
   kafka:
-    setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c ../../servers/kafka/server.properties
+    setup: java -cp 'libs/*' kafka.tools.StorageTool format -t MkU3OEVBNTcwNTJENDM2Qk -c ../../../linux/servers/kafka/server.properties
     exec: >
-      java -Xmx1G -cp 'libs/*' kafka.Kafka ../../servers/kafka/server.properties
+      java -Xmx1G -cp 'libs/*' kafka.Kafka ../../../linux/servers/kafka/server.properties
       --override log.flush.interval.messages=1 --override log.retention.ms=-1
     ready: 9092
     restart: 1s

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `npm run study -- NAME [OPTIONS]`: installs one system of the study, and explores it for 15 minutes on one core.
+# `run.sh NAME [OPTIONS]`: installs one system of the study, and explores it for 15 minutes on one core.
 set -euo pipefail
 cd "$(dirname "$0")"
 name=${1:-}
@@ -12,7 +12,7 @@ debian() { curl -fsS "http://deb.debian.org/debian/pool/main/$1" -o "$prefix/dow
 
 install() {
   case $name in
-    kafka) mvn -q -f ../servers/kafka dependency:copy-dependencies -Dkafka=4.4.0 -DoutputDirectory="$PWD/kafka/libs" ;;
+    kafka) mvn -q -f ../../linux/servers/kafka dependency:copy-dependencies -Dkafka=4.4.0 -DoutputDirectory="$PWD/kafka/libs" ;;
     mongodb) conda mongodb=8.3.7 ;;
     mosquitto)
       # Needs cmake, libcjson-dev and libsqlite3-dev.

@@ -1,7 +1,7 @@
 /** The short part of `npm run bugs`. Each of these bugs needs another kind of run, and no package. */
 import { expect, it } from 'vitest';
-import { catalogue } from './catalogue.ts';
-import { attempts, findingsOf } from './search.ts';
+import { catalogue } from '../../bugs/catalogue.ts';
+import { attempts, findingsOf } from '../../bugs/search.ts';
 
 const names = ['dedupe-forgotten', 'no-fsync'];
 const maxSeeds = 30;

@@ -1,0 +1,28 @@
+/**
+ * Each mutant is caught within a bound of seeds, also in the exported history. As controls, the same seed holds without
+ * the bug or the fault.
+ */
+import { expect, it } from 'vitest';
+import { run, violatedPropertiesOf } from '../../src/run/index.ts';
+import { expectSameFindings } from './exported-history.ts';
+import { aimOf, catchMutant, type mutants } from './mutants.ts';
+
+/** The mutants of `npm test`. Together they break each of the four guarantees, and liveness. */
+const sample = ['ack-before-sync', 'late-page-follows', 'applies-repeats', 'short-page-is-end', 'waits-for-everyone'];
+
+export function isInSample({ name }: { readonly name: string }): boolean {
+  return sample.includes(name);
+}
+
+export function testMutants(chosen: typeof mutants): void {
+  it.each(chosen)('$protocol.name with $name is caught by a property that it breaks', ({ protocol, name, mutant }) => {
+    const { by, without } = aimOf(protocol, name);
+    expect(mutant.breaks).toContain(by);
+    const { seed, options } = catchMutant(protocol, name);
+    expectSameFindings({ ...options, mutant: name, keepGoing: false });
+    expect(violatedPropertiesOf(run(options)), `seed ${seed} without the bug`).toEqual([]);
+    if (without === undefined) return;
+    const withoutFault = run({ ...options, scenario: without(options.scenario), mutant: name });
+    expect(violatedPropertiesOf(withoutFault), `seed ${seed} without the fault`).toEqual([]);
+  });
+}
