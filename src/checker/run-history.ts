@@ -263,14 +263,7 @@ export class RunHistory implements Property {
     if (request?.node === node) request.startedSeq = this.moments.nextSeq;
   }
 
-  readReturned(
-    node: NodeId,
-    read: number,
-    from: number,
-    messages: readonly Message[],
-    head: number,
-    oldest: number,
-  ): void {
+  readReturned(node: NodeId, read: number, from: number, messages: readonly Message[], head: number): void {
     const request = this.#reads.get(read);
     if (request?.node !== node) return;
     const { room, limit, startedSeq } = request;
@@ -285,8 +278,7 @@ export class RunHistory implements Property {
     // The final read ends with its last item, whatever its head says.
     const end = request.isFinal && isLast ? Math.min(head, from + items.length - 1) : head;
     const beyondHead = log && this.#beyondHead(log, end, items);
-    // Without a log, it is unknown which messages retention has removed.
-    if (!request.isFinal || (oldest > 1 && log === undefined)) {
+    if (!request.isFinal) {
       this.add({
         ...page,
         beyondHead,
@@ -298,14 +290,11 @@ export class RunHistory implements Property {
     // Pages overlap if positions have holes, or the oldest messages are gone.
     const known = new Set(earlier?.items.map(({ message }) => message));
     const all = [...(earlier?.items ?? []), ...items.filter(({ message }) => !known.has(message))];
-    const kept = log === undefined ? 1 : defined(this.#cluster, 'the cluster').oldestRetained(log);
-    const baseline = kept > 1 ? log?.messagesBetween(kept, log.length) : undefined;
     const whole = {
       ...page,
       extent: 'final',
       startedSeq: earlier?.startedSeq ?? startedSeq,
       items: all,
-      baseline,
       beyondHead,
     } as const;
     (isLast ? this.finalReads : this.#finalPages).set(room, whole);

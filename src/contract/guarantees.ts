@@ -23,6 +23,8 @@ export interface Guarantees {
   readonly to: (typeof guaranteeValues.to)[number];
   /** False tolerates the loss of messages that a restarted server had in memory. */
   readonly persisted: boolean;
+  /** The messages that a new reader gets. A number: so many of the newest. `ageUs`: all that are younger. */
+  readonly history: 'all' | 'none' | number | { readonly ageUs: number };
 }
 
 export type StatedGuarantees = { readonly [Key in keyof Guarantees]?: Guarantees[Key] | undefined };
@@ -36,7 +38,8 @@ export type StatedGuarantees = { readonly [Key in keyof Guarantees]?: Guarantees
 export function completeGuarantees(stated: StatedGuarantees): Guarantees {
   const { delivery = 'exactly-once', to = 'members' } = stated;
   const { order = to === 'one' ? 'none' : 'total', persisted = !allowsMissedMessages({ delivery, to }) } = stated;
-  return { delivery, order, to, persisted };
+  const { history = persisted && to === 'members' ? 'all' : 'none' } = stated;
+  return { delivery, order, to, persisted, history };
 }
 
 /**
@@ -47,8 +50,13 @@ export function completeGuarantees(stated: StatedGuarantees): Guarantees {
  */
 export function findContradiction(stated: StatedGuarantees): { key: keyof Guarantees; reason: string } | undefined {
   const { delivery, order, to, persisted } = completeGuarantees(stated);
+  const { history = 'none' } = stated;
   if (to === 'one' && order !== 'none') {
     return { key: 'order', reason: `\`order: ${order}\` contradicts \`to: one\`: consumers of a queue share no order` };
+  }
+  if (history !== 'none' && (to === 'one' || delivery === 'at-most-once')) {
+    const other = to === 'one' ? 'to: one' : 'delivery: at-most-once';
+    return { key: 'history', reason: `a history contradicts \`${other}\`, which owes a new reader nothing` };
   }
   if (!persisted || !allowsMissedMessages({ delivery, to })) return undefined;
   const other = to === 'connected' ? 'to: connected' : 'delivery: at-most-once';
@@ -69,7 +77,7 @@ export function allowsMissedMessages({ delivery, to }: Pick<Guarantees, 'deliver
 }
 
 /**
- * Whether these are the default guarantees, which are the strongest.
+ * Whether these are the default guarantees, which are the strongest. The history may have any length.
  *
  * @example
  * isAtomicBroadcast(completeGuarantees({ order: 'per-sender' })); // false
@@ -112,6 +120,7 @@ export const excuseReasons = {
   unconfirmed: { status: 'tolerated', text: 'never confirmed, and a fault may have hit it' },
   left: { status: 'tolerated', text: 'the client left or unsubscribed first' },
   exempt: { status: 'tolerated', text: 'removed by retention, or stored by the client before a crash' },
+  retention: { status: 'tolerated', text: 'older than the claimed history' },
   delayed: { status: 'tolerated', text: 'a fault or a backlog delayed it' },
   'beyond-budget': { status: 'tolerated', text: 'damage beyond the fault budget' },
   echo: {

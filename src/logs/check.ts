@@ -91,7 +91,7 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
 /** Each option replaces one key. A logged key that contradicts the options takes its default. */
 function mergeGuarantees(logged: StatedGuarantees = {}, options: StatedGuarantees = {}): StatedGuarantees {
   let merged = options;
-  for (const key of ['delivery', 'to', 'order', 'persisted'] as const) {
+  for (const key of ['delivery', 'to', 'order', 'persisted', 'history'] as const) {
     const candidate = { ...merged, [key]: options[key] ?? logged[key] };
     if (findContradiction(candidate) === undefined) merged = candidate;
   }

@@ -128,17 +128,14 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
   }
 }
 
-/**
- * `extent` says which part of the room's history was read: `final` is all of it, after the test. If the system keeps
- * only part of its history, the line gives a `baseline`: the messages that the final read returns without faults.
- */
+/** `extent` says which part of the room's history was read: `final` is all of it, after the test. */
 function readOf(recording: Recording, seq: number) {
-  const { extent, baseline, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(seq);
+  const { extent, beyondHead, startLine = Number.POSITIVE_INFINITY } = recording.detailsOf<'read'>(seq);
   const items = recording
     .messagesReadAt(seq)
     .map(({ message, body }) => ({ message: recording.messages.textOf(message), content: body }));
   let startedSeq = seq;
   if (recording.files.length > 1) startedSeq = extent === 'final' ? recording.length : beforeLog;
   else while (startedSeq > 0 && recording.locationOf(startedSeq - 1).line >= startLine) startedSeq--;
-  return { extent, items, startedSeq, baseline: baseline?.map(String), beyondHead: beyondHead?.map(String) };
+  return { extent, items, startedSeq, beyondHead: beyondHead?.map(String) };
 }

@@ -4,7 +4,8 @@ import { defined } from '../base/assert.ts';
 import type { HistoryEvent, MessageCopy } from '../checker/index.ts';
 import type { NodeId } from '../contract/index.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { HistoryLine } from './line.ts';
+import { formatHistory } from '../values/history.ts';
+import type { WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
@@ -21,16 +22,17 @@ export function* exportHistory({ events, scenario, isFinished, nameOf }: Exporte
   const { guarantees, deadlines } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
-  yield format({ event: 'options', ...guarantees, latencyMs, complete: true, unfinished: !isFinished });
+  const history = formatHistory(guarantees.history);
+  yield format({ event: 'options', ...guarantees, history, latencyMs, complete: true, unfinished: !isFinished });
   for (const event of events)
     yield format({ ...lineOf(event, nameOf), time: defined(event.atUs, 'the time of an event') / 1_000 });
 }
 
-function format(line: HistoryLine): string {
+function format(line: WrittenLine): string {
   return `${JSON.stringify(line)}\n`;
 }
 
-function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine {
+function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine {
   switch (event.type) {
     case 'sent':
       return {
@@ -70,7 +72,6 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): HistoryLine
         messages: event.items.map(idAndBodyOf),
         extent: event.extent,
         startLine: firstEventLine + event.startedSeq,
-        baseline: event.baseline?.slice(),
         beyondHead: event.beyondHead?.slice(),
       };
     default:

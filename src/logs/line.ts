@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import { guaranteeValues } from '../contract/index.ts';
+import { historySchema } from '../values/history.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
 /** For lines that name no room. */
@@ -80,9 +81,6 @@ const lineSchema = z.discriminatedUnion('event', [
       .default('final')
       .describe('everything after the test, the newest part, or any part'),
     startLine: z.int().optional().describe('the first line that was written after the read began; default: this line'),
-    // For a system that keeps only a part of the history, such as its newest messages.
-    // Only the messages in this list can count as lost.
-    baseline: z.array(message).optional().describe('the result of a final read without faults, if that is only a part'),
     beyondHead: z.array(message).optional().describe('messages behind the one that the answer calls the newest'),
   }),
   line('options', 'defaults for the options of tutti check', {
@@ -90,6 +88,7 @@ const lineSchema = z.discriminatedUnion('event', [
     order: z.enum(guaranteeValues.order).optional(),
     to: z.enum(guaranteeValues.to).optional(),
     persisted: z.boolean().optional(),
+    history: historySchema.optional(),
     latencyMs: z.number().positive().optional(),
     // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
@@ -99,6 +98,9 @@ const lineSchema = z.discriminatedUnion('event', [
 ]);
 
 export type HistoryLine = z.infer<typeof lineSchema>;
+
+/** A line before it is parsed. */
+export type WrittenLine = z.input<typeof lineSchema>;
 
 export type EventKind = HistoryLine['event'];
 
@@ -142,6 +144,7 @@ function describeMistake(data: unknown, issue: z.core.$ZodIssue): string {
   if (field === undefined) return `expected one JSON object, found ${quoteValue(data)}`;
   const found = (data as Readonly<Record<PropertyKey, unknown>>)[field];
   if (found === undefined) return `"${String(field)}" is missing`;
+  if (field === 'history') return `"history": ${issue.message}`;
   if (field !== 'event') return `expected ${expectedBy(issue)} as "${String(field)}", found ${quoteValue(found)}`;
   return `unknown event ${quoteValue(found)}${didYouMean(String(found), eventKinds)}`;
 }

@@ -1,4 +1,4 @@
-/** How to find out what programs have kept. They state no retention, and tutti cannot parse their files. */
+/** How to find out what programs have kept. tutti cannot parse their files. */
 import type { Message, NodeId } from '../contract/index.ts';
 import type { ReadBack } from '../simulator/index.ts';
 import type { ProgramNode } from './diagnosis.ts';
@@ -14,7 +14,6 @@ export function programReadBack(nodes: readonly ProgramNode[], finalReaders: rea
         .sort((one, other) => isPreferred(other) - isPreferred(one))
         .map(({ id, status }) => ({ node: id, deliveredIds: status.deliveredIds }));
     },
-    needsBaseline: true,
     searchFiles: findPlainText,
   };
 }

@@ -1,8 +1,14 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
 import { excuseReasons } from '../contract/guarantees.ts';
-import { type FindingKind, findingKinds, type Guarantees, isAtomicBroadcast } from '../contract/index.ts';
+import {
+  completeGuarantees,
+  type FindingKind,
+  findingKinds,
+  type Guarantees,
+  isAtomicBroadcast,
+} from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { type Colors, formatCount } from './format.ts';
+import { type Colors, formatCount, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
 
@@ -85,8 +91,17 @@ export function guaranteesText(guarantees: Guarantees): string {
     `${order === 'none' ? 'any' : order} order`,
     receivers[to],
     persisted ? 'persisted' : 'not persisted',
+    ...historyTexts(guarantees),
   ];
   return `${isAtomicBroadcast(guarantees) ? 'atomic broadcast: ' : ''}${parts.join(', ')}`;
+}
+
+/** Empty if the other guarantees imply the history. */
+function historyTexts({ history, ...others }: Guarantees): string[] {
+  if (history === completeGuarantees(others).history) return [];
+  if (typeof history === 'number') return [`history of the newest ${formatCount(history)}`];
+  if (typeof history === 'object') return [`history of ${shortDuration(history.ageUs)}`];
+  return [history === 'all' ? 'whole history' : 'no history'];
 }
 
 /** Whether these runs tested persistence. Empty if it is not claimed. */

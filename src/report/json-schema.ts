@@ -173,6 +173,7 @@ const runSchema = z.strictObject({
       order: z.enum(guaranteeValues.order),
       to: z.enum(guaranteeValues.to),
       persisted: z.boolean(),
+      history: z.union([z.enum(['all', 'none']), countSchema, z.strictObject({ ageUs: countSchema })]),
     })
     .describe('the run was checked against these'),
   deliveryDeadlineUs: countSchema.nullable().describe('`deadlines.delivery`, if it is stated and was checked'),

@@ -19,7 +19,6 @@ import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 import { Nemesis, ScheduledFaults } from './nemesis/nemesis.ts';
 import { EventNames, needsEvents } from './nemesis/triggers.ts';
 import { RunPhases } from './phases.ts';
-import type { FinalReadPlan } from './recovery/final-read.ts';
 import { recordPersistence } from './recovery/persistence.ts';
 import type { Stuck } from './result.ts';
 import { type CheckerWithReaders, createChecker, observationsOf, type Replicas } from './setup/create-checker.ts';
@@ -152,15 +151,7 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
   });
 }
 
-/**
- * `finalReadToRepeat` repeats the final read of another run in a baseline: a run without faults, which shows how many
- * messages the system normally keeps.
- */
-function executeOnce(
-  options: RunOptions,
-  executionOptions: ExecutionOptions,
-  finalReadToRepeat?: FinalReadPlan,
-): Execution {
+function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
   const clock = new RunClock();
@@ -211,7 +202,6 @@ function executeOnce(
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
-    finalReadToRepeat,
     expectsFindings: scenario.expect.kind !== 'held',
     reportsReads: observationsOf(system).has('readReturned'),
   });
@@ -222,12 +212,7 @@ function executeOnce(
     checker.contractBroken(0, { ...violation, description: `the protocol's module ${description}` });
   const end = checker.isDecided && !keepGoing ? 'violation' : simulator.run();
   if (!isEarlyEnd(end)) finishChecks({ setup, checking, simulator, phases });
-  if (phases.isFinished && finalReadToRepeat === undefined) {
-    recordPersistence({ scenario, simulator, readBack, phases, messages: checker.history }, (faultFree) => {
-      const baseline = { ...options, scenario: { ...scenario, faults: [] }, schedule: faultFree };
-      return executeOnce(baseline, {}, phases.finalReadPlan).checker.history;
-    });
-  }
+  if (phases.isFinished) recordPersistence({ simulator, readBack, phases, messages: checker.history });
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   return { ...parts, end, keepGoing, system, diagnosis, scenario, operations, chaosEndUs };
 }

@@ -7,7 +7,7 @@ import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts
 import type { TimedOperation } from '../simulator/random/index.ts';
 import type { Nemesis } from './nemesis/nemesis.ts';
 import type { RecoveryContext } from './recovery/context.ts';
-import { FinalRead, type FinalReadPlan } from './recovery/final-read.ts';
+import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
 import { Probes, probeGapUs } from './recovery/probes.ts';
 import { ProgressWatch } from './recovery/progress.ts';
@@ -31,8 +31,6 @@ export interface RunPhasesOptions extends RecoveryContext {
   readonly chaosEndUs: number;
   /** The run ends at this virtual time at the latest. */
   readonly maxVirtualUs: number;
-  /** Another run's final read, to repeat without faults or probes: it shows what the system normally keeps. */
-  readonly finalReadToRepeat?: FinalReadPlan | undefined;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
   /** Whether the scenario expects some findings. The first one then does not decide whether the run is as expected. */
@@ -79,10 +77,6 @@ export class RunPhases {
   /** Whether all pending deliveries and answers have arrived or timed out. */
   get isFinished(): boolean {
     return this.#phase.name === 'final-read' || this.#phase.name === 'quiescence';
-  }
-
-  get finalReadPlan(): FinalReadPlan | undefined {
-    return this.#finalRead.plan;
   }
 
   /** The operations that reached a running node, in order. */
@@ -165,11 +159,7 @@ export class RunPhases {
   }
 
   #startDraining(): void {
-    const { simulator, finalReadToRepeat } = this.#options;
-    if (finalReadToRepeat !== undefined) {
-      this.#startFinalRead(finalReadToRepeat.readers, false);
-      return;
-    }
+    const { simulator } = this.#options;
     this.#phase = { name: 'draining' };
     this.#markProgress(simulator.nowUs);
     this.#sendDueProbes();
@@ -297,14 +287,14 @@ export class RunPhases {
   #nextPhase(isInTime: boolean, stuckNodes: readonly NodeId[] = []): void {
     this.#progress.probes = undefined;
     if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
-    else this.#startFinalRead(this.#finalRead.chooseReaders(stuckNodes), isInTime);
+    else this.#startFinalRead(stuckNodes, isInTime);
   }
 
-  #startFinalRead(readers: FinalReadPlan['readers'], awaitsMessages: boolean): void {
+  #startFinalRead(stuckNodes: readonly NodeId[], awaitsMessages: boolean): void {
     const { simulator, checker } = this.#options;
     this.#phase = { name: 'final-read', awaitsMessages };
     checker.settled();
-    this.#finalRead.start(readers, { isStuck: this.#hasSymptom, awaitsMessages });
+    this.#finalRead.start(stuckNodes, awaitsMessages);
     this.#markProgress(simulator.nowUs);
     this.#poll();
   }

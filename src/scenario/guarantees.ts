@@ -1,6 +1,7 @@
 /** The `guarantees:` section: the claims of the system. The default is atomic broadcast. */
-import { completeGuarantees, findContradiction, guaranteeValues } from '../contract/index.ts';
+import { completeGuarantees, findContradiction, type Guarantees, guaranteeValues } from '../contract/index.ts';
 import { addIssue, flag, keyword, mapping } from '../values/fields.ts';
+import { historySchema } from '../values/history.ts';
 
 export const guaranteesSchema = mapping({
   delivery: keyword(guaranteeValues.delivery)
@@ -19,6 +20,12 @@ export const guaranteesSchema = mapping({
     .optional()
     .describe('Messages survive restarts of servers. With at-most-once or `to: connected` the default is false.')
     .meta({ default: true }),
+  history: historySchema
+    .optional()
+    .describe(
+      'Messages that a new reader gets: all, the newest (100), the recent (1d) or none. The default is none unless a room of members is persisted. For a protocol, set topology.retention.',
+    )
+    .meta({ default: 'all' }),
 }).transform((stated, context) => {
   const contradiction = findContradiction(stated);
   if (contradiction !== undefined) {
@@ -27,3 +34,10 @@ export const guaranteesSchema = mapping({
   }
   return completeGuarantees(stated);
 });
+
+/** A protocol claims as much history as `topology.retention` makes it keep. */
+export function withRetention(guarantees: Guarantees, retention: number): Guarantees {
+  return guarantees.history === 'all' && Number.isFinite(retention)
+    ? { ...guarantees, history: retention }
+    : guarantees;
+}

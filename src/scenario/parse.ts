@@ -8,6 +8,7 @@ import { checkSections } from './checks.ts';
 import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
+import { withRetention } from './guarantees.ts';
 import { applyOverrides } from './overrides.ts';
 import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTargets } from './programs.ts';
 import { fileSchema, sections } from './schema.ts';
@@ -90,6 +91,7 @@ export function parseScenario(
       atLeast,
       eventOrder,
       deadlines,
+      guarantees: programs.length > 0 ? stated.guarantees : withRetention(stated.guarantees, topology.retention),
       network,
       topology,
       workload,

@@ -93,8 +93,6 @@ export interface SystemLayout {
 export interface ReadBack {
   /** The final readers, the most promising one first. */
   finalReaders(): readonly FinalReader[];
-  /** The system states no retention, so only a baseline run shows how much history it keeps. */
-  readonly needsBaseline: boolean;
   /** Returns the messages that it recognizes in the durable files of a server. */
   readonly searchFiles?: (files: Iterable<Uint8Array>, messages: readonly Message[]) => readonly Message[];
 }

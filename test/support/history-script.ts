@@ -143,7 +143,7 @@ class ScriptRunner {
         retention: options.retention ?? Number.POSITIVE_INFINITY,
         observes: new Set(options.observes),
         deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
-        guarantees: completeGuarantees(options.guarantees ?? {}),
+        guarantees: completeGuarantees({ history: options.retention, ...options.guarantees }),
         hasConsecutivePositions: true,
         nowUs: () => (this.#line + this.#waitedMs) * 1000,
         event: () => this.#line,

@@ -57,7 +57,8 @@ export type HistoryFact =
   | { readonly type: 'stored'; readonly node: NodeId; readonly message: MessageId }
   /**
    * A read of a room's history, oldest first. It must return messages that were confirmed or delivered before
-   * `startedSeq`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all.
+   * `startedSeq`. `page`: those between its first and last item. `newest`: also all later ones. `final`: all
+   * that `guarantees.history` covers.
    */
   | {
       readonly type: 'read';
@@ -66,8 +67,6 @@ export type HistoryFact =
       readonly extent: 'page' | 'newest' | 'final';
       readonly startedSeq: number;
       readonly items: readonly MessageCopy[];
-      /** If the system keeps only part of its history: the messages that a final read returns without faults. */
-      readonly baseline?: readonly MessageId[] | undefined;
       /** The messages that the log has behind the position that the answer calls the newest. */
       readonly beyondHead?: readonly MessageId[] | undefined;
     };

@@ -25,7 +25,7 @@ import { describeCommit, LossCheck } from './losses.ts';
 import { changeMembership, receiverOf, restartClient } from './memberships.ts';
 import { OrderCheck } from './order.ts';
 import { PersistenceEvidence } from './persistence.ts';
-import { missingFromRead } from './reads.ts';
+import { mayHaveRetries, ReadGaps } from './reads.ts';
 import {
   type MessageCheckerOptions,
   MessageRecord,
@@ -345,28 +345,41 @@ export class MessageChecker {
     const { guarantees } = this.#options;
     const sequence = new Sequence(read.node);
     const isFinal = read.extent === 'final';
-    // A read of only a part of the history may return the retry of a message without its first copy.
-    const mayHaveRetries = guarantees.delivery === 'at-least-once' && (!isFinal || read.baseline !== undefined);
+    const items: MessageRecord[] = [];
     for (const item of read.items) {
       const message = this.#checkIntegrity(item, read);
       if (message === undefined) continue;
+      items.push(message);
       if (message.outcome === 'refused') this.#reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
       // A later read must not go back behind an entry of the log that this one has shown.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, read.node);
-      else if (mayHaveRetries) sequence.deliveries.add(message, read.seq);
+      else if (mayHaveRetries(read, guarantees)) sequence.deliveries.add(message, read.seq);
       else this.#order.append(sequence, message, read.seq);
     }
-    if (isFinal) this.#persistence.read(read, this.#messages);
-    if (allowsMissedMessages(guarantees) || guarantees.to === 'one') return;
-    const options = { mayHaveRetries, isOrdered: guarantees.order === 'total' };
-    for (const message of missingFromRead(this.#room(read.room), read, sequence.deliveries.messages(), options)) {
-      this.#reportUnread(message, read);
+    if (guarantees.history === 'none' && (allowsMissedMessages(guarantees) || guarantees.to === 'one')) return;
+    const gaps = new ReadGaps(this.#room(read.room), read, items, guarantees);
+    if (isFinal) this.#persistence.read([...items, ...gaps.owed]);
+    const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
+    for (const message of gaps.missing) {
+      if (gaps.owed.has(message)) this.#reportUnread(message, read, advice);
+      else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
     }
   }
 
-  #reportUnread(message: MessageRecord, read: EventOf<'read'>): void {
+  /** A history that begins at a crash looks like a loss of memory, and gets no advice. */
+  #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string {
+    const newest = gaps.missing.at(-1);
+    if (newest === undefined || gaps.owed.size === 0 || !gaps.looksLikeRetention) return '';
+    const beginsAtCrash = this.#faults.crashes.some(
+      ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
+    );
+    if (beginsAtCrash) return '';
+    return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\``;
+  }
+
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, advice: string): void {
     const { guarantees, listsAllFaults } = this.#options;
     const commit = describeCommit(message, this.#options);
     if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentSeq)) {
@@ -374,7 +387,7 @@ export class MessageChecker {
     } else if (read.extent === 'final') {
       const crashes = this.#faults.describeCrashesAfter(message.sentSeq);
       const gone = crashes === undefined ? 'gone from the history' : `gone after ${crashes}`;
-      this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}`);
+      this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}${advice}`);
     } else {
       this.#report('stale', message, read, (name, who) => `a read of ${who} lacks ${name}, which ${commit} before`);
     }

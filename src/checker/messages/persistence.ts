@@ -1,7 +1,7 @@
 /** Tracks whether a history has tested persistence: whether it shows that servers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
-import type { Guarantees, MessageId } from '../../contract/index.ts';
-import type { EventOf, Persistence } from './events.ts';
+import type { Guarantees } from '../../contract/index.ts';
+import type { Persistence } from './events.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -17,12 +17,12 @@ export class PersistenceEvidence {
   }
 
   of(messages: Iterable<MessageRecord>): Persistence {
-    const { persisted, to } = this.#guarantees;
+    const { persisted, history } = this.#guarantees;
     if (!persisted) return 'not-claimed';
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
     if (this.#isTested) return 'tested';
-    // Queues and subscriptions keep a message only until it is delivered, so the crash may have found them empty.
-    return to === 'members' ? 'untestable' : 'not-exercised';
+    // Without a history, a message is kept only until it is delivered, so the crash may have found none.
+    return history === 'none' ? 'not-exercised' : 'untestable';
   }
 
   /** Call this before the delivery is recorded. */
@@ -36,11 +36,9 @@ export class PersistenceEvidence {
     }
   }
 
-  /** A final read must return the messages from before a crash. With a `baseline`, only those are required. */
-  read({ baseline, items }: EventOf<'read'>, messages: ReadonlyMap<MessageId, MessageRecord>): void {
-    const isOlder = (id: MessageId) => (messages.get(id)?.committedSeq ?? never) < this.#lastCrashSeq;
-    this.#isTested ||=
-      baseline === undefined || baseline.some(isOlder) || items.some(({ message }) => isOlder(message));
+  /** `checked` are the messages that a final read returned, or had to return. */
+  read(checked: readonly MessageRecord[]): void {
+    this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
   }
 
   get #lastCrashSeq(): number {

@@ -1,39 +1,90 @@
-/** Finds the messages that a read of a room's history must return and does not. */
-import { lastOf } from '../../base/lists.ts';
-import type { HistoryFact } from './events.ts';
+/** Finds the messages that a read of a room's history lacks, and decides which of them it had to return. */
+import type { Guarantees } from '../../contract/index.ts';
+import type { EventOf, HistoryFact } from './events.ts';
 import { type MessageRecord, never, type Room } from './records.ts';
 
 export type Read = Extract<HistoryFact, { type: 'read' }>;
 
-/**
- * `items` are the returned messages without duplicates. With `mayHaveRetries`, an item may be a late second copy of an
- * old message, so the first item does not show where the read's range starts. Retries end at confirmation: a message
- * sent after any item was confirmed lies after the start. Unless the room `isOrdered`, a page has no range.
- */
-export function missingFromRead(
-  room: Room,
-  { extent, startedSeq, baseline, beyondHead, items: rawItems }: Read,
-  items: readonly MessageRecord[],
-  { mayHaveRetries, isOrdered }: { readonly mayHaveRetries: boolean; readonly isOrdered: boolean },
-): readonly MessageRecord[] {
-  const returned = new Set(items);
-  const denied = new Set(beyondHead);
-  const missing = room.messages.filter((message) => message.committedSeq < startedSeq && !returned.has(message));
-  const first = items[0];
-  const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
-  const isAfterStart = (message: MessageRecord) =>
-    mayHaveRetries ? confirmedSeq < message.sentSeq : first !== undefined && precedes(first, message);
-  const isInside = (message: MessageRecord) =>
-    isAfterStart(message) && (extent === 'newest' || precedes(message, lastOf(items)));
-  if (extent !== 'final')
-    return missing.filter((message) => denied.has(message.id) || (isOrdered && isInside(message)));
-  if (baseline === undefined) return missing;
-  // The system keeps a window of its history. Faults shift the window, but must not shorten it or punch holes in it.
-  const window = new Set(baseline);
-  const isShort = rawItems.length < window.size;
-  return missing.filter(
-    (message) => denied.has(message.id) || (window.has(message.id) && (isShort || isInside(message))),
-  );
+/** A read of only a part of the history may return the retry of an old message without its first copy. */
+export function mayHaveRetries({ extent }: Read, { delivery, history }: Guarantees): boolean {
+  return delivery === 'at-least-once' && (extent !== 'final' || history !== 'all');
+}
+
+export class ReadGaps {
+  /** Confirmed or delivered before the read began, and not returned. */
+  readonly missing: readonly MessageRecord[];
+  /** The missing messages that the read had to return. */
+  readonly owed: ReadonlySet<MessageRecord>;
+  readonly #read: EventOf<'read'>;
+  readonly #items: readonly MessageRecord[];
+  readonly #mayHaveRetries: boolean;
+  readonly #isOrdered: boolean;
+
+  /** `items` are the returned messages, with duplicates. */
+  constructor(room: Room, read: EventOf<'read'>, items: readonly MessageRecord[], guarantees: Guarantees) {
+    this.#read = read;
+    this.#items = items;
+    this.#mayHaveRetries = mayHaveRetries(read, guarantees);
+    this.#isOrdered = guarantees.order === 'total';
+    const returned = new Set(items);
+    this.missing = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
+    const denied = new Set(read.beyondHead);
+    const covered = new Set(read.extent === 'final' ? this.#missingFrom(guarantees.history) : this.#missingInRange());
+    this.owed = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
+  }
+
+  /** Whether the read has the newest messages, and lacks only older ones. */
+  get looksLikeRetention(): boolean {
+    return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).length === 0;
+  }
+
+  #missingFrom(history: Guarantees['history']): readonly MessageRecord[] {
+    if (history === 'all') return this.missing;
+    if (typeof history === 'number') return this.#missingAmongNewest(history);
+    const { atUs } = this.#read;
+    if (history === 'none' || atUs === undefined) return this.#missingInRange();
+    return this.missing.filter(({ sentUs }) => sentUs !== undefined && atUs - sentUs < history.ageUs);
+  }
+
+  /**
+   * A message is owed unless `count` others may be newer. With a count of 3:
+   *
+   * 1. The messages a, b, c, d and e are confirmed, one after the other.
+   * 2. The read returns c and e.
+   * 3. Only e is newer than d, so d is owed.
+   * 4. With c, d and e, the history is full. So a and b are not owed.
+   */
+  #missingAmongNewest(count: number): readonly MessageRecord[] {
+    const storedSeq = ({ appliedSeq, committedSeq }: MessageRecord) => Math.min(appliedSeq, committedSeq);
+    const owed: MessageRecord[] = [];
+    for (const message of this.missing.toSorted((a, b) => storedSeq(b) - storedSeq(a))) {
+      if (owed.length + this.#countPossiblyNewer(message) < count) owed.push(message);
+    }
+    return owed;
+  }
+
+  #countPossiblyNewer(message: MessageRecord): number {
+    const items = this.#items;
+    if (this.#mayHaveRetries) return items.filter(({ confirmedSeq }) => confirmedSeq > message.sentSeq).length;
+    if (!this.#isOrdered) return items.filter((item) => !precedes(item, message)).length;
+    return items.length - 1 - items.findLastIndex((item) => precedes(item, message));
+  }
+
+  /**
+   * The range starts at the first item, and only a page ends at its last. Without a total order there is no range.
+   * If the first item may be a retry, the range starts at the first confirmation of any item, which ends its retries.
+   */
+  #missingInRange(): readonly MessageRecord[] {
+    const items = [...new Set(this.#items)];
+    const first = items[0];
+    const last = items.at(-1);
+    if (!this.#isOrdered || first === undefined || last === undefined) return [];
+    const confirmedSeq = items.reduce((earliest, item) => Math.min(earliest, item.confirmedSeq), never);
+    return this.missing.filter((message) => {
+      const isAfterStart = this.#mayHaveRetries ? confirmedSeq < message.sentSeq : precedes(first, message);
+      return isAfterStart && (this.#read.extent !== 'page' || precedes(message, last));
+    });
+  }
 }
 
 function precedes(earlier: MessageRecord, later: MessageRecord): boolean {

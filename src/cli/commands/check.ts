@@ -4,6 +4,7 @@ import { readLines } from '../../files/read.ts';
 import { type CheckOptions, type CheckResult, checkHistory } from '../../logs/check.ts';
 import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
+import { readHistory } from '../../values/history.ts';
 import { pickOne } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { defineCommand, jsonOption, type OptionValues, parseMs } from '../options.ts';
@@ -14,6 +15,7 @@ const checkOptions = {
   order: { value: 'guarantee', help: 'total (default), per-sender or none' },
   to: { value: 'receivers', help: 'members (default), subscribed, connected (pub/sub) or one (a work queue)' },
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
+  history: { value: 'extent', help: 'what a final read returns: all, the newest (100), the recent (1d) or none' },
   latency: { value: 'duration', help: 'the longest time from sending to delivery; lines need a `time`' },
   complete: { help: 'the log has every broadcast, join and fault: nothing else explains a delivery or a loss' },
   unfinished: { help: 'messages are under way when the recording begins or ends: do not expect those everywhere' },
@@ -52,11 +54,14 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
   const pick = <Word extends string>(key: keyof StatedGuarantees, words: readonly Word[]) =>
     options[key] === undefined ? undefined : pickOne(`--${key}`, options[key], words);
   const persisted = pick('persisted', ['true', 'false']);
+  const history = options.history === undefined ? undefined : readHistory(options.history);
+  if (history !== undefined && 'problem' in history) throw InputError.of('--history', history.problem);
   const guarantees = {
     delivery: pick('delivery', guaranteeValues.delivery),
     order: pick('order', guaranteeValues.order),
     to: pick('to', guaranteeValues.to),
     persisted: persisted && persisted === 'true',
+    history: history?.value,
   };
   const wrong = findContradiction(guarantees);
   if (wrong !== undefined) throw InputError.of(`--${wrong.key}`, wrong.reason, `remove --${wrong.key}`);

@@ -91,6 +91,7 @@ workload: { broadcasts: 30, every: 100ms }
 
 # The default is atomic broadcast: ordered, exactly once, to all members, persisted. If your service claims less:
 # guarantees: { to: connected, delivery: at-least-once }
+# If a new client gets only the newest messages: guarantees: { history: 100 }
 
 ${chaosHint}
 # The faults and their times; \`tutti list faults -v\` lists all kinds.

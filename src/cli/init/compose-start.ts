@@ -146,6 +146,7 @@ function scenarioOf(compose: string, programs: readonly TranslatedService[], pla
     guarantees !== undefined
       ? `guarantees: ${guarantees}`
       : '# guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }',
+    '# If a new client gets only the newest messages, add `history: 100` or `history: 1d` to the guarantees.',
     '',
     '# The faults that its servers claim to survive, in their safest settings. `everything` has all classes.',
     `chaos: ${chaos.length === faultClasses.length ? 'everything' : `[${chaos.join(', ')}]`}`,

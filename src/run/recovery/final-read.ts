@@ -2,7 +2,6 @@
  * Tests persistence: reads every room once after the heal, from its oldest message. A member reads if it can. Otherwise
  * a final reader boots, and the history that it receives counts as the read.
  */
-import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { Room } from '../../checker/index.ts';
 import type { Message, MessageId, NodeId, Operation, Property, RoomId } from '../../contract/index.ts';
@@ -22,33 +21,28 @@ export const firstReadNumber = 1_000_000_000;
 /** The catch-up of a final reader counts as complete after this much silence. */
 const catchUpQuietUs = 30_000_000;
 
-export interface FinalReadPlan {
-  readonly atUs: number;
-  readonly readers: readonly { readonly node: NodeId; readonly room: RoomId }[];
+interface Reader {
+  readonly node: NodeId;
+  readonly room: RoomId;
 }
 
 /** A final reader that is receiving history. */
 interface CatchUp extends FinalReader {
+  readonly readers: readonly Reader[];
   deliveredCount: number;
   advancedUs: number;
 }
 
-interface RunState {
-  readonly isStuck: boolean;
-  /** False if the run has given up on the messages that are still missing. */
-  readonly awaitsMessages: boolean;
-}
-
 export class FinalRead implements Property {
-  /** Defined once the read has started. */
-  plan: FinalReadPlan | undefined;
   readonly #context: RecoveryContext;
   /** Unanswered reads by number, including those of the workload. */
   readonly #pending = new Map<number, ReadOperation & { readonly node: NodeId }>();
   readonly #readBack: ReadBack;
+  #hasStarted = false;
   #nextRead = firstReadNumber;
   #catchUp: CatchUp | undefined;
-  #run: RunState = { isStuck: false, awaitsMessages: true };
+  /** False if the run has given up on the messages that are still missing. */
+  #awaitsMessages = true;
 
   constructor(context: RecoveryContext, readBack: ReadBack) {
     this.#context = context;
@@ -60,24 +54,24 @@ export class FinalRead implements Property {
   }
 
   /** Empty if no read is needed or possible. */
-  chooseReaders(stuckNodes: readonly NodeId[]): FinalReadPlan['readers'] {
+  #chooseReaders(stuckNodes: readonly NodeId[]): readonly Reader[] {
     const { checker, guarantees, requests } = this.#context;
     const rooms = [...checker.messages.rooms.values()];
     const members = rooms.flatMap((room) => this.#drawMember(room, stuckNodes) ?? []);
     const finalReader = this.#readBack.finalReaders()[0]?.node;
     if (finalReader === undefined) return members;
     const { persistence } = checker.messages;
-    // Queues and subscriptions keep no history: their messages are persisted if they are delivered after the restart.
-    if (guarantees.to !== 'members' || persistence === 'not-claimed' || persistence === 'not-exercised') {
+    if (guarantees.history === 'none' || persistence === 'not-claimed' || persistence === 'not-exercised') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
     return members.length > 0 ? members : rooms.map(({ name }) => ({ node: finalReader, room: name }));
   }
 
-  start(readers: FinalReadPlan['readers'], run: RunState): void {
+  start(stuckNodes: readonly NodeId[], awaitsMessages: boolean): void {
     const { simulator } = this.#context;
-    this.plan = { atUs: simulator.nowUs, readers };
-    this.#run = run;
+    const readers = this.#chooseReaders(stuckNodes);
+    this.#hasStarted = true;
+    this.#awaitsMessages = awaitsMessages;
     const finalReader = this.#readBack
       .finalReaders()
       .find(({ node }) => readers.some((reader) => reader.node === node));
@@ -86,7 +80,7 @@ export class FinalRead implements Property {
       return;
     }
     simulator.nodeControl.restart(finalReader.node);
-    this.#catchUp = { ...finalReader, deliveredCount: 0, advancedUs: simulator.nowUs };
+    this.#catchUp = { ...finalReader, readers, deliveredCount: 0, advancedUs: simulator.nowUs };
   }
 
   /** Returns whether a final reader was still receiving history. The time limit for the read starts after that. */
@@ -94,8 +88,7 @@ export class FinalRead implements Property {
     const catchUp = this.#catchUp;
     if (catchUp === undefined) return false;
     const { simulator, heal } = this.#context;
-    const { readers } = defined(this.plan, 'the plan of the final read');
-    const { deliveredIds } = catchUp;
+    const { readers, deliveredIds } = catchUp;
     const answersReads = simulator.node(catchUp.node).handles('read');
     const expected = readers.flatMap(({ room }) => this.#awaitedHistory(room).map((id) => ({ room, id })));
     const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
@@ -104,8 +97,8 @@ export class FinalRead implements Property {
     const isQuiet = simulator.nowUs - catchUp.advancedUs >= Math.min(catchUpQuietUs, heal.withinUs);
     if (deliveredCount < expected.length && !isQuiet) return true;
     this.#catchUp = undefined;
-    // The silence of a stuck system says nothing about its history.
-    this.#read(readers.filter(({ room }) => !this.#run.isStuck || deliveredIds.has(room) || answersReads));
+    // Even a server that forgot everything has the probes. A reader that gets nothing cannot read the history.
+    this.#read(readers.filter(({ room }) => deliveredIds.has(room) || answersReads));
     return true;
   }
 
@@ -152,7 +145,7 @@ export class FinalRead implements Property {
   }
 
   crashed(node: NodeId): void {
-    if (this.plan === undefined) this.#forget((read) => read.node === node);
+    if (!this.#hasStarted) this.#forget((read) => read.node === node);
   }
 
   retired(node: NodeId): void {
@@ -163,7 +156,7 @@ export class FinalRead implements Property {
   #awaitedHistory(room: RoomId): readonly MessageId[] {
     const { messages } = this.#context.checker;
     const history = messages.committed(room);
-    if (this.#run.awaitsMessages) return history;
+    if (this.#awaitsMessages) return history;
     return history.filter((id) => id === history.at(-1) || messages.messages.get(id)?.firstReceiver !== undefined);
   }
 
@@ -196,7 +189,7 @@ export class FinalRead implements Property {
     for (const [number, read] of this.#pending) if (matches(read)) this.#pending.delete(number);
   }
 
-  #read(readers: FinalReadPlan['readers']): void {
+  #read(readers: readonly Reader[]): void {
     const first = this.#nextRead;
     this.#nextRead += readers.length;
     for (const [index, { node, room }] of readers.entries()) {

@@ -53,7 +53,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
   newDiskReader: () => undefined,
-  readBack: { finalReaders: () => [], needsBaseline: false },
+  readBack: { finalReaders: () => [] },
   diagnosis: noDiagnosis,
   initialFiles: [],
   readers: [],

@@ -157,7 +157,7 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
     case 'echoes':
       return 'senders got only their own messages, which may be local echoes';
     case 'persistence':
-      return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or write `guarantees: { persisted: false }`)';
+      return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`)';
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;
     case 'sometimes':

@@ -73,8 +73,7 @@ describe('persistence', () => {
     ['plain', 'held', 'tested'],
     ['live read', 'held', 'tested'],
     ['live read memory', 'lost', 'tested'],
-    ['window', 'held', 'tested'],
-    ['window memory', 'lost', 'tested'],
+    ['live read holes', 'lost', 'tested'],
     ['live memory', 'vacuous', 'untestable'],
   ])('of the chat "%s" is %s after a crash', (traits, outcome, persistence) => {
     const run = runChat(traits, settledCrash);
@@ -82,19 +81,21 @@ describe('persistence', () => {
   });
 
   it.each([
-    ['plain', 'held'],
-    ['newest-page', 'held'],
-    ['full-disk', 'lost'],
-  ])('of more than a page in the chat "%s" is %s', (trait, outcome) => {
+    ['plain', 'held', 'all'],
+    ['newest-page', 'held', 100],
+    ['full-disk', 'lost', 'all'],
+  ])('of more than a page in the chat "%s" is %s', (trait, outcome, history) => {
     const workload = { broadcasts: 105, every: '5ms' };
-    expect(outcomeOf(runChat(`live read ${trait}`, { ...settledCrash, workload }))).toBe(outcome);
+    expect(outcomeOf(runChat(`live read ${trait}`, { ...settledCrash, workload, guarantees: { history } }))).toBe(
+      outcome,
+    );
   });
 
   it.each([
     ['read window', 'held'],
     ['memory no-dedupe', 'vacuous'],
   ])('with stored retries in the chat "%s" is %s', (traits, outcome) => {
-    const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once' } };
+    const keys = { ...settledCrash, ...oneSender, guarantees: { delivery: 'at-least-once', history: 6 } };
     expect(outcomeOf(runChat(`live store-retries late-confirm ${traits}`, keys))).toBe(outcome);
   });
 
@@ -103,10 +104,11 @@ describe('persistence', () => {
     expect(violations[0]?.description).toMatch(/^the final read of c\d returns c1-\d+ twice$/);
   });
 
-  it('owes no longer history for messages that never arrived', () => {
-    const faults = [...offline.faults, ...settledCrash.faults];
-    const workload = { broadcasts: 19, every: '80ms', senders: ['c2'] };
-    expect(outcomeOf(runChat('read segments give-up', { faults, workload }))).toBe('held');
+  it('covers as much of the history as is claimed', () => {
+    const keys = { ...settledCrash, guarantees: { history: 6 } };
+    expect(runChat('window', keys)).toMatchObject({ verdict: 'held', persistence: 'tested' });
+    expect(runChat('window memory', keys).violations[0]?.description).toMatch(/gone after server restarted$/);
+    expect(runChat('window', settledCrash).violations[0]?.description).toContain('guarantees: { history: 6 }');
   });
 
   it('is not shown by a message that was in flight during the crash', () => {

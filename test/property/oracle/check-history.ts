@@ -33,7 +33,7 @@ export function checkHistory({ setup, facts }: History): readonly Violation[] {
       retention: setup.retention,
       observes: new Set(observations),
       deadlines: { responseUs: never, deliveryUs: never },
-      guarantees: completeGuarantees({}),
+      guarantees: completeGuarantees({ history: Number.isFinite(setup.retention) ? setup.retention : 'all' }),
       hasConsecutivePositions: true,
       nowUs: () => now * 1000,
       event: () => now,

@@ -10,7 +10,8 @@ function parse(...keys: string[]) {
 
 it.each([
   ['', { delivery: 'exactly-once', order: 'total', to: 'members', persisted: true }],
-  ['to: one', { order: 'none', persisted: true }],
+  ['to: one', { order: 'none', persisted: true, history: 'none' }],
+  ['history: 2s', { history: { ageUs: 2_000_000 } }],
   ['to: connected', { order: 'total', persisted: false }],
   ['delivery: at-most-once', { persisted: false }],
 ])('completes the guarantees "%s"', (key, guarantees) => {
@@ -20,6 +21,7 @@ it.each([
 it.each([
   ['to: one', 'order: total', 'contradicts `to: one`'],
   ['to: one', 'order: per-sender', 'contradicts `to: one`'],
+  ['to: one', 'history: 5', 'contradicts `to: one`'],
   ['to: connected', 'persisted: true', 'contradicts `to: connected`'],
   ['delivery: at-most-once', 'persisted: true', 'contradicts `delivery: at-most-once`'],
   ['to: one', 'delivery: at-least-one', 'at-least-once'],

@@ -79,7 +79,7 @@ describe('a scenario file', () => {
       sometimes: [],
       atLeast: {},
       expect: { kind: 'held' },
-      guarantees: { delivery: 'exactly-once', order: 'total', to: 'members', persisted: true },
+      guarantees: { delivery: 'exactly-once', order: 'total', to: 'members', persisted: true, history: 'all' },
     });
   });
 
@@ -142,6 +142,7 @@ describe('a topology', () => {
 
   it('keeps as many messages as it says', () => {
     expect(scenario('topology: { retention: 100 }').topology.retention).toBe(100);
+    expect(scenario('topology: { retention: 100 }').guarantees.history).toBe(100);
   });
 });
 

@@ -1,16 +1,17 @@
 /** Random histories with planted anomalies, and the checker's verdict on them. */
 import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
-import { findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
+import { allowsMissedMessages, findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
 import type { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { latencyLimitUs } from './system.ts';
 
-/** Every valid combination. */
+/** Every valid combination. A system that owes each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery
   .flatMap((delivery) => guaranteeValues.order.map((order) => ({ delivery, order })))
   .flatMap((stated) => guaranteeValues.to.map((to) => ({ ...stated, to })))
   .flatMap((stated) => [true, false].map((persisted) => ({ ...stated, persisted })))
-  .filter((guarantees) => findContradiction(guarantees) === undefined);
+  .filter((guarantees) => findContradiction(guarantees) === undefined)
+  .map((stated) => ({ ...stated, history: stated.to === 'one' || allowsMissedMessages(stated) ? 'none' : 'all' }));
 
 export function verdictOf(
   events: readonly HistoryEvent[],

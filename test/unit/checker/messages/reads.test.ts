@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { checkHistory } from '../../../../src/logs/check.ts';
+import { Recording } from '../../../../src/logs/recording.ts';
+
+/** The messages a to e are sent a second apart. The final read follows a second later. */
+function checkRead(history: string | number, returned: string) {
+  const lines = [
+    { event: 'options', history, complete: true },
+    { event: 'joined', node: 'c1', time: 0 },
+    ...[...'abcde'].flatMap((message, index) =>
+      ['broadcast', 'accepted', 'delivered'].map((event, step) => ({
+        event,
+        node: 'c1',
+        message,
+        time: index * 1000 + step,
+      })),
+    ),
+    { event: 'read', node: 'c1', messages: [...returned], time: 5000 },
+  ];
+  const recording = new Recording();
+  recording.read(
+    'log',
+    lines.map((line) => JSON.stringify(line)),
+  );
+  expect(recording.errors).toEqual([]);
+  return checkHistory(recording, {});
+}
+
+it.each([
+  ['all', 'cde', 'ab'],
+  [3, 'cde', ''],
+  [3, 'acde', ''],
+  [3, 'de', 'c'],
+  [3, 'abce', 'd'],
+  [3, 'abc', 'de'],
+  [3, '', 'cde'],
+  ['2500ms', 'de', ''],
+  ['2500ms', 'e', 'd'],
+  ['none', '', ''],
+  ['none', 'ce', 'd'],
+])('with history %s, a final read of "%s" has lost "%s"', (history, returned, lost) => {
+  const { violations } = checkRead(history, returned);
+  expect(violations.flatMap(({ affectedMessageIds }) => affectedMessageIds)).toEqual([...lost]);
+});
+
+it('counts the messages that retention has removed', () => {
+  expect(checkRead(3, 'cde').counts.excused).toMatchObject([{ reason: 'retention', count: 2 }]);
+});
+
+it('suggests a shorter history only if the oldest messages are missing', () => {
+  expect(checkRead('all', 'cde').violations[0]?.description).toContain('history: 3');
+  expect(checkRead('all', 'ace').violations[0]?.description).not.toContain('history: ');
+});
