@@ -3,8 +3,9 @@
  * `tutti/contract` and `tutti/bytes` instead.
  */
 
-export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/events.ts';
-export type { ExcuseReason } from '../contract/guarantees.ts';
+export type { ExcuseReason } from '../checker/messages/excuses.ts';
+export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
+export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/verdict.ts';
 export type { ChangedScenario } from '../failures/changed-scenario.ts';
 export type {
   Counterexample,

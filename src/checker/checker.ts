@@ -23,6 +23,7 @@ import { invariants } from './invariants/index.ts';
 import type { Invariant } from './invariants/invariant.ts';
 import type { MessageChecker } from './messages/message-checker.ts';
 import type { RunFacts } from './run-facts.ts';
+import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
 export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isBeyondBudget'> {
@@ -42,6 +43,7 @@ export class Checker implements Events {
   /** Undefined if no node is a replica, and so no invariant applies. */
   readonly cluster: Cluster | undefined;
   readonly history: RunHistory;
+  readonly faults: RunFaults;
   readonly messages: MessageChecker;
   readonly #facts: RunFacts;
   readonly #violations = new ViolationLog();
@@ -60,13 +62,14 @@ export class Checker implements Events {
     this.#facts = facts;
     this.cluster = cluster;
     this.history = new RunHistory({ ...options, cluster, isBeyondBudget });
+    this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     if (cluster === undefined) {
-      this.addObserver(this.history);
+      for (const recorder of [this.faults, this.history]) this.addObserver(recorder);
       return;
     }
     for (const invariant of invariants) this.addObserver(this.#createInvariant(invariant, cluster));
-    for (const recorder of [this.history, cluster, cluster.health]) this.addObserver(recorder);
+    for (const recorder of [this.faults, this.history, cluster, cluster.health]) this.addObserver(recorder);
     for (const factory of properties) this.addObserver(this.#createProperty(factory, cluster));
   }
 

@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, Violation } from '../contract/index.ts';
-import type { MessageVerdict } from './messages/events.ts';
+import type { MessageVerdict } from './messages/verdict.ts';
 
 export interface RunFindings extends Omit<MessageVerdict, 'findings'> {
   readonly violations: readonly Violation[];

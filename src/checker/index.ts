@@ -5,7 +5,11 @@
 export { Checker, type CheckerOptions } from './checker.ts';
 export { ClusterStatus, type StallReason } from './cluster/status.ts';
 export type * from './messages/events.ts';
+export { excuseReasons, excuses } from './messages/excuses.ts';
+export { describeUndecided, type Ledger, type LedgerEntry, type LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';
 export { type MessageRecord, nameOfMessage, type Receiver, type Room } from './messages/records.ts';
+export type * from './messages/verdict.ts';
 export { builtInProperties } from './properties.ts';
+export type { RunFaults } from './run-faults.ts';
 export type { RunHistory } from './run-history.ts';

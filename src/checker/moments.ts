@@ -24,10 +24,14 @@ export class Moments {
     return this.nextSeq++;
   }
 
-  /** Searches backwards: it is only called for the few findings of a run. */
   of(seq: number): { readonly event: number; readonly atUs: number } {
-    let row = this.#rowCount - 1;
-    while (this.#firstSeqs.get(row) > seq) row--;
+    let row = 0;
+    let last = this.#rowCount - 1;
+    while (row < last) {
+      const middle = (row + last + 1) >>> 1;
+      if (this.#firstSeqs.get(middle) <= seq) row = middle;
+      else last = middle - 1;
+    }
     return { event: this.#events.get(row), atUs: this.#timesUs.get(row) };
   }
 }

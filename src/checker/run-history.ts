@@ -1,25 +1,17 @@
 /**
- * Translates the observations and faults of a simulated run to the events of the message checker. It checks nothing.
+ * Translates the observations of a simulated run to the events of the message checker. It checks nothing.
  * Where a protocol reports positions, the room's log turns them into messages.
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type {
-  LinkOutage,
-  Message,
-  MessageId,
-  NodeId,
-  Operation,
-  Outcome,
-  Property,
-  RoomId,
-} from '../contract/index.ts';
+import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
-import type { FaultScope, HistoryEvent, HistoryFact, MessageCopy, MessageFinding } from './messages/events.ts';
+import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
+import type { MessageFinding } from './messages/verdict.ts';
 import { Moments } from './moments.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
@@ -33,17 +25,6 @@ export interface RunHistoryOptions
   /** Gets each event of the message checker, which keeps none. */
   readonly onEvent?: ((event: HistoryEvent) => void) | undefined;
 }
-
-/** Faults without a duration that the simulator only counts, by the names of their counters. */
-const instantFaults: ReadonlyMap<string, FaultScope> = new Map([
-  ...['drop', 'corrupt', 'tail-drop', 'straggler', 'held'].map((name) => [name, 'network'] as const),
-  ...['clock-step', 'clock-rate', 'failed-read', 'refused-write', 'rot', 'signal'].map(
-    (name) => [name, 'server'] as const,
-  ),
-]);
-
-/** After a fault without a duration, further ones of the same scope are not recorded for this long. */
-const instantFaultUs = 100_000;
 
 /** A requested join or leave that no replica has reported yet. */
 interface MembershipRequest {
@@ -73,9 +54,6 @@ export class RunHistory implements Property {
   readonly #durableClients = new Set<NodeId>();
   /** `seq` is that of the first event after the power loss. */
   readonly #powerLosses: { readonly node: NodeId; readonly seq: number }[] = [];
-  readonly #paused = new Set<NodeId>();
-  readonly #disconnected = new Set<NodeId>();
-  readonly #instantFaultsUs = new Map<FaultScope, number>();
   readonly #reads = new Map<
     number,
     { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedSeq: number }
@@ -98,6 +76,8 @@ export class RunHistory implements Property {
         cluster && this.reportsConnections ? (node, room) => cluster.reachableSinceUs(node, room) : undefined,
       latencyLimitUs: deadlines.deliveryUs,
       listsAllFaults: true,
+      clientsResubscribe: true,
+      timeOf: (seq) => this.moments.of(seq).atUs,
       lostPower: (node, { startSeq, endSeq }) =>
         this.#powerLosses.some((loss) => loss.node === node && startSeq < loss.seq && loss.seq <= endSeq),
       nameOfNode: (node) => nodes[node]?.name ?? `node ${node}`,
@@ -139,17 +119,6 @@ export class RunHistory implements Property {
     }
   }
 
-  /** The simulator has counted a fault with this name. */
-  faultCounted(name: string): void {
-    const scope = instantFaults.get(name);
-    if (scope === undefined) return;
-    const nowUs = this.#facts.nowUs();
-    if (nowUs < (this.#instantFaultsUs.get(scope) ?? 0)) return;
-    this.#instantFaultsUs.set(scope, nowUs + instantFaultUs);
-    this.add({ type: 'fault', scope });
-    this.add({ type: 'recovered', scope });
-  }
-
   requested(node: NodeId, operation: Operation): void {
     switch (operation.kind) {
       case 'broadcast':
@@ -170,12 +139,6 @@ export class RunHistory implements Property {
         this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedSeq: this.moments.nextSeq });
         break;
       }
-      case 'disconnect':
-        this.#beginFault(this.#disconnected, node);
-        break;
-      case 'connect':
-        this.#endFault(this.#disconnected, node);
-        break;
     }
   }
 
@@ -314,16 +277,10 @@ export class RunHistory implements Property {
     }
   }
 
-  booted(node: NodeId, incarnation: number): void {
-    if (incarnation > 1) this.add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'crash', node });
-  }
-
   crashed(node: NodeId): void {
-    if (this.#isClient(node)) this.disconnected(node);
-    this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'crash', node });
-    this.#endFault(this.#paused, node);
-    this.#endFault(this.#disconnected, node);
-    if (this.#isClient(node)) this.add({ type: 'restarted', node, isDurable: this.#durableClients.has(node) });
+    if (!this.#isClient(node)) return;
+    this.disconnected(node);
+    this.add({ type: 'restarted', node, isDurable: this.#durableClients.has(node) });
   }
 
   lostPower(node: NodeId): void {
@@ -336,30 +293,6 @@ export class RunHistory implements Property {
     for (const room of this.checker.rooms.values()) {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });
     }
-  }
-
-  paused(node: NodeId): void {
-    this.#beginFault(this.#paused, node);
-  }
-
-  unpaused(node: NodeId): void {
-    this.#endFault(this.#paused, node);
-  }
-
-  degraded(node: NodeId): void {
-    this.add({ type: 'fault', scope: this.#isClient(node) ? 'client' : 'server', node });
-  }
-
-  recovered(node: NodeId): void {
-    this.add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'server', node });
-  }
-
-  outageStarted(outage: LinkOutage): void {
-    this.#addOutage('fault', outage);
-  }
-
-  outageEnded(outage: LinkOutage): void {
-    this.#addOutage('recovered', outage);
   }
 
   #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {
@@ -390,24 +323,6 @@ export class RunHistory implements Property {
 
   #logOf(room: RoomId): RoomLog | undefined {
     return this.#facts.hasConsecutivePositions ? this.#cluster?.log(room) : undefined;
-  }
-
-  /** A client is affected if the other side of the outage has a server, or if neither side has one. */
-  #addOutage(type: 'fault' | 'recovered', { from, to }: LinkOutage): void {
-    const [fromServer, toServer] = [from, to].map((side) => [...side].some((node) => !this.#isClient(node)));
-    if (fromServer && toServer) this.add({ type, scope: 'server' });
-    for (const node of [...(toServer || !fromServer ? from : []), ...(fromServer || !toServer ? to : [])]) {
-      if (this.#isClient(node)) this.add({ type, scope: 'client', node });
-    }
-  }
-
-  #beginFault(affectedNodes: Set<NodeId>, node: NodeId): void {
-    if (!affectedNodes.has(node)) this.degraded(node);
-    affectedNodes.add(node);
-  }
-
-  #endFault(affectedNodes: Set<NodeId>, node: NodeId): void {
-    if (affectedNodes.delete(node)) this.recovered(node);
   }
 
   #isClient(node: NodeId): boolean {

@@ -106,38 +106,6 @@ export const findingKinds = [
 
 export type FindingKind = (typeof findingKinds)[number];
 
-/**
- * Why an anomaly is no finding. It is `tolerated` if the guarantees allow it, and `undecided` if the history cannot show
- * whether they do.
- */
-export const excuseReasons = {
-  'at-least-once': { status: 'tolerated', text: 'at-least-once allows it' },
-  unordered: { status: 'tolerated', text: 'the claimed order allows it' },
-  'at-most-once': { status: 'tolerated', text: 'at-most-once, during a fault' },
-  'not-persisted': { status: 'tolerated', text: 'not persisted, and a server restarted' },
-  'not-subscribed': { status: 'tolerated', text: 'the client was not subscribed' },
-  'not-connected': { status: 'tolerated', text: 'the client was offline, or a fault hit the path' },
-  unconfirmed: { status: 'tolerated', text: 'never confirmed, and a fault may have hit it' },
-  left: { status: 'tolerated', text: 'the client left or unsubscribed first' },
-  exempt: { status: 'tolerated', text: 'removed by retention, or stored by the client before a crash' },
-  retention: { status: 'tolerated', text: 'older than the claimed history' },
-  delayed: { status: 'tolerated', text: 'a fault or a backlog delayed it' },
-  'beyond-budget': { status: 'tolerated', text: 'damage beyond the fault budget' },
-  echo: {
-    status: 'undecided',
-    text: 'only its sender got it, which may be a local echo; add a third client, or report `accepted`',
-  },
-  stuck: { status: 'undecided', text: 'the client is stuck' },
-  unfinished: { status: 'undecided', text: 'the history ends while it may be under way' },
-  'no-common-clock': { status: 'undecided', text: 'it may precede the subscription; write all lines to one file' },
-  'faults-unknown': {
-    status: 'undecided',
-    text: 'a fault may explain it; log all joins and faults, and use --complete',
-  },
-} as const;
-
-export type ExcuseReason = keyof typeof excuseReasons;
-
 /** How a report names the client that lacks a message. In a work queue, any consumer may take it. */
 export function nameOfReceiver({ to }: Guarantees, client: string | undefined): string | undefined {
   return to === 'one' ? 'any consumer' : client;

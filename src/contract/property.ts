@@ -69,8 +69,8 @@ export type Observations = {
 export interface EnvironmentEvents {
   /** A process boots; incarnations count from 1. */
   booted(node: NodeId, incarnation: number): void;
-  /** The process ends, for whatever reason. */
-  crashed(node: NodeId): void;
+  /** The process ends, for whatever reason. `isExit`: a program has ended by itself. */
+  crashed(node: NodeId, isExit?: boolean): void;
   /** The node loses power. If its process was running, `crashed` is reported first. */
   lostPower(node: NodeId): void;
   /** The process is frozen: its packets queue, its timers fire late. */
@@ -82,7 +82,7 @@ export interface EnvironmentEvents {
    * are not read, a frozen monotonic clock, a stalled disk, or a disk error, after which the process may have to
    * be restarted. Several reasons may overlap.
    */
-  degraded(node: NodeId): void;
+  degraded(node: NodeId, faultName?: string): void;
   /** One reason for `degraded` has ended. A crash ends the reasons that lie in the process, such as slowness. */
   recovered(node: NodeId): void;
   /**

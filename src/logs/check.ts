@@ -1,6 +1,6 @@
 /** Checks a recorded history of any system: the findings, the lines that show them, and the limits of the log. */
 
-import { MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
+import { describeUndecided, MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
 import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../contract/index.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
@@ -12,6 +12,8 @@ import { findRemedy } from './remedies.ts';
 export interface CheckOptions {
   readonly guarantees?: StatedGuarantees | undefined;
   readonly latencyMs?: number | undefined;
+  /** The time that the system has to recover from each fault. */
+  readonly healWithinMs?: number | undefined;
   /** The recording has every broadcast, join and fault. */
   readonly isComplete?: boolean | undefined;
   /** The recording ends while messages are under way. A message that is missing at its end is then no violation. */
@@ -30,6 +32,8 @@ export interface HistoryViolation extends Omit<MessageFinding, 'nodes' | 'seq'> 
 
 export interface CheckResult {
   readonly verdict: 'held' | 'violated' | 'vacuous';
+  /** Why the log proves nothing; null unless it is vacuous. */
+  readonly reason: string | null;
   readonly guarantees: Guarantees;
   readonly nodes: number;
   readonly messages: number;
@@ -44,10 +48,14 @@ export interface CheckResult {
 /** The latency limit if none is stated; scenarios have the same default. */
 const defaultLatencyMs = 5_000;
 
+/** Programs have the same default for `heal.within`. */
+const defaultHealWithinMs = 180_000;
+
 export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
   const { files, options: logged } = recording;
   const {
     latencyMs = logged?.latencyMs,
+    healWithinMs = logged?.healWithinMs ?? defaultHealWithinMs,
     isComplete = logged?.complete ?? false,
     isUnfinished = logged?.unfinished,
   } = options;
@@ -60,6 +68,8 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     guarantees,
     checksLatency,
     latencyLimitUs: Math.round((latencyMs ?? defaultLatencyMs) * 1_000),
+    recoveryLimitUs: Math.round(healWithinMs * 1_000),
+    timeOf: (seq) => (isOneFile ? recording.timeUsOf(seq) : undefined),
     listsAllFaults: isComplete && isOneFile,
     happensBefore: isOneFile ? undefined : (seq, other) => seq === beforeLog || recording.isBefore(seq, other),
     nameOfNode: (node) => recording.nodes.textOf(node),
@@ -70,8 +80,14 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
     ...files.flatMap(({ name, cutOffLine }) => (cutOffLine === undefined ? [] : `${name}:${cutOffLine} is cut off`)),
   ];
   const { findings, counts, hasDelivered, persistence } = checker.verdict(whyUnfinished.length === 0);
+  // Of a room without any member, even a log that may lack lines has checked nothing.
+  const undecided = counts.ledger.undecidedConfirmed.find(
+    ({ reason }) => whyUnfinished.length === 0 && (isComplete || reason === 'no-receiver'),
+  );
+  const whyVacuous = hasDelivered ? undecided && describeUndecided(undecided) : describeSilence(recording);
   return {
-    verdict: findings.length > 0 ? 'violated' : hasDelivered ? 'held' : 'vacuous',
+    verdict: findings.length > 0 ? 'violated' : whyVacuous === undefined ? 'held' : 'vacuous',
+    reason: findings.length > 0 ? null : (whyVacuous ?? null),
     guarantees,
     nodes: recording.nodes.texts.length,
     messages: recording.messages.texts.length,
@@ -86,6 +102,12 @@ export function checkHistory(recording: Recording, options: CheckOptions): Check
       ),
     ],
   };
+}
+
+function describeSilence(recording: Recording): string {
+  return recording.countOf('delivered') > 0
+    ? 'senders got only their own messages, which may be local echoes'
+    : 'nothing was delivered';
 }
 
 /** Each option replaces one key. A logged key that contradicts the options takes its default. */

@@ -116,8 +116,15 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'restarted': // `durable`: the client still knows which messages it has delivered.
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
-    case 'recovered':
-      return { type, scope: recording.detailsOf<typeof type>(seq).scope, node: node < 0 ? undefined : node, seq, atUs };
+    case 'recovered': {
+      const { scope, name, onlyDelays, peers: names } = recording.detailsOf<typeof type>(seq);
+      const peers = names?.map((peer) => recording.nodes.numberOf(peer));
+      return { type, scope, node: node < 0 ? undefined : node, peers, name, onlyDelays, seq, atUs };
+    }
+    case 'contact': {
+      const { scope, peer } = recording.detailsOf<typeof type>(seq);
+      return { type, scope, node, peer: recording.nodes.numberOf(peer), seq, atUs };
+    }
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
       return { type, node, message: message(), seq, atUs };

@@ -56,6 +56,15 @@ function describeEvent(recording: Recording, seq: number): string {
       return `${node} applies ${message}`;
     case 'disconnected':
       return `${node} disconnects`;
+    case 'left':
+    case 'leaving':
+      return `${node} leaves`;
+    case 'joined':
+    case 'joining':
+      return `${node} joins again`;
+    case 'unsubscribed':
+    case 'restarted':
+      return `${node} is ${kind}`;
     case 'accepted':
       return `${message} is confirmed`;
     case 'unknown':

@@ -9,7 +9,7 @@ import type { WrittenLine } from './line.ts';
 
 export interface ExportedRun {
   readonly events: readonly HistoryEvent[];
-  readonly scenario: Pick<Scenario, 'guarantees' | 'deadlines'>;
+  readonly scenario: Pick<Scenario, 'guarantees' | 'deadlines' | 'heal'>;
   readonly isFinished: boolean;
   nameOf(node: NodeId): string;
 }
@@ -19,11 +19,18 @@ const firstEventLine = 2;
 
 /** Yields the lines, each with its newline. */
 export function* exportHistory({ events, scenario, isFinished, nameOf }: ExportedRun): Iterable<string> {
-  const { guarantees, deadlines } = scenario;
+  const { guarantees, deadlines, heal } = scenario;
   // Latency is checked only if the scenario sets a limit itself.
   const latencyMs = deadlines.hasDeliveryDeadline === true ? deadlines.deliveryUs / 1_000 : undefined;
-  const history = formatHistory(guarantees.history);
-  yield format({ event: 'options', ...guarantees, history, latencyMs, complete: true, unfinished: !isFinished });
+  yield format({
+    event: 'options',
+    ...guarantees,
+    history: formatHistory(guarantees.history),
+    latencyMs,
+    healWithinMs: heal.withinUs / 1_000,
+    complete: true,
+    unfinished: !isFinished,
+  });
   for (const event of events)
     yield format({ ...lineOf(event, nameOf), time: defined(event.atUs, 'the time of an event') / 1_000 });
 }
@@ -60,7 +67,16 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
       return { event: event.type, node: nameOf(event.node), durable: event.isDurable };
     case 'fault': // `scope` is what the fault hits, such as a server or the network.
     case 'recovered':
-      return { event: event.type, scope: event.scope, node: event.node === undefined ? undefined : nameOf(event.node) };
+      return {
+        event: event.type,
+        scope: event.scope,
+        node: event.node === undefined ? undefined : nameOf(event.node),
+        peers: event.peers?.map(nameOf),
+        name: event.name,
+        onlyDelays: event.onlyDelays,
+      };
+    case 'contact':
+      return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };
     case 'exempt': // The node need not get the message.
     case 'stored':
       return { event: event.type, node: nameOf(event.node), message: event.message };

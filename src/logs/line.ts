@@ -28,6 +28,9 @@ const fault = {
     .enum(['crash', 'server', 'client', 'network'])
     .describe('a server loses its memory; any other fault of servers; a fault of the client `node`; lost packets'),
   node: name.optional(),
+  peers: z.array(name).optional().describe('the fault hits only the links from `node` to these nodes'),
+  name: z.string().optional().describe('for reports; `exit` means that a program has ended by itself'),
+  onlyDelays: z.boolean().optional().describe('the fault cannot lose a message'),
 };
 
 function line<Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, summary: string, shape: Shape) {
@@ -69,7 +72,12 @@ const lineSchema = z.discriminatedUnion('event', [
     durable: z.boolean().optional(),
   }),
   line('fault', 'a fault begins', fault),
-  line('recovered', 'the fault with this scope and node ends', fault),
+  line('recovered', 'the fault with this scope, node and peers ends', fault),
+  line('contact', 'two nodes talk; with such lines, only a fault that the traffic has reached excuses anything', {
+    scope: z.enum(['client', 'server']).describe('`node` is a client; both are servers'),
+    node: name,
+    peer: name,
+  }),
   line('exempt', 'the message is not owed to the node, for example because it has expired', { node, message }),
   line('stored', 'the disk of a server has the message at the end', { node: name, message }),
   line('read', "the node has read the room's history", {
@@ -90,6 +98,7 @@ const lineSchema = z.discriminatedUnion('event', [
     persisted: z.boolean().optional(),
     history: historySchema.optional(),
     latencyMs: z.number().positive().optional(),
+    healWithinMs: z.number().positive().optional(),
     // The log has every broadcast, join and fault.
     complete: z.boolean().optional(),
     // Messages are under way when the recording begins or ends.

@@ -60,7 +60,7 @@ class Names {
 }
 
 /** These lines have fields that no column holds. */
-const detailedKinds = ['read', 'fault', 'recovered', 'restarted'] as const;
+const detailedKinds = ['read', 'fault', 'recovered', 'contact', 'restarted'] as const;
 
 export interface RecordedFile {
   readonly name: string;

@@ -22,13 +22,7 @@ export function checkText(checked: CheckResult, files: readonly string[], colors
   ];
   return [
     `${paint(mark)}  ${paint(verdict)}  ${colors.strong(name)}  ${colors.faint(figures.join(', '))}`,
-    ...(verdict === 'vacuous'
-      ? [
-          deliveries > 0
-            ? '  senders got only their own messages, which may be local echoes'
-            : '  nothing was delivered',
-        ]
-      : []),
+    ...(checked.reason === null ? [] : [`  ${checked.reason}`]),
     ...violations.flatMap((violation) => violationLines(violation, guarantees, colors)),
     '',
     ...countsLines(counts).map((line) => `  ${line}`),

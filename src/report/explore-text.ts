@@ -10,7 +10,7 @@ import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { type Colors, pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths, verdictLabel } from './run-text.ts';
-import { faultsSection, formatCounts, section, sumCounts, wrapItems } from './sections.ts';
+import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { resultTable, tableText } from './table.ts';
 import { extremesOf, failureTitle, findingLines, neededLines } from './violation.ts';
@@ -123,6 +123,7 @@ function summaryLines(
   ];
   return [
     ...(runsWithoutTable.length === 0 ? [] : faultsSection(runsWithoutTable, colors)),
+    ...section('waits', slowestLines(runsWithoutTable), colors.strong),
     ...section('sometimes', wrapItems(formatCounts(reached)), colors.strong),
     ...section('never', never, colors.warn),
     ...section('shard', shard === undefined ? [] : [`${shard.index} of ${shard.of}`], colors.strong),

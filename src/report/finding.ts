@@ -1,5 +1,5 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
-import { excuseReasons } from '../contract/guarantees.ts';
+import { excuses, type Ledger, type LedgerState } from '../checker/index.ts';
 import {
   completeGuarantees,
   type FindingKind,
@@ -8,7 +8,7 @@ import {
   isAtomicBroadcast,
 } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import { type Colors, formatCount, shortDuration } from './format.ts';
+import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 
 type Counts = RunResult['counts'];
 
@@ -44,8 +44,8 @@ export function findingHeadline(finding: ReportedFinding, colors: Colors): strin
 
 const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-order'];
 
-/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, and then a line for each excuse. */
-export function countsLines({ sent, confirmed, violated, excused, isLowerBound }: Counts): string[] {
+/** `40 sent, 40 confirmed: 1 lost, 0 duplicated, 0 out of order`, then the ledger, and a line for each excuse. */
+export function countsLines({ sent, confirmed, violated, excused, ledger, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
   const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
   const kinds = findingKinds.filter((kind) => violated[kind] || (alwaysCounted.includes(kind) && !isExcused(kind)));
@@ -53,18 +53,36 @@ export function countsLines({ sent, confirmed, violated, excused, isLowerBound }
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [
     `${formatCount(sent)} sent, ${formatCount(confirmed)} confirmed${anomalies}`,
+    ledgerText([ledger]),
     ...excusedLines(excused),
     ...limit,
   ];
 }
 
+const ledgerStates: readonly (readonly [LedgerState, string])[] = [
+  ['delivered', 'delivered'],
+  ['notOwed', 'not owed'],
+  ['tolerated', 'tolerated'],
+  ['findings', 'missing'],
+  ['undecided', 'undecided'],
+];
+
+/** The sum of these ledgers: `ledger of 40 possible deliveries: 36 delivered, 4 tolerated`. */
+export function ledgerText(ledgers: readonly Ledger[]): string {
+  const sumOf = (key: LedgerState | 'total') => ledgers.reduce((sum, ledger) => sum + ledger[key], 0);
+  const states = ledgerStates
+    .filter(([state]) => state === 'delivered' || sumOf(state) > 0)
+    .map(([state, text]) => `${formatCount(sumOf(state))} ${text}`);
+  return `ledger of ${pluralize(sumOf('total'), 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
+}
+
 /** One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. */
 export function excusedLines(excused: Counts['excused']): string[] {
-  return Object.entries(excuseReasons).flatMap(([reason, { status, text }]) => {
+  return Object.entries(excuses).flatMap(([reason, { state, text }]) => {
     const counts: Partial<Record<FindingKind, number>> = {};
     for (const each of excused) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
     const kinds = findingKinds.filter((kind) => counts[kind]);
-    return kinds.length === 0 ? [] : [`${status}: ${listCounts(kinds, counts)} (${text})`];
+    return kinds.length === 0 ? [] : [`${state}: ${listCounts(kinds, counts)} (${text})`];
   });
 }
 

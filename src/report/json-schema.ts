@@ -3,7 +3,7 @@
  * renaming one or changing its meaning needs a new major version.
  */
 import { z } from 'zod';
-import { excuseReasons } from '../contract/guarantees.ts';
+import { excuseReasons } from '../checker/index.ts';
 import { findingKinds, guaranteeValues } from '../contract/index.ts';
 
 const countSchema = z.int().nonnegative();
@@ -161,6 +161,37 @@ const copiesBeforeLossSchema = z.strictObject({
   ),
 });
 
+const ledgerEntriesSchema = z
+  .array(
+    z.strictObject({
+      message: z.string(),
+      room: z.string(),
+      receiver: z.string().nullable().describe('null for any consumer of a queue'),
+      reason: z.enum(excuseReasons),
+      fault: z
+        .strictObject({
+          name: z.string(),
+          nodes: z.array(z.string()).readonly(),
+          startUs: countSchema.nullable(),
+          endUs: countSchema.nullable(),
+        })
+        .nullable()
+        .describe('null if undecided, and for damage beyond the fault budget'),
+    }),
+  )
+  .readonly();
+
+const ledgerSchema = z.strictObject({
+  total: countSchema.describe('pairs of a message and a possible receiver: the sum of the next five'),
+  delivered: countSchema,
+  notOwed: countSchema,
+  tolerated: countSchema,
+  findings: countSchema,
+  undecided: countSchema,
+  toleratedLosses: ledgerEntriesSchema.describe('the first 100, each with its fault'),
+  undecidedConfirmed: ledgerEntriesSchema.describe('the first 100 undecided entries of confirmed messages'),
+});
+
 const runSchema = z.strictObject({
   scenario: z.string(),
   protocol: z.string(),
@@ -182,11 +213,11 @@ const runSchema = z.strictObject({
     confirmed: countSchema,
     violated: countsSchema.describe('messages, by kind of finding'),
     excused: z
-      .array(
-        z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(Object.keys(excuseReasons)), count: countSchema }),
-      )
+      .array(z.strictObject({ kind: z.enum(findingKinds), reason: z.enum(excuseReasons), count: countSchema }))
       .readonly()
       .describe('anomalies that are no findings, with the reason'),
+    ledger: ledgerSchema,
+    longestOutageUs: countSchema.describe('messages were sent or awaited in a room, and none reached a client'),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could

@@ -6,7 +6,7 @@ import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
-import { excusedLines, guaranteesText, persistenceText } from './finding.ts';
+import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
 import { slownessLines } from './slowness.ts';
 
@@ -73,6 +73,19 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
   return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
+/** The slowest delivery and the longest outage, each with its seed. Empty without a run. */
+export function slowestLines(runs: readonly RunResult[]): string[] {
+  const hasSeveralScenarios = new Set(runs.map(({ scenario }) => scenario)).size > 1;
+  const worst = (timeOf: (run: RunResult) => number) => {
+    const run = runs.reduce((slowest, each) => (timeOf(each) > timeOf(slowest) ? each : slowest));
+    return `${shortDuration(timeOf(run))} (${hasSeveralScenarios ? `${run.scenario}, ` : ''}seed ${run.seed})`;
+  };
+  if (runs.length === 0) return [];
+  const delivery = worst(({ latencyUs }) => latencyUs.max);
+  const outage = worst(({ counts }) => counts.longestOutageUs);
+  return [`slowest delivery ${delivery}, longest outage ${outage}`];
+}
+
 const maxCrashLines = 4;
 
 /**
@@ -117,14 +130,19 @@ export function wrapItems(items: readonly string[], separator = ',', columns = m
   return lines;
 }
 
-/** The guarantees, the anomalies that were excused, and for a pass whether persistence was exercised. */
+/** The guarantees, the ledger, the anomalies that were excused, and for a pass whether persistence was exercised. */
 export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
     ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
-    ...(isPass || runs.length > 1 ? excusedLines(runs.flatMap(({ counts }) => counts.excused)) : []),
+    ...(isPass || runs.length > 1
+      ? [
+          ledgerText(runs.map(({ counts }) => counts.ledger)),
+          ...excusedLines(runs.flatMap(({ counts }) => counts.excused)),
+        ]
+      : []),
     isPass ? persistenceText(runs.map(({ persistence }) => persistence)) : '',
   ].filter(Boolean);
 }

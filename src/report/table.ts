@@ -11,7 +11,7 @@ import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { kindInWords } from './finding.ts';
 import { type Colors, columnWidths, formatCount, pluralize } from './format.ts';
-import { checkedText, crashLines, section } from './sections.ts';
+import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {
@@ -81,7 +81,8 @@ export function resultTable(survival: Survival, out: string, unwritten: Readonly
     })),
     facts: [
       { label: 'crashed', lines: crashLines(runs) },
-      { label: 'checked', lines: [checkedText(runs)] },
+      { label: 'checked', lines: checkedLines(runs) },
+      { label: 'waits', lines: slowestLines(runs) },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
     ],
     advice: adviceOf(survival).slice(0, maxAdvice),

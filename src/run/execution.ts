@@ -17,6 +17,7 @@ import {
 } from '../simulator/index.ts';
 import type { Schedule, TimedOperation } from '../simulator/random/index.ts';
 import { Nemesis, ScheduledFaults } from './nemesis/nemesis.ts';
+import { watchPacketFaults } from './nemesis/packet-faults.ts';
 import { EventNames, needsEvents } from './nemesis/triggers.ts';
 import { RunPhases } from './phases.ts';
 import { recordPersistence } from './recovery/persistence.ts';
@@ -182,7 +183,8 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
     keepGoing,
   });
   clock.follow(simulator);
-  simulator.counters.onCount = (name) => checker.history.faultCounted(name);
+  simulator.counters.onInstantFault = (name, node) => checker.faults.struck(name, node);
+  simulator.watchPackets(watchPacketFaults(checker.faults, clock.nowUs));
   executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);

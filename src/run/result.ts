@@ -18,6 +18,7 @@ export function isFailed(verdict: Verdict): boolean {
  *
  * - `deliveries`: no message was delivered.
  * - `echoes`: every delivery may be a local echo.
+ * - `undecided`: the ledger cannot decide about a confirmed message. `name` says which, and why.
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
@@ -33,6 +34,7 @@ export interface UnmetExpectation {
   readonly kind:
     | 'deliveries'
     | 'echoes'
+    | 'undecided'
     | 'persistence'
     | 'refused'
     | 'sometimes'

@@ -44,12 +44,16 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // The reason of a stuck run, and a violation of the contract, name an exit themselves.
   const isExplained = (limit ?? stuck) !== undefined || found.violations.some(({ kind }) => kind === undefined);
   const fatalExit = isExplained ? undefined : execution.diagnosis.findFatalExit();
-  const violations = fatalExit === undefined ? found.violations : [...found.violations, fatalExit];
+  // The reason of a stuck run says more than an overdue message.
+  const violations = found.violations.filter(({ check }) => stuck === undefined || check !== 'overdue');
+  if (fatalExit !== undefined) violations.push(fatalExit);
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
     broadcasts,
     isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
+    undecided:
+      violations.length === 0 && (limit ?? stuck) === undefined ? counts.ledger.undecidedConfirmed[0] : undefined,
     refused: outcomes.refused,
     faults,
     sometimes: sometimesCounts,

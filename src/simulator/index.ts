@@ -39,6 +39,7 @@ export {
 } from './engine/trace.ts';
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
+export type { PacketWatcher } from './network/transport.ts';
 export type { Machine, MachineHost } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';

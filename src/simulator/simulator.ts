@@ -20,7 +20,7 @@ import { EventQueue } from './engine/event-queue.ts';
 import type { Tracer } from './engine/trace.ts';
 import { FloodDetector } from './flood-detector.ts';
 import { Network, type NetworkModel } from './network/packet-fate.ts';
-import { Transport } from './network/transport.ts';
+import { type PacketWatcher, Transport } from './network/transport.ts';
 import { type ClockModel, NodeClock } from './nodes/clock.ts';
 import { HandlerRunner } from './nodes/handler-runner.ts';
 import { OutOfResources } from './nodes/machine.ts';
@@ -165,8 +165,8 @@ export class Simulator {
   }
 
   /** Calls `onSend` for each packet that is sent from now on. */
-  watchPackets(onSend: (from: NodeId, to: NodeId, kind: string) => void): void {
-    this.#transport.onSend = onSend;
+  watchPackets(onSend: PacketWatcher): void {
+    this.#transport.watchers.push(onSend);
   }
 
   node(id: NodeId): SimNode {

@@ -40,6 +40,8 @@ function checkingNs({ history, scenario, events }: Recording): number {
       checksLatency: true,
       listsAllFaults: true,
       nameOfNode: String,
+      recoveryLimitUs: scenario.heal.withinUs,
+      timeOf: (seq) => history[seq]?.atUs,
     });
     for (const event of history) checker.record(event);
     checker.verdict(true);

@@ -133,6 +133,7 @@ class ScriptRunner {
       return { id: idOf(name), name, role, shard, isFixedLeader: name === options.leader, disk: this.#disks.get(name) };
     });
     this.checker = new Checker({
+      recoveryLimitUs: 180_000_000,
       facts: {
         nodes: [undefined, ...nodes],
         rooms: [

@@ -2,6 +2,13 @@ import { completeGuarantees } from '../../src/contract/index.ts';
 import type { RunResult } from '../../src/run/result.ts';
 import type { Scenario } from '../../src/scenario/types.ts';
 
+/** The counts of a run that held, with these changes. */
+export function countsWith(given: Partial<RunResult['counts']> = {}): RunResult['counts'] {
+  const states = { delivered: 796, notOwed: 4, tolerated: 0, findings: 0, undecided: 0 };
+  const ledger = { total: 800, ...states, toleratedLosses: [], undecidedConfirmed: [] };
+  return { sent: 400, confirmed: 398, violated: {}, excused: [], ledger, longestOutageUs: 20_000, ...given };
+}
+
 /** The result of a run that held, with these changes. */
 export function resultWith(given: Partial<RunResult> = {}): RunResult {
   const verdict = given.verdict ?? ((given.violations ?? []).length > 0 ? 'violated' : 'held');
@@ -11,7 +18,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     mutant: null,
     guarantees: completeGuarantees({}),
     deliveryDeadlineUs: null,
-    counts: { sent: 400, confirmed: 398, violated: {}, excused: [] },
+    counts: countsWith(),
     persistence: 'not-exercised',
     seed: '1',
     verdict,

@@ -2,11 +2,11 @@
 
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { messageChecks } from './checks.ts';
-import type { ExcusedCount, MessageFinding } from './events.ts';
+import type { ExcuseReason } from './excuses.ts';
 import type { MessageRecord } from './records.ts';
+import type { ExcusedCount, MessageFinding } from './verdict.ts';
 
 /** A message that nobody sent has no record. */
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;

@@ -71,5 +71,6 @@ export const messageChecks = {
     rule: 'a read lacks no message that was confirmed or delivered before it began',
   },
   late: { property: 'bounded-latency', kind: 'late', rule: 'a message arrives in time, unless a fault delays it' },
+  overdue: { property: 'liveness', kind: 'stuck', rule: 'after each fault, messages flow again within heal.within' },
   unresolved: { property: 'liveness', kind: 'stuck', rule: 'a sender learns what has become of its message' },
 } as const satisfies Record<string, Check>;

@@ -1,6 +1,6 @@
-/** The input and the output of the message checker. Simulated runs and recorded logs both translate to these events. */
-import type { ExcuseReason } from '../../contract/guarantees.ts';
-import type { Finding, FindingKind, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
+/** The input of the message checker. Simulated runs and recorded logs both translate to these events. */
+
+import type { MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 export interface Moment {
   /** Orders the events of a history; unique. */
@@ -49,8 +49,10 @@ export type HistoryFact =
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
   /** The client's connection ends. A message that is overdue now is late, even if the next connection brings it. */
   | { readonly type: 'disconnected'; readonly node: NodeId }
-  /** A fault begins or ends. Faults may overlap. */
-  | { readonly type: 'fault' | 'recovered'; readonly scope: FaultScope; readonly node?: NodeId | undefined }
+  /** A fault begins or ends. Faults may overlap. The name `exit` means that a program has ended by itself. */
+  | ({ readonly type: 'fault' | 'recovered'; readonly name?: string | undefined } & FaultPlace)
+  /** The first packet between a client and its peer, or between two servers. */
+  | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The message is not owed to the client, for a reason that only the system knows, such as retention. */
   | { readonly type: 'exempt'; readonly node: NodeId; readonly message: MessageId }
   /** A server's disk has the message at the end. */
@@ -77,54 +79,16 @@ export type HistoryFact =
  */
 export type FaultScope = 'crash' | 'server' | 'client' | 'network';
 
+export interface FaultPlace {
+  readonly scope: FaultScope;
+  /** Undefined: the fault may be on any path. */
+  readonly node?: NodeId | undefined;
+  /** Set if the fault hits only the node's links to these nodes. */
+  readonly peers?: readonly NodeId[] | undefined;
+  /** The fault cannot lose a message, like the loss of a segment that TCP retransmits. */
+  readonly onlyDelays?: boolean | undefined;
+}
+
 export type HistoryEvent = HistoryFact & Moment;
 
 export type EventOf<Type extends HistoryEvent['type']> = HistoryEvent & { readonly type: Type };
-
-/** All violations of one kind. Everything but `affectedMessageIds` describes the first. */
-export interface MessageFinding extends Finding {
-  readonly property: string;
-  readonly check: string;
-  readonly kind: FindingKind;
-  readonly messageId: MessageId;
-  readonly affectedMessageIds: readonly MessageId[];
-  /** The event that shows the violation; undefined for the end of the history. */
-  readonly seq: number | undefined;
-}
-
-/** Numbers of messages. A kind without any is left out. */
-export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
-
-/** How many messages had an anomaly that is no finding, and why it is none. */
-export interface ExcusedCount {
-  readonly kind: FindingKind;
-  readonly reason: ExcuseReason;
-  readonly count: number;
-}
-
-/** Probes are left out, unless a finding is about them. */
-export interface MessageCounts {
-  readonly sent: number;
-  readonly confirmed: number;
-  readonly violated: AnomalyCounts;
-  readonly excused: readonly ExcusedCount[];
-  /** Set if a room had so many missing deliveries that counting them stopped. */
-  readonly isLowerBound?: true;
-}
-
-/**
- * `not-exercised`: no server crashed while it had to keep a message.
- * `untestable`: one did, and neither a read nor a later delivery could show whether messages survive.
- */
-export type Persistence = 'not-claimed' | 'not-exercised' | 'tested' | 'untestable';
-
-export interface MessageVerdict {
-  /** In order of events. */
-  readonly findings: readonly MessageFinding[];
-  /** The checks of all violations. A finding names only one check, and may hide others as its consequences. */
-  readonly failedChecks: readonly string[];
-  readonly counts: MessageCounts;
-  readonly persistence: Persistence;
-  /** Whether any message other than a probe reached a client through the system. A local echo does not count. */
-  readonly hasDelivered: boolean;
-}

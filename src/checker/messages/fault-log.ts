@@ -1,24 +1,47 @@
 /**
- * The faults of a history, and whether one can explain that a message is missing or late. A fault has effects after its
- * end: clients reconnect with a backoff. So it counts until a later message has been delivered along the same path.
+ * The faults of a history, and the bounds within which one can explain that a message is missing or late.
+ *
+ * - Place: the fault hit the sender, a receiver, or a server or link that their traffic has reached.
+ * - Time: it ended at most the recovery limit before the sending, and began before the message was overdue.
  */
 
+import { assert } from '../../base/assert.ts';
+import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId } from '../../contract/index.ts';
-import type { FaultScope, Moment } from './events.ts';
-import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
+import { Contacts } from './contacts.ts';
+import type { EventOf, FaultPlace, Moment } from './events.ts';
+import {
+  type Interval,
+  type MessageCheckerOptions,
+  type MessageRecord,
+  never,
+  partitionPoint,
+  type Receiver,
+} from './records.ts';
 
-export interface Fault extends Interval {
-  readonly scope: FaultScope;
-  readonly node: NodeId | undefined;
+export interface Fault extends Interval, FaultPlace {
+  readonly name: string;
+  /** A program has exited by itself, with no fault near it. A system cannot excuse itself in this way. */
+  readonly isSpontaneous: boolean;
 }
+
+/** A message on its way to one receiver, or to any consumer of a queue. */
+export interface Path {
+  readonly message: MessageRecord;
+  readonly receivers: readonly Receiver[];
+}
+
+type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
   count = 0;
-  /** All lists are in order of the starts. */
+  readonly contacts = new Contacts();
+  /** Invariant: all lists are in order of the starts. */
   readonly crashes: Fault[] = [];
-  /** The faults of servers and of the network. */
+  /** The faults of servers, and of the links between them. */
   readonly #shared: Fault[] = [];
+  /** The faults of each client and of its links. */
   readonly #byClient = new Map<NodeId | undefined, Fault[]>();
   readonly #options: MessageCheckerOptions;
 
@@ -26,16 +49,34 @@ export class FaultLog {
     this.#options = options;
   }
 
-  start(scope: FaultScope, node: NodeId | undefined, { seq, atUs }: Moment): void {
-    const fault = { scope, node, startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined };
+  start(event: EventOf<'fault' | 'recovered'>): void {
+    const { scope, node, peers, onlyDelays, name = scope, seq: startSeq, atUs: startUs } = event;
+    const isSpontaneous = name === 'exit' && node !== undefined && this.near(node, startUs ?? 0) === undefined;
+    const fault = {
+      scope,
+      node,
+      peers,
+      onlyDelays,
+      name,
+      isSpontaneous,
+      startSeq,
+      startUs,
+      endSeq: never,
+      endUs: undefined,
+    };
+    const faults = scope === 'client' ? getOrCreate(this.#byClient, node, () => []) : this.#shared;
+    assert((faults.at(-1)?.startSeq ?? -1) <= startSeq, 'faults are recorded in order');
     this.count++;
-    (scope === 'client' ? getOrCreate(this.#byClient, node, () => []) : this.#shared).push(fault);
+    faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
   }
 
-  end(scope: FaultScope, node: NodeId | undefined, { seq, atUs }: Moment): void {
+  end({ scope, node, peers, seq, atUs }: FaultPlace & Moment): void {
     const faults = scope === 'client' ? this.ofClient(node) : this.#shared;
-    const fault = faults.findLast((each) => each.endSeq === never && each.scope === scope && each.node === node);
+    const fault = faults.findLast(
+      (each) =>
+        each.endSeq === never && each.scope === scope && each.node === node && each.peers?.join() === peers?.join(),
+    );
     if (fault === undefined) return;
     fault.endSeq = seq;
     fault.endUs = atUs;
@@ -43,6 +84,21 @@ export class FaultLog {
 
   ofClient(node: NodeId | undefined): readonly Fault[] {
     return this.#byClient.get(node) ?? [];
+  }
+
+  /** A fault that has hit the node, or anything that it talks to, within the recovery limit before this time. */
+  near(node: NodeId, atUs: number): Fault | undefined {
+    const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
+      // Otherwise each exit of a crash loop would explain the next.
+      const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
+      return !isSpontaneous && !onlyDelays && startUs <= atUs && atUs < endUs + recoveryUs;
+    };
+    const clients = [...this.#byClient.keys()].filter(
+      (client) => client === node || (client !== undefined && this.contacts.arePeers(client, node)),
+    );
+    return [...this.#shared, ...clients.flatMap((client) => this.ofClient(client))].findLast(
+      (fault) => isRecent(fault) && this.#isReached(fault, [node]),
+    );
   }
 
   /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */
@@ -66,40 +122,129 @@ export class FaultLog {
     return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < untilSeq;
   }
 
-  /** Whether a fault that passes the filter may have hit the message on its way to the receiver. */
-  affects(message: MessageRecord, receiver: Receiver, filter: (fault: Fault) => boolean = () => true): boolean {
-    const { sender, sentUs = 0 } = message;
-    let senderWorkedSeq: number | undefined;
-    let receiverWorkedSeq: number | undefined;
-    const isCause = (fault: Fault) => {
-      const { scope, node, endSeq, endUs = never } = fault;
-      if (!filter(fault)) return false;
-      if (endSeq > message.sentSeq) return true;
-      if (scope === 'client' && node !== sender) {
-        receiverWorkedSeq ??= lastDeliveredSentSeq(message, receiver, ({ room, index }) => room.messages[index - 1]);
-        return endSeq > receiverWorkedSeq;
+  /** All faults within the bounds of place, at any time. */
+  on(path: Path): readonly Fault[] {
+    const clients = clientsOf(path);
+    return this.#listsOf(clients).flatMap((faults) => faults.filter((fault) => this.#isReached(fault, clients)));
+  }
+
+  /** The fault within all bounds that passes the filter and is nearest to the sending. A spontaneous one comes last. */
+  find(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
+    const injected = this.#findNearest(path, (fault) => !fault.isSpontaneous && filter(fault));
+    return injected ?? this.#findNearest(path, (fault) => fault.isSpontaneous && filter(fault));
+  }
+
+  /**
+   * Whether the path is known to have recovered from the fault before the message was sent:
+   *
+   * 1. The fault ends.
+   * 2. c1 sends m1, and c2 gets it.
+   * 3. c1 sends m2. The fault cannot explain that c2 misses m2.
+   *
+   * Messages may take different paths through the servers, so a fault of servers counts for the latency limit at least.
+   */
+  hasRecovered({ message, receivers }: Path, { scope, node, peers, endSeq, endUs = never }: Fault): boolean {
+    const { sender, sentSeq, sentUs = 0 } = message;
+    const isOfClientAlone = scope === 'client' && peers === undefined;
+    if (endSeq > sentSeq || (!isOfClientAlone && sentUs - endUs < this.#options.latencyLimitUs)) return false;
+    const isOfReceiver = scope === 'client' && node !== sender;
+    const previousOf = ({ room, index, previousOfSender }: MessageRecord) =>
+      isOfReceiver ? room.messages[index - 1] : previousOfSender;
+    const hasGotOne = (receiver: Receiver) => {
+      for (let each = previousOf(message); each !== undefined && each.sentSeq > endSeq; each = previousOf(each)) {
+        const mayBeEcho = receiver.mayEcho && each.sender === receiver.node;
+        if (!mayBeEcho && (receiver.deliveries.get(each) ?? never) < sentSeq) return true;
       }
-      senderWorkedSeq ??= lastDeliveredSentSeq(message, receiver, ({ previousOfSender }) => previousOfSender);
-      // Messages may take different paths through the servers, so one delivery does not prove that all have recovered.
-      // A server or network fault therefore also counts for `latencyLimitUs` after its end.
-      return endSeq > senderWorkedSeq || (scope !== 'client' && sentUs - endUs < this.#options.latencyLimitUs);
+      return false;
     };
-    // Latest faults first: they need no search for a message that got through after them.
-    return [this.#shared, this.ofClient(sender), this.ofClient(receiver.node)].some((faults) =>
-      faults.findLast(isCause),
+    return receivers.filter((receiver) => !isOfReceiver || receiver.node === node).every(hasGotOne);
+  }
+
+  /** Progress through the backlog puts off the recovery too. It is costly to list, so faults are tried alone first. */
+  isOverdue(path: Path, fromUs: number | undefined, untilUs: number | undefined): boolean {
+    return (
+      this.isRecoveryDue(path, fromUs, untilUs) &&
+      this.isRecoveryDue(path, fromUs, untilUs, this.#backlogProgress(path))
     );
+  }
+
+  /** Whether the recovery limit passes between the two times, with no fault on the path and none of this `progress`. */
+  isRecoveryDue(
+    path: Path,
+    fromUs: number | undefined,
+    untilUs: number | undefined,
+    progress: readonly Span[] = [],
+  ): boolean {
+    const { recoveryLimitUs } = this.#options;
+    if (fromUs === undefined || untilUs === undefined || untilUs - fromUs <= recoveryLimitUs) return false;
+    const busy = [...this.on(path).filter(({ isSpontaneous }) => !isSpontaneous), ...progress];
+    let dueUs = fromUs + recoveryLimitUs;
+    for (const { startUs = 0, endUs = never } of busy.sort((a, b) => (a.startUs ?? 0) - (b.startUs ?? 0))) {
+      if (startUs <= dueUs) dueUs = Math.max(dueUs, endUs + recoveryLimitUs);
+    }
+    return dueUs < untilUs;
+  }
+
+  /** Whether `other` may be ahead of the message in a queue. Messages of about the same time may overtake each other. */
+  isBacklog(other: MessageRecord, message: MessageRecord): boolean {
+    return (other.sentUs ?? 0) <= (message.sentUs ?? 0) + this.#options.latencyLimitUs;
+  }
+
+  /** The deliveries of the messages ahead of this one, and the outcomes of those in its sender's outbox. */
+  #backlogProgress({ message, receivers }: Path): readonly Span[] {
+    const timesUs: (number | undefined)[] = [];
+    for (const { deliveries, incarnation } of receivers) {
+      for (const each of [deliveries, incarnation?.deliveries]) {
+        each?.forEach((other, seq) => {
+          if (this.isBacklog(other, message)) timesUs.push(this.#options.timeOf(seq));
+        });
+      }
+    }
+    for (let each = message.previousInOutbox; each !== undefined; each = each.previousInOutbox)
+      timesUs.push(each.outcomeUs);
+    return timesUs.flatMap((atUs) => (atUs === undefined ? [] : { startUs: atUs, endUs: atUs }));
+  }
+
+  #findNearest(path: Path, filter: (fault: Fault) => boolean): Fault | undefined {
+    const { sentSeq, sentUs } = path.message;
+    const clients = clientsOf(path);
+    const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
+    const fits = (fault: Fault) =>
+      (fault.endUs ?? never) >= earliestEndUs && filter(fault) && this.#isReached(fault, clients);
+    const candidates = this.#listsOf(clients).flatMap((faults) => {
+      const firstLater = partitionPoint(faults, ({ startSeq }) => startSeq < sentSeq);
+      return [scan(faults, firstLater - 1, -1, fits), scan(faults, firstLater, 1, fits)];
+    });
+    const distanceOf = ({ startUs = 0, endUs = 0, endSeq }: Fault) => {
+      if (sentUs === undefined) return Number(endSeq < sentSeq);
+      return endSeq < sentSeq ? sentUs - endUs : Math.max(0, startUs - sentUs);
+    };
+    return candidates
+      .filter((fault) => fault !== undefined)
+      .sort((a, b) => distanceOf(a) - distanceOf(b))
+      .find(({ startUs }) => !this.isOverdue(path, sentUs, startUs));
+  }
+
+  #listsOf(clients: readonly NodeId[]): readonly (readonly Fault[])[] {
+    return [this.#shared, ...clients.map((client) => this.ofClient(client))];
+  }
+
+  /** A fault that names no node may be anywhere. The caller has chosen the faults of clients. */
+  #isReached({ scope, node, peers }: Fault, origins: readonly NodeId[]): boolean {
+    if (node === undefined) return true;
+    if (peers !== undefined && !peers.some((peer) => this.contacts.arePeers(node, peer))) return false;
+    return scope === 'client' || origins.some((origin) => this.contacts.hasReached(origin, node));
   }
 }
 
-/** The `sentSeq` of the latest message that the receiver got before `message` was sent; -1 without one. */
-function lastDeliveredSentSeq(
-  message: MessageRecord,
-  { deliveries, node, mayEcho }: Receiver,
-  previousOf: (message: MessageRecord) => MessageRecord | undefined,
-): number {
-  for (let each = previousOf(message); each !== undefined; each = previousOf(each)) {
-    if (mayEcho && each.sender === node) continue;
-    if ((deliveries.get(each) ?? never) < message.sentSeq) return each.sentSeq;
+function clientsOf({ message, receivers }: Path): readonly NodeId[] {
+  const nodes = receivers.map(({ node }) => node);
+  return message.sender === undefined || nodes.includes(message.sender) ? nodes : [message.sender, ...nodes];
+}
+
+function scan(faults: readonly Fault[], first: number, step: 1 | -1, fits: (fault: Fault) => boolean) {
+  for (let index = first; index >= 0 && index < faults.length; index += step) {
+    if (fits(itemAt(faults, index))) return faults[index];
   }
-  return -1;
+  return undefined;
 }

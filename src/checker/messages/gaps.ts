@@ -1,6 +1,7 @@
 /** Finds the messages that a client never got while it was a member of a room, and the delivery that skipped each. */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
 import { descendantsOf } from './order.ts';
 import {
   type MessageCheckerOptions,
@@ -16,56 +17,87 @@ export type Gap = readonly [missing: MessageRecord, laterMessage: MessageRecord 
 
 type Gaps = Map<MessageRecord, MessageRecord | undefined>;
 
+/** The messages that a receiver never got. */
+export interface Missing {
+  /** Oldest first. */
+  readonly gaps: readonly Gap[];
+  /** How many others lie outside its membership, or are no candidates. Without probes. */
+  readonly outsideCount: number;
+}
+
 /** The gaps of a room's receivers at one moment. */
 export class GapFinder {
   readonly #room: Room;
   readonly #options: MessageCheckerOptions;
   /** Members since before the first message have equal gaps if they have equal deliveries. */
-  readonly #byRange = new Map<string, readonly Gap[]>();
+  readonly #byRange = new Map<string, Missing>();
 
   constructor(room: Room, options: MessageCheckerOptions) {
     this.#room = room;
     this.#options = options;
   }
 
-  /** Oldest first. With `candidates`, all other messages are ignored. */
-  of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
+  /** With `candidates`, all other messages are ignored. */
+  of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
     const { deliveries, joinedSeq, state, unconfirmedJoinUs } = receiver;
-    const { messages } = this.#room;
-    if (deliveries.size === messages.length || joinedSeq === never) return [];
+    const { messages, sentCount } = this.#room;
+    if (deliveries.size === messages.length || joinedSeq === never)
+      return { gaps: [], outsideCount: joinedSeq === never ? sentCount - receiver.deliveredCount : 0 };
     const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedSeq < itemAt(messages, 0).sentSeq;
     const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
-    const gaps = this.#byRange.get(range) ?? this.#find(receiver);
-    this.#byRange.set(range, gaps);
-    return gaps;
+    return getOrCreate(this.#byRange, range, () => this.#find(receiver));
   }
 
-  #find(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): readonly Gap[] {
+  #find(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
     const room = this.#room;
     const { deliveries, joinedSeq, leavingSeq, leftSeq } = receiver;
     const { guarantees, happensBefore } = this.#options;
     const delivered = deliveries.messages();
     const following = candidates ?? followingMessages(room, receiver, delivered);
+    const enclosed = happensBefore === undefined ? undefined : enclosedMessages(receiver, delivered);
     const isSentAfterJoin = ({ sentSeq }: MessageRecord) =>
       sentSeq >= 0 && (happensBefore?.(joinedSeq, sentSeq) ?? joinedSeq < sentSeq);
     const isInMembership = (message: MessageRecord) =>
       receiver.isPlacedByLog(message)
         ? joinedSeq < message.appliedSeq && message.appliedSeq < leftSeq
-        : isSentAfterJoin(message) || following.has(message);
+        : isSentAfterJoin(message) || following.has(message) || enclosed?.has(message) === true;
     const isMissing = (message: MessageRecord) =>
       !deliveries.has(message) && (candidates?.has(message) ?? true) && isInMembership(message);
     const gaps = skippedMessages(delivered, isMissing);
-    const ranges = candidates ? [] : [room.sentBetween(joinedSeq, leavingSeq), room.appliedBetween(joinedSeq, leftSeq)];
-    for (const messages of [...ranges, following]) {
+    const sent = candidates ? [] : room.sentBetween(joinedSeq, leavingSeq);
+    const applied = candidates ? [] : room.appliedBetween(joinedSeq, leftSeq);
+    for (const messages of [sent, applied, following]) {
       for (const message of messages) if (!gaps.has(message) && isMissing(message)) gaps.set(message, undefined);
     }
     if (happensBefore === undefined && guarantees.order === 'total' && gaps.size > 0) {
       addSkips(gaps, receiver, 'committedSeq', 'sentSeq');
       if (room.applied.length > 0) addSkips(gaps, receiver, 'lastAppliedSeq', 'appliedSeq');
     }
-    return [...gaps].sort(([a], [b]) => a.index - b.index);
+    // Counted by ranges and not as the rest, so that the ledger's sum shows a message that the search has overlooked.
+    const isOutOfRange = ({ sentSeq }: MessageRecord) =>
+      candidates !== undefined || sentSeq <= joinedSeq || sentSeq > leavingSeq;
+    const insideCount =
+      countWorkload(sent, (message) => isInMembership(message) || deliveries.has(message)) +
+      countWorkload([...delivered, ...gaps.keys()], isOutOfRange);
+    return { gaps: [...gaps].sort(([a], [b]) => a.index - b.index), outsideCount: room.sentCount - insideCount };
   }
+}
+
+function countWorkload(messages: readonly MessageRecord[], test: (message: MessageRecord) => boolean): number {
+  return messages.reduce((count, message) => count + Number(!message.isProbe && test(message)), 0);
+}
+
+/** The missing messages between two delivered ones of their sender. These lie in the membership, by any clock. */
+function enclosedMessages({ deliveries }: Receiver, delivered: readonly MessageRecord[]): ReadonlySet<MessageRecord> {
+  const enclosed = new Set<MessageRecord>();
+  const senders = new Set<MessageRecord>();
+  for (const { firstOfSender, previousOfSender } of delivered.toSorted((a, b) => a.index - b.index)) {
+    let each = senders.has(firstOfSender) ? previousOfSender : undefined;
+    for (; each !== undefined && !deliveries.has(each); each = each.previousOfSender) enclosed.add(each);
+    senders.add(firstOfSender);
+  }
+  return enclosed;
 }
 
 /** A delivered message skips the earlier messages of its sender, and those that other receivers got before it. */

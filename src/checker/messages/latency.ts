@@ -1,69 +1,132 @@
-/** Checks that the first delivery of a message to each client comes within the latency limit. */
+/**
+ * Checks how long a client waits. A first delivery is late beyond a stated latency limit. Without one it is still
+ * overdue beyond the recovery limit: a system must recover from each fault, and not only by the end of the run.
+ */
 import { defined } from '../../base/assert.ts';
-import type { ExcuseReason } from '../../contract/guarantees.ts';
 import type { Anomalies } from './anomalies.ts';
-import type { Moment } from './events.ts';
-import type { Fault, FaultLog } from './fault-log.ts';
-import { type MessageCheckerOptions, type MessageRecord, nameOfMessage, never, type Receiver } from './records.ts';
+import { type ExcuseReason, excuseByFault, excuseOf, type Facts } from './excuses.ts';
+import type { Path } from './fault-log.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver } from './records.ts';
 
+/** A receiver has waited for a message until this moment. `seq` is undefined for the end of the history. */
+export interface Wait {
+  readonly message: MessageRecord;
+  readonly receiver: Receiver;
+  readonly seq: number | undefined;
+  readonly atUs: number;
+}
+
+/** A wait that is too long. `although` completes its description. */
+interface Excess {
+  readonly us: number;
+  readonly although: string;
+}
+
+/** Each check returns whether it has added a violation. */
 export class LatencyCheck {
-  readonly #options: MessageCheckerOptions;
-  readonly #anomalies: Anomalies;
-  readonly #faults: FaultLog;
+  /** No shorter wait fails a check. */
+  readonly shortestLimitUs: number;
+  readonly #facts: Facts;
 
-  constructor(options: MessageCheckerOptions, anomalies: Anomalies, faults: FaultLog) {
-    this.#options = options;
-    this.#anomalies = anomalies;
-    this.#faults = faults;
+  constructor(facts: Facts) {
+    this.#facts = facts;
+    this.shortestLimitUs = facts.checksLatency ? facts.latencyLimitUs : facts.recoveryLimitUs;
   }
 
-  /** The receiver gets the message at this moment, or has waited for it until then. */
-  check(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: Moment): void {
-    const { checksLatency, latencyLimitUs } = this.#options;
-    const { sentUs = never } = message;
-    if (checksLatency && atUs - sentUs > latencyLimitUs) this.#checkSlow(message, receiver, seq, atUs);
-  }
-
-  /** A method of its own, because V8 allocates the variables of a closure on each call. */
-  #checkSlow(message: MessageRecord, receiver: Receiver, seq: number, atUs: number): void {
-    const { latencyLimitUs, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#options;
-    const { room } = message;
-    const wait = reachableSinceUs
-      ? this.#waitSinceDue(message, receiver, atUs)
-      : this.#waitSinceSent(message, receiver, atUs);
-    if (wait === undefined) return;
-    if (typeof wait === 'string' || isBeyondBudget?.(receiver.node, room.name)) {
-      this.#anomalies.excuse('late', message, typeof wait === 'string' ? wait : 'beyond-budget');
-      return;
+  check(wait: Wait, anomalies: Anomalies): boolean {
+    const { checksLatency, reachableSinceUs, isBeyondBudget, nameOfNode } = this.#facts;
+    const { message, receiver, seq, atUs } = wait;
+    const { room, sentUs = never } = message;
+    if (atUs - sentUs <= this.shortestLimitUs) return false;
+    let excess: Excess | ExcuseReason | undefined;
+    if (reachableSinceUs !== undefined) excess = this.#excessSinceDue(wait);
+    else if (message.sentSeq < receiver.joinedSeq) return false;
+    else excess = checksLatency ? this.#excessSinceSent(wait) : this.#excessSinceRecovery(wait);
+    if (excess === undefined) return false;
+    if (typeof excess === 'string' || isBeyondBudget?.(receiver.node, room.name)) {
+      anomalies.excuse('late', message, typeof excess === 'string' ? excess : 'beyond-budget');
+      return false;
     }
+    const { us, although } = excess;
     const describe = () => {
-      const waited = `${nameOfNode(receiver.node)} waited ${Math.ceil(wait.us / 1000)} ms for ${nameOfMessage(message.id)}`;
-      return {
-        description: `${waited}${wait.although}; the limit is ${latencyLimitUs / 1000} ms`,
-        nodes: [receiver.node],
-      };
+      const waited = `${nameOfNode(receiver.node)} waited ${Math.ceil(us / 1000)} ms for ${nameOfMessage(message.id)}`;
+      const limit = checksLatency ? `; the limit is ${this.shortestLimitUs / 1000} ms` : '';
+      return { description: waited + although + limit, nodes: [receiver.node] };
     };
-    this.#anomalies.add({ check: 'late', message, room: room.name, seq, describe });
+    anomalies.add({ check: checksLatency ? 'late' : 'overdue', message, room: room.name, seq, describe });
+    return true;
   }
 
-  #waitSinceSent(message: MessageRecord, receiver: Receiver, atUs: number): Wait | ExcuseReason | undefined {
-    const { latencyLimitUs, listsAllFaults, recoveryLimitUs = never } = this.#options;
-    if (message.sentSeq < receiver.joinedSeq) return undefined;
-    const isRecent = ({ endUs = never }: Fault) => atUs - endUs <= recoveryLimitUs + latencyLimitUs;
-    if (this.#faults.affects(message, receiver, isRecent)) return 'delayed';
-    const although = this.#faults.affects(message, receiver)
-      ? `, although nothing on its way had failed for over ${recoveryLimitUs / 1000} ms`
-      : ', although nothing on its way failed';
-    return { us: atUs - defined(message.sentUs, 'the time of sending'), although: listsAllFaults ? although : '' };
+  /** The receiver was not subscribed when the message was sent. Probes find a client that never subscribes again. */
+  checkSubscription(message: MessageRecord, receiver: Receiver, anomalies: Anomalies): boolean {
+    const { faults, guarantees, clientsResubscribe, nameOfNode, timeOf } = this.#facts;
+    if (!clientsResubscribe || (receiver.subscriptions.at(-1)?.startSeq ?? -1) < message.sentSeq) return false;
+    const previous = receiver.subscriptionBefore(message.sentSeq);
+    if (previous !== undefined && guarantees.to === 'subscribed') return false;
+    const sinceUs = previous?.endUs ?? timeOf(receiver.joinedSeq);
+    if (!faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, message.sentUs)) return false;
+    const describe = () => ({
+      description: `${nameOfNode(receiver.node)} missed ${nameOfMessage(message.id)} because it was still not subscribed${this.#afterRecovery}`,
+      nodes: [receiver.node],
+    });
+    anomalies.add({ check: 'overdue', message, room: message.room.name, seq: message.sentSeq, describe });
+    return true;
+  }
+
+  get #afterRecovery(): string {
+    return `, although nothing on its way had failed for over ${this.#facts.recoveryLimitUs / 1000} ms (heal.within)`;
+  }
+
+  /** In a queue, another consumer may have held the message. */
+  #pathOf({ message, receiver }: Wait): Path {
+    return { message, receivers: this.#facts.guarantees.to === 'one' ? message.room.receivers : [receiver] };
+  }
+
+  /** A fault excuses the delay if it began in time, until the message is overdue. */
+  #excessSinceSent(wait: Wait): Excess | ExcuseReason {
+    const { latencyLimitUs, listsAllFaults, faults } = this.#facts;
+    const { message, atUs } = wait;
+    const path = this.#pathOf(wait);
+    const sentUs = defined(message.sentUs, 'the time of sending');
+    const ownPath = { message, receivers: [wait.receiver] };
+    const fault = faults.find(path, (each) => {
+      const isOfConsumer = each.scope === 'client' && each.node !== message.sender;
+      return (
+        (each.startUs ?? 0) <= sentUs + latencyLimitUs && !faults.hasRecovered(isOfConsumer ? path : ownPath, each)
+      );
+    });
+    if (fault !== undefined && !this.#isOverdue(wait, sentUs, atUs - latencyLimitUs))
+      return excuseByFault('delayed', fault, message).reason;
+    const although = fault === undefined ? ', although nothing on its way failed' : this.#afterRecovery;
+    return { us: atUs - sentUs, although: listsAllFaults ? although : '' };
+  }
+
+  /** A message that the system may lose may also come at any time. So may one that its sender has given up. */
+  #excessSinceRecovery(wait: Wait): Excess | undefined {
+    const { message, receiver, atUs } = wait;
+    const dueUs = message.outcome === 'accepted' && !message.wasUnknown ? message.sentUs : message.committedUs;
+    if (!this.#facts.listsAllFaults || dueUs === undefined || !this.#isOverdue(wait, dueUs, atUs)) return undefined;
+    const miss = { message, receivers: [receiver], laterMessage: undefined, skippedSeq: wait.seq ?? never };
+    if (excuseOf({ ...miss, isExempt: false, stage: 'pending' }, this.#facts) !== undefined) return undefined;
+    return { us: atUs - dueUs, although: this.#afterRecovery };
+  }
+
+  /** A long backlog needs no search for each of its messages: the delivery before this one has been checked. */
+  #isOverdue(wait: Wait, fromUs: number, untilUs: number): boolean {
+    const { faults, recoveryLimitUs } = this.#facts;
+    const { last, lastDeliveryUs } = wait.receiver;
+    const isCatchingUp =
+      last !== undefined && faults.isBacklog(last, wait.message) && untilUs - lastDeliveryUs <= recoveryLimitUs;
+    return !isCatchingUp && faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
   }
 
   /**
    * A message is due once it is applied or confirmed. The time starts again with each delivery in its room, so a client
    * that catches up over a slow link is not late.
    */
-  #waitSinceDue(message: MessageRecord, { node, state }: Receiver, atUs: number): Wait | ExcuseReason | undefined {
-    const { latencyLimitUs } = this.#options;
-    const reachableSinceUs = defined(this.#options.reachableSinceUs, 'the record of connections');
+  #excessSinceDue({ message, receiver: { node, state }, atUs }: Wait): Excess | ExcuseReason | undefined {
+    const { latencyLimitUs } = this.#facts;
+    const reachableSinceUs = defined(this.#facts.reachableSinceUs, 'the record of connections');
     const { appliedUs = never, committedUs = never, room } = message;
     const dueUs = Math.min(appliedUs, committedUs);
     if (state !== 'member' || atUs - dueUs <= latencyLimitUs) return undefined;
@@ -74,10 +137,4 @@ export class LatencyCheck {
       ? 'delayed'
       : { us, although: ', although it was connected and a quorum was reachable' };
   }
-}
-
-/** A wait that is too long. `although` completes its description. */
-interface Wait {
-  readonly us: number;
-  readonly although: string;
 }

@@ -1,15 +1,17 @@
 /**
- * Decides which missing messages violate the guarantees, and names each: `lost` if nothing shows that it still exists,
- * else `not-delivered`. Every other missing message is counted, with the reason that excuses it.
+ * Fills the ledger. A missing delivery without an excuse is a finding: `lost` if nothing shows that the message still
+ * exists, else `not-delivered`.
  */
 
+import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { ExcuseReason } from '../../contract/guarantees.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
-import type { Fault, FaultLog } from './fault-log.ts';
-import { GapFinder } from './gaps.ts';
+import { type Excuse, excuseOf, type Facts, isUnconfirmed, leaveOf, type Miss, type Stage } from './excuses.ts';
+import { type Gap, GapFinder } from './gaps.ts';
+import { LatencyCheck } from './latency.ts';
+import type { LedgerBuilder, LedgerState } from './ledger.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -26,33 +28,27 @@ const maxCountedGaps = 1_000_000;
 /** A search for something pending ends this many receivers after its first find. */
 const maxPendingReceivers = 100;
 
-/**
- * `finished`: all messages have had time to arrive. `unfinished`: a gap is a violation only if the order guarantee
- * forbids the message to come now. `pending`: as `finished`, but any one violation is enough.
- */
-type Stage = 'finished' | 'unfinished' | 'pending';
-
-interface Miss {
-  readonly message: MessageRecord;
-  readonly receiver: Receiver;
-  /** A later message that the receiver got. */
-  readonly laterMessage?: MessageRecord | undefined;
-  /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it. */
-  readonly skippedSeq?: number | undefined;
+/** One pass over the history so far. */
+export interface Accounts {
+  readonly stage: Stage;
+  /** The time of the latest event. */
+  readonly nowUs: number | undefined;
+  readonly anomalies: Anomalies;
+  readonly ledger: LedgerBuilder;
 }
 
 export class LossCheck {
   /** Messages that still exist at the end, with the server that has them on disk. Undefined: a read returned them. */
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
-  readonly #options: MessageCheckerOptions;
-  readonly #faults: FaultLog;
+  readonly #facts: Facts;
+  readonly #latency: LatencyCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** By room, the index of the receiver at which something was last pending. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
-  constructor(options: MessageCheckerOptions, faults: FaultLog) {
-    this.#options = options;
-    this.#faults = faults;
+  constructor(facts: Facts) {
+    this.#facts = facts;
+    this.#latency = new LatencyCheck(facts);
   }
 
   isExempt(message: MessageRecord, node: NodeId): boolean {
@@ -63,58 +59,71 @@ export class LossCheck {
     getOrCreate(this.#exempt, message, () => new Set()).add(node);
   }
 
-  check(room: Room, stage: Stage, anomalies: Anomalies): void {
-    const { guarantees, listsAllFaults } = this.#options;
-    if (guarantees.to === 'one') this.#checkQueue(room, stage, anomalies);
-    else if (stage === 'pending') this.#findPending(room, anomalies);
-    else this.#checkReceivers(room, stage, anomalies);
+  check(room: Room, accounts: Accounts): void {
+    const { guarantees, listsAllFaults } = this.#facts;
+    const { stage, anomalies } = accounts;
+    if (guarantees.to === 'one' || room.receivers.length === 0) this.#checkQueue(room, accounts);
+    else if (stage === 'pending') this.#findPending(room, accounts);
+    else this.#checkReceivers(room, accounts);
     const isFinished = stage !== 'unfinished';
     // With a log, the gaps of each member are exact, and none can hide.
     const isGapless = guarantees.order === 'total' && guarantees.to === 'members' && guarantees.persisted;
     const mayHideGap = isGapless && this.#exempt.size === 0 && room.applied.length === 0 && !anomalies.hasViolation;
-    const hidden = mayHideGap ? findHiddenGap(room, isFinished, this.#options) : undefined;
+    const hidden = mayHideGap ? findHiddenGap(room, isFinished, this.#facts) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
     if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);
   }
 
   /** The first message behind the receiver's latest one that it must get. */
   nextOwed({ order }: Room, receiver: Receiver): MessageRecord | undefined {
-    if (this.#options.guarantees.to === 'one') return undefined;
+    if (this.#facts.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
       const message = itemAt(order, index);
       const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
-      if (isAfterJoin && this.#excuseOf([{ message, receiver }], 'pending') === undefined) return message;
+      if (!isAfterJoin || isVoid(message)) continue;
+      if (excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined) return message;
     }
     return undefined;
   }
 
-  #checkReceivers(room: Room, stage: Stage, anomalies: Anomalies): void {
-    const finder = new GapFinder(room, this.#options);
+  #checkReceivers(room: Room, accounts: Accounts): void {
+    const { stage, anomalies, ledger } = accounts;
+    const finder = new GapFinder(room, this.#facts);
     let gapCount = 0;
     for (const receiver of room.receivers) {
       const isCounting = gapCount < maxCountedGaps;
       anomalies.isLowerBound ||= !isCounting;
-      if (!isCounting && anomalies.hasViolation) return;
-      const gaps = finder.of(receiver, isCounting ? undefined : this.#mayBeOwed(room, receiver));
+      ledger.addMany('delivered', receiver.deliveredCount);
+      if (!isCounting && anomalies.hasViolation) {
+        ledger.addMany('undecided', room.sentCount - receiver.deliveredCount);
+        continue;
+      }
+      const candidates = isCounting ? undefined : this.#mayBeOwed(room, receiver);
+      const { gaps, outsideCount } = finder.of(receiver, candidates);
       gapCount += gaps.length;
-      for (const [message, later] of gaps)
-        this.#checkMissing([this.#missOf(receiver, message, later)], stage, anomalies);
+      ledger.addMany(this.#stateOutside(receiver, candidates !== undefined), outsideCount);
+      for (const gap of gaps) this.#checkMissing(this.#missOf(receiver, gap, stage), accounts);
     }
   }
 
+  /** Only a common clock shows that a message lies outside a membership or a subscription. */
+  #stateOutside({ subscriptions }: Receiver, isFiltered: boolean): LedgerState {
+    const isKnown = this.#facts.happensBefore === undefined && (!isFiltered || subscriptions.length > 0);
+    return isKnown ? 'notOwed' : 'undecided';
+  }
+
   /** A run asks this many times a second, so it must not visit 100,000 members each time. */
-  #findPending(room: Room, anomalies: Anomalies): void {
+  #findPending(room: Room, accounts: Accounts): void {
     const { receivers } = room;
-    const finder = new GapFinder(room, this.#options);
+    const finder = new GapFinder(room, this.#facts);
     const start = receivers.length > maxPendingReceivers ? (this.#lastPending.get(room) ?? 0) : 0;
     let count = receivers.length;
     let isFound = false;
     for (let nth = 0; nth < count; nth++) {
       const index = (start + nth) % receivers.length;
       const receiver = itemAt(receivers, index);
-      for (const [message, laterMessage] of finder.of(receiver)) {
-        if (!this.#checkMissing([this.#missOf(receiver, message, laterMessage)], 'pending', anomalies) || isFound)
-          continue;
+      for (const gap of finder.of(receiver).gaps) {
+        if (!this.#checkMissing(this.#missOf(receiver, gap, 'pending'), accounts) || isFound) continue;
         isFound = true;
         count = Math.min(count, nth + maxPendingReceivers);
         this.#lastPending.set(room, index);
@@ -122,149 +131,127 @@ export class LossCheck {
     }
   }
 
-  #missOf(receiver: Receiver, message: MessageRecord, laterMessage: MessageRecord | undefined): Miss {
-    const isOrdered = this.#options.guarantees.order !== 'none';
+  #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage): Miss {
+    const isOrdered = this.#facts.guarantees.order !== 'none';
     const skippedSeq = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
-    return { message, receiver, laterMessage, skippedSeq };
+    assert(!receiver.deliveries.has(message), 'a gap is no delivery');
+    const isExempt = this.isExempt(message, receiver.node);
+    return { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
   #mayBeOwed(room: Room, { subscriptions }: Receiver): ReadonlySet<MessageRecord> | undefined {
-    const { guarantees, listsAllFaults } = this.#options;
+    const { guarantees, listsAllFaults } = this.#facts;
     if ((allowsMissedMessages(guarantees) || guarantees.to === 'subscribed') && subscriptions.length > 0) {
       return new Set(subscriptions.flatMap(({ startSeq, endSeq }) => room.sentBetween(startSeq, endSeq)));
     }
     return guarantees.persisted || listsAllFaults ? undefined : new Set();
   }
 
-  /** In a queue, each message is owed to any one consumer. */
-  #checkQueue({ messages, receivers }: Room, stage: Stage, anomalies: Anomalies): void {
-    const members = receivers.filter(({ joinedSeq }) => joinedSeq !== never);
+  /** In a queue, each message is owed to any one consumer. A room without members is like a queue without consumers. */
+  #checkQueue(room: Room, accounts: Accounts): void {
+    const { stage, ledger } = accounts;
+    const members = room.receivers.filter(({ joinedSeq }) => joinedSeq !== never);
     const working = members.filter(({ state }) => state === 'member');
-    const consumers = working.length > 0 ? working : members.slice(-1);
-    for (const message of consumers.length === 0 ? [] : messages) {
+    const receivers = working.length > 0 ? working : members.slice(-1);
+    for (const message of room.messages) {
+      const isExempt = this.#exempt.has(message);
+      const miss = { message, receivers, laterMessage: undefined, skippedSeq: never, isExempt, stage };
+      if (message.firstReceiver !== undefined) ledger.add('delivered', message);
       // A message from before the history may have been consumed then.
-      if (message.firstReceiver !== undefined || message.sentSeq < 0) continue;
-      const misses = consumers.map((receiver) => ({ message, receiver }));
-      this.#checkMissing(misses, stage, anomalies);
+      else if (message.sentSeq < 0) ledger.add('undecided', message);
+      else if (receivers.length > 0) this.#checkMissing(miss, accounts);
+      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notOwed', message);
+      else this.#excuse(miss, { reason: 'no-receiver' }, accounts);
     }
   }
 
-  /** `misses` belong to one message: one, or one for each consumer of a queue. Returns whether they are a violation. */
-  #checkMissing(misses: readonly Miss[], stage: Stage, anomalies: Anomalies): boolean {
-    const { message, laterMessage, skippedSeq } = itemAt(misses, 0);
-    if (message.outcome === 'refused') return false;
-    const isLost = message.firstReceiver === undefined && !this.stored.has(message);
-    const excuse = this.#excuseOf(misses, stage);
-    if (excuse !== undefined) {
-      if (stage !== 'pending') anomalies.excuse(isLost ? 'lost' : 'not-delivered', message, excuse);
+  /** Gives the miss its state in the ledger. Returns whether it is a finding. */
+  #checkMissing(miss: Miss, accounts: Accounts): boolean {
+    const { stage, anomalies, ledger } = accounts;
+    if (isVoid(miss.message)) {
+      ledger.add('notOwed', miss.message);
       return false;
     }
-    const { listsAllFaults, guarantees } = this.#options;
-    const hasCrashed = listsAllFaults && this.#faults.mayHaveCrashed(message.sentSeq, skippedSeq);
+    const excuse = excuseOf(miss, this.#facts);
+    if (excuse === undefined) this.#report(miss, anomalies);
+    else if (stage === 'pending') return false;
+    else if (!this.#reportLongWait(miss, excuse, accounts)) {
+      this.#excuse(miss, excuse, accounts);
+      return false;
+    }
+    ledger.add('findings', miss.message);
+    return true;
+  }
+
+  /**
+   * An excuse does not cover the time before it:
+   *
+   * 1. m1 is confirmed to c1.
+   * 2. c2 waits for an hour.
+   * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer owed, but it was late.
+   */
+  #reportLongWait(miss: Miss, { reason, fault }: Excuse, { nowUs, anomalies }: Accounts): boolean {
+    const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
+    // Clients that report their connections have a deadline of their own, which is checked as the run goes.
+    if (reachableSinceUs !== undefined || isUnconfirmed(miss)) return false;
+    const { message } = miss;
+    const receiver = itemAt(likelyReceivers(miss), 0);
+    if (reason === 'not-subscribed') return this.#latency.checkSubscription(message, receiver, anomalies);
+    const seq = reason === 'left' ? leaveOf(miss, this.#facts) : fault?.startSeq;
+    if (seq === undefined && !(reason === 'unfinished' && checksLatency)) return false;
+    const atUs = seq === undefined ? nowUs : timeOf(seq);
+    return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);
+  }
+
+  #excuse({ message, receivers }: Miss, excuse: Excuse, { anomalies, ledger }: Accounts): void {
+    anomalies.excuse(this.#isLost(message) ? 'lost' : 'not-delivered', message, excuse.reason);
+    ledger.addExcused(message, this.#facts.guarantees.to === 'one' ? undefined : receivers[0]?.node, excuse);
+  }
+
+  #isLost(message: MessageRecord): boolean {
+    return message.firstReceiver === undefined && !this.stored.has(message);
+  }
+
+  #report(miss: Miss, anomalies: Anomalies): void {
+    const { message, laterMessage, skippedSeq } = miss;
+    const { listsAllFaults, guarantees, faults } = this.#facts;
+    const isLost = this.#isLost(message);
+    const hasCrashed = listsAllFaults && faults.mayHaveCrashed(message.sentSeq, skippedSeq);
     const lostCheck = hasCrashed && guarantees.persisted ? 'accepted-lost' : 'validity';
     anomalies.add({
       check: isLost ? lostCheck : 'undelivered',
       message,
       related: laterMessage,
       room: message.room.name,
-      seq: skippedSeq,
+      seq: skippedSeq === never ? undefined : skippedSeq,
       describe: () => {
-        const nodes = likelyReceivers(misses);
+        const nodes = likelyReceivers(miss).map(({ node }) => node);
         return isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
       },
     });
-    return true;
   }
 
-  /** In a queue, a fault at any consumer can excuse the loss. */
-  #excuseOf(misses: readonly Miss[], stage: Stage): ExcuseReason | undefined {
-    const { listsAllFaults, isBeyondBudget } = this.#options;
-    const { message, receiver, skippedSeq } = itemAt(misses, 0);
-    if (this.isExempt(message, receiver.node)) return 'exempt';
-    for (const miss of misses) {
-      const reason = this.#allowedBy(miss);
-      if (reason !== undefined) return reason;
-    }
-    if (message.committedSeq === never && message.appliedSeq === never) {
-      const isHit = () => misses.some((miss) => this.#faults.affects(message, miss.receiver));
-      if (message.isProbe || !listsAllFaults || isHit()) return message.hasLateEcho ? 'echo' : 'unconfirmed';
-      // Even a message that was skipped may still be refused.
-      if (stage === 'unfinished' && message.outcome === undefined) return 'unfinished';
-    }
-    if (skippedSeq !== undefined) return undefined;
-    if (receiver.state !== 'member') return receiver.state === 'stuck' ? 'stuck' : 'left';
-    if (stage === 'unfinished') return 'unfinished';
-    // A run waits for such messages too, because a reconfiguration may bring the damage within the budget again.
-    return stage === 'finished' && isBeyondBudget?.(receiver.node, message.room.name) ? 'beyond-budget' : undefined;
-  }
-
-  /** The part of the guarantees that allows the miss. */
-  #allowedBy(miss: Miss): ExcuseReason | undefined {
-    const { guarantees, listsAllFaults, happensBefore } = this.#options;
-    const { message, receiver, skippedSeq = never } = miss;
-    if (guarantees.to === 'subscribed' && happensBefore !== undefined) return 'no-common-clock';
-    if (guarantees.to === 'subscribed' && !receiver.wasSubscribed(message.sentSeq, skippedSeq)) {
-      return receiver.wasSubscribed(message.sentSeq, message.sentSeq) ? 'left' : 'not-subscribed';
-    }
-    if (guarantees.to === 'connected') {
-      if (!listsAllFaults && receiver.subscriptions.length === 0) return 'faults-unknown';
-      if (!this.#wasConnected(miss)) return 'not-connected';
-    } else if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentSeq, skippedSeq)) {
-      return listsAllFaults ? 'not-persisted' : 'faults-unknown';
-    }
-    if (guarantees.delivery !== 'at-most-once') return undefined;
-    if (!listsAllFaults) return 'faults-unknown';
-    // A client may also miss a message while it is not subscribed, even if no fault happened.
-    if (receiver.subscriptions.length > 0 && !receiver.wasSubscribed(message.sentSeq, skippedSeq))
-      return 'not-subscribed';
-    return this.#faults.affects(message, receiver, ({ startSeq }) => startSeq < skippedSeq)
-      ? 'at-most-once'
-      : undefined;
-  }
-
-  /** Whether the receiver was subscribed, on unbroken connections, from before the sending until the latency limit. */
-  #wasConnected({ message, receiver, skippedSeq = never }: Miss): boolean {
-    const { latencyLimitUs, listsAllFaults, happensBefore } = this.#options;
-    const { subscriptions, firstArrivalSeq, node } = receiver;
-    const untilUs = (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
-    const isInTime = ({ startSeq, startUs = 0 }: Fault) => startSeq < skippedSeq && startUs <= untilUs;
-    if (message.sentSeq < 0) return false;
-    // If the client does not report its subscriptions, only a delivery shows that it is subscribed.
-    if (subscriptions.length === 0)
-      return firstArrivalSeq < message.sentSeq && !this.#faults.affects(message, receiver, isInTime);
-    const subscription = receiver.subscriptionBefore(message.sentSeq);
-    if (subscription === undefined || happensBefore?.(subscription.startSeq, message.sentSeq) === false) return false;
-    const { startSeq, endSeq, endUs = 0 } = subscription;
-    // A subscription that later messages came through was unbroken.
-    const isUnbroken = endSeq === never || skippedSeq < endSeq;
-    if (!isUnbroken && (endUs < untilUs || !listsAllFaults)) return false;
-    return !this.#faults.affects(message, receiver, (fault) => {
-      if (!isInTime(fault)) return false;
-      if (fault.scope === 'crash' || fault.scope === 'server') return true;
-      // The client may have noticed late that its connection was broken.
-      return !isUnbroken && fault.endSeq > startSeq && (fault.scope === 'network' || fault.node === node);
-    });
-  }
-
-  /** A sender must learn an outcome. A delivery is enough if faults happened, or if it never got a confirmation. */
+  /** A sender must learn an outcome. A delivery is enough after a fault on its path, or if it never got a confirmation. */
   #checkOutcomes(room: Room, stage: Stage, anomalies: Anomalies): void {
-    const { guarantees, nameOfNode, isBeyondBudget } = this.#options;
+    const { guarantees, nameOfNode, isBeyondBudget, faults } = this.#facts;
     if (allowsMissedMessages(guarantees)) return;
     for (const [sender, last] of room.lastSent) {
       if (room.receiverOf(sender)?.state !== 'member') continue;
       const sent = [last];
       for (const { previousOfSender } of sent) if (previousOfSender !== undefined) sent.push(previousOfSender);
-      const needsOutcome = this.#faults.count === 0 && sent.some(({ outcome }) => outcome === 'accepted');
+      const getsOutcomes = sent.some(({ outcome }) => outcome === 'accepted');
       for (const message of sent.reverse()) {
         const { outcome, isProbe, committedSeq } = message;
-        if (outcome !== undefined || isProbe || (committedSeq !== never && !needsOutcome)) continue;
+        if (outcome !== undefined || isProbe) continue;
+        const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
+        if (committedSeq !== never && (!getsOutcomes || isHit())) continue;
         const describe = () => {
           const name = nameOfMessage(message.id);
           const description =
             committedSeq === never
               ? `${name} reached no client, and ${nameOfNode(sender)} still waits for its confirmation: it must retry, or report the outcome as unknown`
-              : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing failed`;
+              : `${name} was delivered, but never confirmed to ${nameOfNode(sender)}, although nothing on its way failed`;
           return { description, nodes: [sender] };
         };
         if (stage === 'finished' && isBeyondBudget?.(sender, room.name))
@@ -275,7 +262,7 @@ export class LossCheck {
   }
 
   #describeLost(message: MessageRecord, receivers: readonly NodeId[]) {
-    const subject = `${nameOfMessage(message.id)} ${describeCommit(message, this.#options)}`;
+    const subject = `${nameOfMessage(message.id)} ${describeCommit(message, this.#facts)}`;
     const isEchoed = message.room.receivers.some(({ deliveries }) => deliveries.has(message));
     return {
       description: `${subject}, and no ${isEchoed ? 'other ' : ''}client ever got it`,
@@ -284,7 +271,7 @@ export class LossCheck {
   }
 
   #describeUndelivered(message: MessageRecord, receivers: readonly NodeId[]) {
-    const { nameOfNode, guarantees } = this.#options;
+    const { nameOfNode, guarantees } = this.#facts;
     const node = itemAt(receivers, 0);
     const { firstReceiver } = message;
     const name = nameOfMessage(message.id);
@@ -302,11 +289,14 @@ export class LossCheck {
 const maxNamedReceivers = 4;
 
 /** Leaves out the producers of a queue: the clients that send, and have never got a message. */
-function likelyReceivers(misses: readonly Miss[]): readonly NodeId[] {
-  const consumers = misses.filter(
-    ({ message, receiver }) => receiver.deliveries.size > 0 || !message.room.lastSent.has(receiver.node),
-  );
-  return (consumers.length > 0 ? consumers : misses).slice(0, maxNamedReceivers).map(({ receiver }) => receiver.node);
+function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
+  const consumers = receivers.filter(({ deliveries, node }) => deliveries.size > 0 || !message.room.lastSent.has(node));
+  return (consumers.length > 0 ? consumers : receivers).slice(0, maxNamedReceivers);
+}
+
+/** Nobody is owed a refused message. A probe that the system never took is replaced by the next one. */
+function isVoid(message: MessageRecord): boolean {
+  return message.outcome === 'refused' || (message.isProbe && isUnconfirmed({ message }));
 }
 
 /** The reason why a message is owed: "was confirmed to c2". */
@@ -318,5 +308,5 @@ export function describeCommit(
   if (outcome === 'accepted') return `was confirmed to ${name}`;
   if (firstReceiver !== undefined) return `was delivered to ${nameOfNode(firstReceiver)}`;
   if (firstReplica !== undefined) return `was applied by ${nameOfNode(firstReplica)}`;
-  return `was sent by ${name} while no fault was active`;
+  return `was sent by ${name} while no fault was active on its way`;
 }

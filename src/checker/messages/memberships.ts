@@ -14,7 +14,13 @@ type MemberEvent = EventOf<
   'joined' | 'joining' | 'leaving' | 'left' | 'stuck' | 'subscribed' | 'unsubscribed' | 'resumed'
 >;
 
-export function changeMembership(room: Room, event: MemberEvent, options: MessageCheckerOptions): void {
+/** `changedUs` is the time at which the client last asked to join or leave any room. */
+export function changeMembership(
+  room: Room,
+  event: MemberEvent,
+  options: MessageCheckerOptions,
+  changedUs: number | undefined,
+): void {
   const { type, node, seq, atUs } = event;
   const current = room.receiverOf(node);
   // A durable subscription goes on if the client joins or subscribes again, as after a reconnect.
@@ -29,8 +35,9 @@ export function changeMembership(room: Room, event: MemberEvent, options: Messag
     return;
   }
   if (current === undefined) return;
+  const followsChange = changedUs !== undefined && (atUs ?? never) - changedUs <= options.latencyLimitUs;
   if (type === 'subscribed') subscribe(current, event);
-  else if (type === 'unsubscribed') endSubscription(current, event);
+  else if (type === 'unsubscribed') endSubscription(current, event, followsChange);
   else if (type === 'resumed') resume(current);
   else leave(current, type, event);
 }
@@ -39,7 +46,7 @@ export function restartClient(room: Room, event: EventOf<'restarted'>, { guarant
   room.lastSent.delete(event.node);
   for (let receiver = room.receiverOf(event.node); receiver !== undefined; receiver = receiver.previous) {
     receiver.hasDeliveredSinceBoot = false;
-    if (guarantees.to !== 'subscribed') endSubscription(receiver, event);
+    if (guarantees.to !== 'subscribed') endSubscription(receiver, event, true);
     if (event.isDurable !== true) receiver.incarnation = new Sequence(event.node, room.newDeliveries());
   }
 }
@@ -54,7 +61,7 @@ export function receiverOf(node: NodeId, message: MessageRecord): Receiver | und
 
 function subscribe(receiver: Receiver, moment: Moment): void {
   const { seq, atUs } = moment;
-  endSubscription(receiver, moment);
+  endSubscription(receiver, moment, false);
   receiver.subscriptions = [
     ...receiver.subscriptions,
     { startSeq: seq, startUs: atUs, endSeq: never, endUs: undefined },
@@ -62,11 +69,12 @@ function subscribe(receiver: Receiver, moment: Moment): void {
   receiver.joinedSeq = Math.min(receiver.joinedSeq, seq);
 }
 
-function endSubscription({ subscriptions }: Receiver, { seq, atUs }: Moment): void {
+function endSubscription({ subscriptions }: Receiver, { seq, atUs }: Moment, isEndedByClient: boolean): void {
   const open = subscriptions.at(-1);
   if (open?.endSeq !== never) return;
   open.endSeq = seq;
   open.endUs = atUs;
+  open.isEndedByClient = isEndedByClient;
 }
 
 function resume(latest: Receiver): void {
@@ -76,7 +84,7 @@ function resume(latest: Receiver): void {
 }
 
 function leave(receiver: Receiver, state: 'stuck' | 'leaving' | 'left', moment: Moment): void {
-  endSubscription(receiver, moment);
+  endSubscription(receiver, moment, state !== 'stuck');
   if (receiver.state === 'left') return;
   receiver.state = state;
   receiver.leavingSeq = Math.min(receiver.leavingSeq, moment.seq);

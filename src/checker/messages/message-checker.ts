@@ -5,25 +5,20 @@
  * that skipped it.
  */
 
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type RoomId } from '../../contract/index.ts';
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
-import type {
-  EventOf,
-  HistoryEvent,
-  MessageCopy,
-  MessageFinding,
-  MessageVerdict,
-  Moment,
-  Persistence,
-} from './events.ts';
+import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
+import { type Excuse, excuseByFault } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
 import { LatencyCheck } from './latency.ts';
-import { describeCommit, LossCheck } from './losses.ts';
+import { LedgerBuilder } from './ledger.ts';
+import { type Accounts, describeCommit, LossCheck } from './losses.ts';
 import { changeMembership, receiverOf, restartClient } from './memberships.ts';
 import { OrderCheck } from './order.ts';
+import { longestOutageUs } from './outages.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { mayHaveRetries, ReadGaps } from './reads.ts';
 import {
@@ -35,6 +30,7 @@ import {
   Room,
   Sequence,
 } from './records.ts';
+import type { MessageFinding, MessageVerdict, Persistence } from './verdict.ts';
 
 /** An event that shows a message at a node. */
 type Receipt = EventOf<'applied' | 'delivered' | 'read'>;
@@ -44,11 +40,18 @@ export class MessageChecker {
   deliveryCount = 0;
   /** The deliveries that are no repetition, which is progress. Replaying the history after a restart counts once. */
   readonly progress = { workload: 0, probes: 0 };
+  readonly faults: FaultLog;
   readonly #options: MessageCheckerOptions;
   readonly #messages = new Map<MessageId, MessageRecord>();
   readonly #rooms = new Map<RoomId, Room>();
   readonly #anomalies = new Anomalies();
-  readonly #faults: FaultLog;
+  /** The entries of the final reads, and how many they must be. */
+  readonly #readLedger: LedgerBuilder;
+  #readTotal = 0;
+  readonly #lastSent = new Map<NodeId, MessageRecord>();
+  /** By client, the time of its latest request to join or leave. */
+  readonly #membershipChangesUs = new Map<NodeId, number | undefined>();
+  #nowUs = 0;
   readonly #order: OrderCheck;
   readonly #losses: LossCheck;
   readonly #latency: LatencyCheck;
@@ -56,11 +59,13 @@ export class MessageChecker {
 
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
-    this.#faults = new FaultLog(options);
-    this.#order = new OrderCheck(options, this.#anomalies, this.#faults);
-    this.#losses = new LossCheck(options, this.#faults);
-    this.#latency = new LatencyCheck(options, this.#anomalies, this.#faults);
-    this.#persistence = new PersistenceEvidence(options.guarantees, this.#faults);
+    this.faults = new FaultLog(options);
+    this.#order = new OrderCheck(options, this.#anomalies, this.faults);
+    const facts = { ...options, faults: this.faults };
+    this.#losses = new LossCheck(facts);
+    this.#latency = new LatencyCheck(facts);
+    this.#readLedger = new LedgerBuilder(options);
+    this.#persistence = new PersistenceEvidence(options.guarantees, this.faults);
   }
 
   /** Whether an event has shown a violation. Missing messages do not count here. */
@@ -69,7 +74,7 @@ export class MessageChecker {
   }
 
   get hasFaults(): boolean {
-    return this.#faults.count > 0;
+    return this.faults.count > 0;
   }
 
   get persistence(): Persistence {
@@ -87,6 +92,7 @@ export class MessageChecker {
 
   /** A message must be `sent`, and a client `joined`, before other events name them. */
   record(event: HistoryEvent): void {
+    this.#nowUs = event.atUs ?? this.#nowUs;
     switch (event.type) {
       case 'delivered':
         this.#delivered(event);
@@ -110,10 +116,13 @@ export class MessageChecker {
         this.#checkOverdue(event);
         break;
       case 'fault':
-        this.#faults.start(event.scope, event.node, event);
+        this.faults.start(event);
         break;
       case 'recovered':
-        this.#faults.end(event.scope, event.node, event);
+        this.faults.end(event);
+        break;
+      case 'contact':
+        this.faults.contacts.add(event);
         break;
       case 'exempt':
       case 'stored': {
@@ -124,14 +133,15 @@ export class MessageChecker {
         break;
       }
       default:
-        changeMembership(this.#room(event.room), event, this.#options);
+        if (event.type === 'joining' || event.type === 'leaving') this.#membershipChangesUs.set(event.node, event.atUs);
+        changeMembership(this.#room(event.room), event, this.#options, this.#membershipChangesUs.get(event.node));
     }
   }
 
   /** A finding if the history ended now: a delivery is still owed, or a sender still waits for a confirmation. */
   pending(): MessageFinding | undefined {
     const owed = new Anomalies();
-    for (const room of this.#rooms.values()) this.#losses.check(room, 'pending', owed);
+    this.#account('pending', owed);
     return owed.findings()[0];
   }
 
@@ -141,8 +151,8 @@ export class MessageChecker {
    */
   verdict(isFinished: boolean, otherFindings: readonly Finding[] = []): MessageVerdict {
     const anomalies = new Anomalies(this.#anomalies);
-    for (const room of this.#rooms.values())
-      this.#losses.check(room, isFinished ? 'finished' : 'unfinished', anomalies);
+    const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
+    assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
     const findings = anomalies.findings();
     const countsProbes = findings.some(({ messageId }) => this.#messages.get(messageId)?.isProbe);
@@ -155,6 +165,11 @@ export class MessageChecker {
         confirmed: messages.filter(({ outcome }) => outcome === 'accepted').length,
         violated: Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, affectedMessageIds.length])),
         excused: anomalies.excused,
+        ledger,
+        longestOutageUs: [...this.#rooms.values()].reduce(
+          (longest, room) => Math.max(longest, longestOutageUs(room)),
+          0,
+        ),
         ...(anomalies.isLowerBound && { isLowerBound: true }),
       },
       persistence: this.persistence,
@@ -167,6 +182,20 @@ export class MessageChecker {
     return this.#room(room).messages.flatMap(({ id, committedSeq }) => (committedSeq < beforeSeq ? [id] : []));
   }
 
+  #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {
+    const ledger = new LedgerBuilder(this.#options, this.#readLedger);
+    for (const room of this.#rooms.values()) this.#losses.check(room, { stage, nowUs: this.#nowUs, anomalies, ledger });
+    return ledger;
+  }
+
+  /** The size that the ledger must have. */
+  get #pairCount(): number {
+    let count = this.#readTotal;
+    for (const { sentCount, receivers } of this.#rooms.values())
+      count += sentCount * (this.#options.guarantees.to === 'one' ? 1 : Math.max(1, receivers.length));
+    return count;
+  }
+
   /**
    * Whether the finding is only a consequence of a loss. If a crash loses messages that were already delivered, clients
    * have read further than the server's log now reaches, and so miss the next messages.
@@ -177,7 +206,7 @@ export class MessageChecker {
       ids.map((id) => defined(this.#messages.get(id), 'an affected message'));
     const missed = recordsOf(affectedMessageIds);
     return recordsOf(findings.find((each) => each.kind === 'lost')?.affectedMessageIds).some((lost) => {
-      const crashedSeq = this.#faults.crashes.find(({ startSeq }) => startSeq > lost.committedSeq)?.startSeq ?? never;
+      const crashedSeq = this.faults.crashes.find(({ startSeq }) => startSeq > lost.committedSeq)?.startSeq ?? never;
       const isAfterCrash = ({ room, committedSeq }: MessageRecord) => room === lost.room && committedSeq > crashedSeq;
       return lost.firstReceiver !== undefined && missed.every(isAfterCrash);
     });
@@ -194,7 +223,11 @@ export class MessageChecker {
     this.#messages.set(id, message);
     message.content = content;
     message.isProbe = isProbe;
+    if (!isProbe) room.sentCount++;
     if (node === undefined) return;
+    assert((room.messages.at(-2)?.sentSeq ?? -1) <= seq, 'messages are recorded in the order of sending');
+    message.previousInOutbox = this.#lastSent.get(node);
+    this.#lastSent.set(node, message);
     message.sender = node;
     message.sentSeq = seq;
     message.sentUs = atUs;
@@ -222,6 +255,7 @@ export class MessageChecker {
       return;
     }
     message.outcome = outcome;
+    message.outcomeUs = atUs;
     message.wasUnknown ||= outcome === 'unknown';
     if (outcome === 'accepted') {
       message.confirmedSeq = seq;
@@ -275,7 +309,10 @@ export class MessageChecker {
     if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
-    if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
+    if (!message.isProbe) {
+      receiver.deliveredCount++;
+      this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
+    }
     // A new incarnation may replay old messages that were never owed to the earlier ones.
     if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);
@@ -287,8 +324,13 @@ export class MessageChecker {
       const receiver = room.receiverOf(event.node);
       if (receiver === undefined) continue;
       const message = this.#losses.nextOwed(room, receiver);
-      if (message !== undefined) this.#latency.check(message, receiver, event);
+      if (message !== undefined) this.#checkWait(message, receiver, event);
     }
+  }
+
+  #checkWait(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: Moment): void {
+    if (atUs - (message.sentUs ?? never) <= this.#latency.shortestLimitUs) return;
+    this.#latency.check({ message, receiver, seq, atUs }, this.#anomalies);
   }
 
   #mayBeReplayed(message: MessageRecord, receiver: Receiver, seq: number): boolean {
@@ -321,12 +363,13 @@ export class MessageChecker {
     this.#persistence.delivered(message, receiver, seq);
     commit(message, event);
     message.firstReceiver ??= node;
+    message.arrivedUs ??= event.atUs;
     // A message proves an unconfirmed join if it was sent once any earlier leave had taken effect.
     const { sentUs = never } = message;
     if (receiver.joinedSeq === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedSeq = seq;
     if (!isFirst) return;
     if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
-    this.#latency.check(message, receiver, event);
+    this.#checkWait(message, receiver, event);
   }
 
   /** Returns the message, unless nobody sent it in this room. */
@@ -359,12 +402,19 @@ export class MessageChecker {
       else this.#order.append(sequence, message, read.seq);
     }
     if (guarantees.history === 'none' && (allowsMissedMessages(guarantees) || guarantees.to === 'one')) return;
-    const gaps = new ReadGaps(this.#room(read.room), read, items, guarantees);
+    const room = this.#room(read.room);
+    const gaps = new ReadGaps(room, read, items, guarantees);
     if (isFinal) this.#persistence.read([...items, ...gaps.owed]);
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
     for (const message of gaps.missing) {
       if (gaps.owed.has(message)) this.#reportUnread(message, read, advice);
       else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
+    }
+    if (!isFinal) return;
+    this.#readTotal += room.sentCount;
+    for (const message of room.messages) {
+      if (!gaps.owed.has(message))
+        this.#readLedger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed', message);
     }
   }
 
@@ -372,20 +422,33 @@ export class MessageChecker {
   #retentionAdvice(gaps: ReadGaps, items: readonly MessageRecord[]): string {
     const newest = gaps.missing.at(-1);
     if (newest === undefined || gaps.owed.size === 0 || !gaps.looksLikeRetention) return '';
-    const beginsAtCrash = this.#faults.crashes.some(
+    const beginsAtCrash = this.faults.crashes.some(
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
     );
     if (beginsAtCrash) return '';
     return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\``;
   }
 
-  #reportUnread(message: MessageRecord, read: EventOf<'read'>, advice: string): void {
+  /** A history in memory may lose a message at any later restart of a server on its path. */
+  #excuseOfUnread(message: MessageRecord): Excuse | undefined {
     const { guarantees, listsAllFaults } = this.#options;
+    if (guarantees.persisted) return undefined;
+    const faults = this.faults.on({ message, receivers: [] });
+    const crashes = faults.filter(({ scope, endSeq }) => scope === 'crash' && endSeq > message.sentSeq);
+    const crash = crashes.find(({ isSpontaneous }) => !isSpontaneous) ?? crashes[0];
+    if (crash !== undefined) return excuseByFault('not-persisted', crash, message);
+    return listsAllFaults ? undefined : { reason: 'faults-unknown' };
+  }
+
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, advice: string): void {
     const commit = describeCommit(message, this.#options);
-    if (!guarantees.persisted && this.#faults.mayHaveCrashed(message.sentSeq)) {
-      this.#anomalies.excuse('lost', message, listsAllFaults ? 'not-persisted' : 'faults-unknown');
+    const excuse = this.#excuseOfUnread(message);
+    if (excuse !== undefined) {
+      this.#anomalies.excuse('lost', message, excuse.reason);
+      if (read.extent === 'final') this.#readLedger.addExcused(message, read.node, excuse);
     } else if (read.extent === 'final') {
-      const crashes = this.#faults.describeCrashesAfter(message.sentSeq);
+      this.#readLedger.add('findings', message);
+      const crashes = this.faults.describeCrashesAfter(message.sentSeq);
       const gone = crashes === undefined ? 'gone from the history' : `gone after ${crashes}`;
       this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}${advice}`);
     } else {

@@ -1,9 +1,9 @@
 /** Tracks whether a history has tested persistence: whether it shows that servers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
 import type { Guarantees } from '../../contract/index.ts';
-import type { Persistence } from './events.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
+import type { Persistence } from './verdict.ts';
 
 export class PersistenceEvidence {
   hasConfirmations = false;

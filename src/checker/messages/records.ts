@@ -1,6 +1,5 @@
 /**
- * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here. In
- * this folder, names that end in `At` are event numbers.
+ * The history by message id: the sender, the outcome and the deliveries of each message. Nothing is checked here.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { Guarantees, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
@@ -21,8 +20,10 @@ export interface MessageCheckerOptions {
   readonly latencyLimitUs: number;
   /** Whether a delivery after the latency limit is a violation. */
   readonly checksLatency: boolean;
-  /** After its end, a fault excuses late deliveries for at most this long. Undefined: without a limit. */
-  readonly recoveryLimitUs?: number | undefined;
+  /** `heal.within`: recovery is due after this long without a fault on the path, and without progress. */
+  readonly recoveryLimitUs: number;
+  /** Whether a member always tries to be subscribed, as in a simulated run. A real user may close the app. */
+  readonly clientsResubscribe?: boolean;
   /**
    * Since when the client is connected to a working quorum of the room; `never` if it is not. If this is known, it
    * decides which delays are excused. Otherwise any fault on a message's path does.
@@ -41,6 +42,8 @@ export interface MessageCheckerOptions {
   /** False stores and examines each delivery by itself, which gives the same verdict. Default: true. */
   readonly isCompressed?: boolean;
   nameOfNode(node: NodeId): string;
+  /** The time of an earlier event; undefined in a log without times. */
+  timeOf(seq: number): number | undefined;
 }
 
 export class MessageRecord {
@@ -62,7 +65,10 @@ export class MessageRecord {
   previousOfSender: MessageRecord | undefined;
   /** Whether a later message of that incarnation precedes it in `room.order`. */
   isOvertaken = false;
+  /** The previous message of its sender, in any room. */
+  previousInOutbox: MessageRecord | undefined;
   outcome: Outcome | undefined;
+  outcomeUs: number | undefined;
   /** A request that its sender gave up may take effect at any later time, like an `info` operation in Jepsen. */
   wasUnknown = false;
   /** When it was first confirmed or delivered. */
@@ -77,6 +83,7 @@ export class MessageRecord {
   firstReplica: NodeId | undefined;
   /** A local echo does not count. */
   firstReceiver: NodeId | undefined;
+  arrivedUs: number | undefined;
   /** Its sender got it some time after sending, which may be a local echo or not. */
   hasLateEcho = false;
   /**
@@ -125,6 +132,11 @@ export interface Interval {
   endUs: number | undefined;
 }
 
+export interface Subscription extends Interval {
+  /** The client has restarted, or has reconnected because it joins or leaves some room. */
+  isEndedByClient?: boolean;
+}
+
 /** One membership of a client in a room, over all incarnations of the client. */
 export class Receiver extends Sequence {
   /** The client's earlier membership. */
@@ -133,6 +145,8 @@ export class Receiver extends Sequence {
   incarnation: Sequence | undefined;
   /** The most deliveries that one such incarnation had. */
   longestReplay = 0;
+  /** Its first deliveries, without probes. */
+  deliveredCount = 0;
   hasDeliveredSinceBoot = false;
   lastDeliveryUs = 0;
   /** Messages that are applied, or else sent, after this event are owed. */
@@ -150,7 +164,7 @@ export class Receiver extends Sequence {
   firstArrivalSeq: number;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
   mayEcho = false;
-  subscriptions: readonly Interval[] = none;
+  subscriptions: readonly Subscription[] = none;
 
   constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
     super(node, deliveries);
@@ -168,7 +182,7 @@ export class Receiver extends Sequence {
   }
 
   /** The latest subscription that started before this event. */
-  subscriptionBefore(seq: number): Interval | undefined {
+  subscriptionBefore(seq: number): Subscription | undefined {
     return this.subscriptions[partitionPoint(this.subscriptions, ({ startSeq }) => startSeq < seq) - 1];
   }
 
@@ -182,6 +196,8 @@ export class Room {
   readonly name: RoomId;
   /** Invariant: sorted by `sentSeq`. */
   readonly messages: MessageRecord[] = [];
+  /** The number of `messages`, without probes. */
+  sentCount = 0;
   /** Invariant: sorted by `appliedSeq`. */
   readonly applied: MessageRecord[] = [];
   /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */

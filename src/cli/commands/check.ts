@@ -17,6 +17,7 @@ const checkOptions = {
   persisted: { value: 'true|false', help: 'whether messages survive restarts of servers (default: true)' },
   history: { value: 'extent', help: 'what a final read returns: all, the newest (100), the recent (1d) or none' },
   latency: { value: 'duration', help: 'the longest time from sending to delivery; lines need a `time`' },
+  healWithin: { value: 'duration', help: 'the time to recover from each fault (default: 3m)' },
   complete: { help: 'the log has every broadcast, join and fault: nothing else explains a delivery or a loss' },
   unfinished: { help: 'messages are under way when the recording begins or ends: do not expect those everywhere' },
   json: jsonOption,
@@ -30,7 +31,7 @@ export const checkCommand = defineCommand({
   0   every guarantee was kept
   1   a guarantee was broken
   2   wrong options, or a file that cannot be read
-  3   nothing was delivered
+  3   the log proves nothing: no delivery, or a confirmed message is undecided
   70  a bug in tutti`,
   action: checkAndPrint,
 });
@@ -68,6 +69,7 @@ function parseOptions(options: OptionValues<typeof checkOptions>): CheckOptions 
   return {
     guarantees,
     latencyMs: options.latency === undefined ? undefined : parseMs('--latency', options.latency),
+    healWithinMs: options.healWithin === undefined ? undefined : parseMs('--heal-within', options.healWithin),
     isComplete: options.complete,
     isUnfinished: options.unfinished,
   };

@@ -56,7 +56,7 @@ export class QuiescenceWatch {
     this.quietPeriodUs = Math.min(maxQuietPeriodUs, 2 * simulator.longestTimerUs);
     this.#eventsBeforeWatch = simulator.events;
     this.#quietSince = { atUs: simulator.nowUs, event: simulator.events };
-    simulator.watchPackets((from, to, kind) => this.#onPacket(from, to, kind));
+    simulator.watchPackets((from, to, { kind }) => this.#onPacket(from, to, kind));
   }
 
   /** An activity since the last call, if there was one. */

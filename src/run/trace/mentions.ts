@@ -18,7 +18,7 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
 }
 
 /** A packet of the simulated TCP. */
-interface TcpPacket extends AnyPacket {
+export interface TcpPacket extends AnyPacket {
   readonly connection: string;
   readonly sequence: number;
   readonly summary: string;

@@ -1,4 +1,5 @@
 /** The verdict of a single run, and the expectations that it did not meet. */
+import { describeUndecided, type LedgerEntry } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
 import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Expectation, Scenario } from '../../scenario/index.ts';
@@ -58,6 +59,8 @@ export interface RunCounts {
   readonly broadcasts: number;
   readonly refused: number;
   readonly isPersistenceUntestable?: boolean;
+  /** A confirmed message that the ledger of a finished run leaves undecided. */
+  readonly undecided?: LedgerEntry | undefined;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
   readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
@@ -82,6 +85,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   };
   if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
   if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
+  if (runCounts.undecided !== undefined) require('undecided', describeUndecided(runCounts.undecided), 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
@@ -154,6 +158,8 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
   switch (kind) {
     case 'deliveries':
       return 'nothing was delivered';
+    case 'undecided':
+      return name;
     case 'echoes':
       return 'senders got only their own messages, which may be local echoes';
     case 'persistence':

@@ -26,7 +26,7 @@ export class ClockControl {
 
   /** Sets the wall clock forward, or back if `byUs` is negative. `heal` does not undo this. */
   step(id: NodeId, byUs: number): void {
-    this.#log.counters.count('clock-step');
+    this.#log.counters.count('clock-step', id);
     this.largestStepUs = Math.max(this.largestStepUs, Math.abs(byUs));
     this.#recordChange(id, { what: 'step', byUs });
     this.#node(id).clock.step(byUs);
@@ -41,7 +41,7 @@ export class ClockControl {
     node.clock.stop(clock, this.#queue.nowUs);
     if (clock === 'wall') return;
     node.timers?.reschedule();
-    this.#log.observer.degraded(id);
+    this.#log.observer.degraded(id, 'clock-freeze');
   }
 
   /** The clock resumes from the time at which it was frozen. */
@@ -59,7 +59,7 @@ export class ClockControl {
   setDrift(id: NodeId, extraPpm: number): void {
     const node = this.#node(id);
     if (node.clock.extraPpm === extraPpm) return;
-    if (extraPpm !== 0) this.#log.counters.count('clock-rate');
+    if (extraPpm !== 0) this.#log.counters.count('clock-rate', id);
     this.#recordChange(id, { what: 'drift', byPpm: extraPpm });
     node.clock.setDrift(extraPpm, this.#queue.nowUs);
     node.timers?.reschedule();

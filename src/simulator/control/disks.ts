@@ -23,7 +23,7 @@ export class DiskControl {
     this.#recordFault(id, 'stall');
     this.#stalled.add(id);
     this.#disk(id).stall();
-    this.#log.observer.degraded(id);
+    this.#log.observer.degraded(id, 'disk-stall');
   }
 
   resume(id: NodeId): void {

@@ -145,7 +145,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (node.state === 'down') return;
     this.#log.recordEvent({ what: 'signal', name }, id, node.incarnation, hashString(name));
-    this.#log.counters.count('signal');
+    this.#log.counters.count('signal', id);
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
@@ -154,7 +154,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;
     node.isTerminating = true;
-    this.#log.observer.degraded(id);
+    this.#log.observer.degraded(id, 'shutdown');
     this.signal(id, node.spec.stop?.signal ?? 'SIGTERM', restartUs);
     this.#stopAfter(node, graceUs, 'SIGKILL', restartUs);
   }
@@ -203,7 +203,7 @@ export class NodeControl {
     this.#log.counters.count(slowdown);
     if (slowdown === 'stop-reading') this.#serviceQueues.stop(node, 'inbox');
     else this.#serviceQueues.setCost(node, slowdown === 'slow' ? 'work' : 'inbox', costUs);
-    this.#log.observer.degraded(id);
+    this.#log.observer.degraded(id, slowdown);
   }
 
   /** The process catches up at once with everything that has queued up. */
@@ -276,7 +276,7 @@ export class NodeControl {
 
   #crash(node: SimNode, how?: ProgramEnding): void {
     this.#log.recordEvent({ what: 'crash', name: how }, node.id, node.incarnation, 0);
-    this.#runner.endProcess(node);
+    this.#runner.endProcess(node, how === 'exit' && !node.isTerminating);
     // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();
   }

@@ -231,7 +231,7 @@ export class SimDisk {
       left -= length;
     }
     if (file === undefined || sector === undefined) throw new Error(`${target.file} has no byte ${nth} to rot`);
-    this.#context.counters.count('rot');
+    this.#context.counters.count('rot', this.#node.id);
     this.#context.onDamage?.(this.#node.id, 'rot', target.file);
     if (this.#lastBatch(target.file).has(sector.from / this.#model.sectorBytes)) {
       this.#context.counters.count('rot-of-last-batch');

@@ -285,7 +285,7 @@ export class DiskFaultInjector {
     const mode = this.#drawMode(diskDecision(operationId, 'failure'), ppm);
     if (mode === 0) return 0;
     this.#errors++;
-    this.#context.counters.count(`failed-${kind}`);
+    this.#context.counters.count(`failed-${kind}`, this.#node.id);
     return mode;
   }
 
@@ -323,7 +323,7 @@ export class DiskFaultInjector {
 
   /** Counts a write that failed because the disk is full. */
   countRefusedWrite(): void {
-    this.#context.counters.count('refused-write');
+    this.#context.counters.count('refused-write', this.#node.id);
   }
 
   #drawMode(decision: DiskDecision, ppm: number): 0 | 1 | 2 {

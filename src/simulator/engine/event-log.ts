@@ -92,15 +92,16 @@ export class Counters {
 
   /** The number of the event in which the first fault happened. Infinite until then. */
   firstFaultEvent = Number.POSITIVE_INFINITY;
-  onCount: ((name: string) => void) | undefined;
+  onInstantFault: ((name: string, node: NodeId) => void) | undefined;
 
   constructor(currentEvent: () => number) {
     this.#currentEvent = currentEvent;
   }
 
-  count(name: string): void {
+  /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
+  count(name: string, struckNode?: NodeId): void {
     if (this.#counts.size === 0) this.firstFaultEvent = this.#currentEvent();
-    this.onCount?.(name);
+    if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }
 

@@ -106,10 +106,13 @@ export class InFlightPackets {
 const strictPerKind = 4;
 const sampleMask = 63;
 
+/** `fate` is valid only during the call. */
+export type PacketWatcher = (from: NodeId, to: NodeId, packet: AnyPacket, fate: Readonly<Fate>) => void;
+
 export class Transport {
   /** When the last packet in flight arrives. */
   lastArrivalUs = 0;
-  onSend: ((from: NodeId, to: NodeId, kind: string) => void) | undefined;
+  readonly watchers: PacketWatcher[] = [];
   readonly inFlight = new InFlightPackets();
   readonly sealer = new Sealer();
   /** Encodes every packet; undefined if packets travel as objects. */
@@ -159,7 +162,7 @@ export class Transport {
     if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
     // The codec's `key` names the packet, so that a recorded fault hits the same one in a replay.
     const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
-    this.onSend?.(from, to, packet.kind);
+    for (const watch of this.watchers) watch(from, to, packet, fate);
     if (fate.arrivesNormally) {
       this.#log.tracePacket('send', from, to, packet);
       this.#transmit(from, to, wirePacket, contentHash, fate.delayUs);

@@ -114,7 +114,7 @@ export class HandlerRunner {
   }
 
   /** Ends the process of a node. Events that were waiting for it become due now, and find no process. */
-  endProcess(node: SimNode): void {
+  endProcess(node: SimNode, isExit = false): void {
     if (node.state === 'down') return;
     const { machine } = node;
     machine?.runQueue.clear();
@@ -132,7 +132,7 @@ export class HandlerRunner {
     node.inbox = undefined;
     node.work = undefined;
     node.mayQueueEvents = false;
-    this.#log.observer.crashed(node.id);
+    this.#log.observer.crashed(node.id, isExit);
     for (let nth = 0; nth < degradations; nth++) this.#log.observer.recovered(node.id);
   }
 

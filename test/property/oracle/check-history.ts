@@ -27,6 +27,7 @@ export function checkHistory({ setup, facts }: History): readonly Violation[] {
     return { id, name, role, shard: role === 'replica' ? 1 : undefined, disk: disks.get(id) };
   });
   const checker = new Checker({
+    recoveryLimitUs: 3_600_000_000,
     facts: {
       nodes: [undefined, ...nodes],
       rooms: setup.rooms,

@@ -73,7 +73,7 @@ describe('an exploration as text', () => {
     const told = text(summary);
     expect(told.match(/^ {2}✗ \w+/gm)).toEqual(['  ✗ lost', '  ✗ duplicated']);
     for (const { file } of summary.failures) expect(told).toContain(file.name);
-    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*$/);
+    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*\n +ledger .*\n {2}waits .*$/);
   });
 
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
@@ -85,13 +85,14 @@ describe('an exploration as text', () => {
   shrunk      exactly-once/twice in leader-crash needs: crash-leader #1 happens
 
 ✗  violated    leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
-   checked for atomic broadcast
+   checked for atomic broadcast; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
 ✗  unfinished  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
-   checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message
+   checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
   no result for seed 2
 
   faults      crash 9, drop 636
+  waits       slowest delivery 412ms (leader-crash, seed 1), longest outage 20ms (leader-crash, seed 1)
   sometimes   leader-changed 3
   never       rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap
@@ -152,6 +153,7 @@ describe('an exploration for JUnit', () => {
 fails with 1 of 1 seeds
 
 messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order
+            ledger of 800 possible deliveries: 796 delivered, 4 not owed
 checked     atomic broadcast: exactly-once, total order, to all members, persisted
 npx tutti replay f/leader-crash-rooms-ordered-1-0c9a1f.json</failure>
     </testcase>

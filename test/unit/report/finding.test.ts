@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { countsLines, findingHeadline, persistenceText } from '../../../src/report/finding.ts';
 import { colorsAt } from '../../../src/report/format.ts';
+import { countsWith } from '../../support/results.ts';
 
 it('names the client that lacks a message in the headline', () => {
   const finding = { property: 'all-or-nothing', check: 'undelivered', description: 'c2 never got c1-4' };
@@ -11,8 +12,9 @@ it('names the client that lacks a message in the headline', () => {
 
 it('counts excused anomalies apart from violations, with their reason', () => {
   const excused = [{ kind: 'duplicated', reason: 'at-least-once', count: 3 }] as const;
-  expect(countsLines({ sent: 40, confirmed: 39, violated: { altered: 1 }, excused })).toEqual([
+  expect(countsLines(countsWith({ sent: 40, confirmed: 39, violated: { altered: 1 }, excused }))).toEqual([
     '40 sent, 39 confirmed: 0 lost, 0 out of order, 1 altered',
+    'ledger of 800 possible deliveries: 796 delivered, 4 not owed',
     'tolerated: 3 duplicated (at-least-once allows it)',
   ]);
 });

@@ -63,7 +63,7 @@ describe('a batch that held', () => {
   it('has its verdict and its guarantees among many', () => {
     expect(text(evaluateBatch(held, [resultWith()]))).toBe(
       '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms\n' +
-        '   checked for atomic broadcast; persistence was not exercised: no server restarted while it had to keep a message',
+        '   checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message',
     );
   });
 
@@ -89,6 +89,7 @@ describe('a batch that held', () => {
         '✓  held      leader-crash  rooms  seed 1     81,234 events    4,800 deliveries   140ms',
         '',
         '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
+        '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
         '              persistence was not exercised: no server restarted while it had to keep a message',
         '  exercised   400 broadcasts: 398 confirmed, 0 refused, 2 unknown',
         '              4,800 deliveries, half within 2.1ms, 99% within 19ms, all within 412ms',
@@ -176,6 +177,7 @@ describe('a batch that is not as expected', () => {
         '',
         '  also        ordered/gap: c7 jumped from 41 to 43 (and 1 more)',
         '  messages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order',
+        '              ledger of 800 possible deliveries: 796 delivered, 4 not owed',
         '  checked     atomic broadcast: exactly-once, total order, to all members, persisted',
       ),
     );

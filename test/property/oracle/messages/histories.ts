@@ -1,9 +1,17 @@
 /** Random histories with planted anomalies, and the checker's verdict on them. */
 import { type HistoryEvent, MessageChecker } from '../../../../src/checker/index.ts';
-import { allowsMissedMessages, findContradiction, type Guarantees, guaranteeValues } from '../../../../src/contract/index.ts';
+import {
+  allowsMissedMessages,
+  findContradiction,
+  type Guarantees,
+  guaranteeValues,
+} from '../../../../src/contract/index.ts';
 import type { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
 import { latencyLimitUs } from './system.ts';
+
+/** Longer than any history here. The tests of the excuses cover this bound. */
+const recoveryLimitUs = 3_600_000_000;
 
 /** Every valid combination. A system that owes each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery
@@ -19,7 +27,8 @@ export function verdictOf(
   { isFinished = true, isCompressed = true } = {},
 ) {
   const options = { latencyLimitUs, checksLatency: true, listsAllFaults: true, nameOfNode: String };
-  const checker = new MessageChecker({ ...options, guarantees, isCompressed });
+  const timeOf = (seq: number) => events.find((event) => event.seq === seq)?.atUs;
+  const checker = new MessageChecker({ ...options, recoveryLimitUs, timeOf, guarantees, isCompressed });
   for (const event of events) checker.record(event);
   return checker.verdict(isFinished);
 }

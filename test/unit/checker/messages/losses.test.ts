@@ -70,6 +70,12 @@ describeHistories('losses', checksOfKinds('lost', 'not-delivered', 'stuck'), [
     `healed; c1 broadcasts probe-general-c1; s1 applies probe-general-c1 at 1
        c1 learns probe-general-c1 accepted; overdue`,
   ),
+  rejects(
+    'overdue',
+    'a delivery long after the confirmation',
+    'c1 broadcasts a; c1 learns a accepted; waits 200000; c1 c2 c3 deliver a at 1',
+    { observes: [] },
+  ),
   rejects('validity', 'no outcome of what was never begun', 'c1 asks a; healed; overdue'),
   rejects(
     ['validity', 'unresolved'],

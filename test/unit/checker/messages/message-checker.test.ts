@@ -24,6 +24,8 @@ it.each([
     checksLatency: false,
     listsAllFaults: true,
     nameOfNode: String,
+    recoveryLimitUs: 0,
+    timeOf: () => undefined,
   });
   const facts: HistoryFact[] = [
     { type: 'joined', node: 1, room },

@@ -1,0 +1,32 @@
+/**
+ * Which nodes have sent packets to each other. A client's traffic has reached its peers, and all servers that these
+ * reach through other servers. It does not pass through other clients.
+ */
+import type { NodeId } from '../../contract/index.ts';
+import type { EventOf } from './events.ts';
+
+export class Contacts {
+  /** By node. A server lists only servers, because it may have 100,000 clients. */
+  readonly #peers: (readonly NodeId[] | undefined)[] = [];
+  /** By server, all servers that it reaches, and itself. The servers of a group share one set. */
+  readonly #groups = new Map<NodeId, ReadonlySet<NodeId>>();
+
+  add({ scope, node, peer }: EventOf<'contact'>): void {
+    this.#peers[node] = [peer].concat(this.#peers[node] ?? []);
+    if (scope === 'client') return;
+    const group = new Set([node, peer].flatMap((server) => [...(this.#groups.get(server) ?? [server])]));
+    for (const server of group) this.#groups.set(server, group);
+  }
+
+  /** In a history without contacts, every node may have reached every other. */
+  hasReached(node: NodeId, server: NodeId): boolean {
+    if (this.#peers.length === 0) return true;
+    const leadsThere = (peer: NodeId) => peer === server || this.#groups.get(peer)?.has(server) === true;
+    return leadsThere(node) || (this.#peers[node] ?? []).some(leadsThere);
+  }
+
+  arePeers(node: NodeId, other: NodeId): boolean {
+    const lists = (one: NodeId, peer: NodeId) => this.#peers[one]?.includes(peer) === true;
+    return this.#peers.length === 0 || lists(node, other) || lists(other, node);
+  }
+}

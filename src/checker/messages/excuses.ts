@@ -1,0 +1,310 @@
+/**
+ * The table of excuses: every reason why an anomaly is no finding, each with an example history. A missing delivery
+ * gets the first row whose `applies` accepts it, and is a finding if none does. `FaultLog.find` bounds each fault in
+ * place and time.
+ */
+import { assert } from '../../base/assert.ts';
+import type { Fault, FaultLog, Path } from './fault-log.ts';
+import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
+
+/**
+ * `finished`: all messages have had time to arrive. `unfinished`: a gap is a violation only if the order guarantee
+ * forbids the message to come now. `pending`: as `finished`, but any one violation is enough.
+ */
+export type Stage = 'finished' | 'unfinished' | 'pending';
+
+/** A message that none of its `receivers` got. */
+export interface Miss extends Path {
+  /** A later message that the receiver got. */
+  readonly laterMessage: MessageRecord | undefined;
+  /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it; else `never`. */
+  readonly skippedSeq: number;
+  readonly isExempt: boolean;
+  readonly stage: Stage;
+}
+
+export interface Facts extends MessageCheckerOptions {
+  readonly faults: FaultLog;
+}
+
+interface Row {
+  readonly state: 'not owed' | 'tolerated' | 'undecided';
+  /** For an undecided anomaly, also what would decide it. */
+  readonly text: string;
+  /** A row that tolerates a miss returns the fault behind it. */
+  readonly applies?: (miss: Miss, facts: Facts) => Fault | boolean | undefined;
+}
+
+const rows = {
+  // 1. c2 is offline. 2. c1 sends m1 to m9. 3. The room keeps only 5. 4. c2 is told that m1 to m4 are gone.
+  exempt: {
+    state: 'not owed',
+    text: 'removed by retention, or stored by the client before a crash',
+    applies: ({ isExempt }) => isExempt,
+  },
+  // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.
+  'no-common-clock': {
+    state: 'undecided',
+    text: 'it may precede the subscription; write all lines to one file',
+    applies: (miss, facts) => facts.happensBefore !== undefined && isUnsubscribed(miss, facts),
+  },
+  // 1. c2's connection ends. 2. c1 sends m1. 3. c2 subscribes again, within the recovery limit.
+  'not-subscribed': {
+    state: 'not owed',
+    text: 'the client was not subscribed',
+    applies: isUnsubscribed,
+  },
+  // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 is late or overdue.
+  left: {
+    state: 'not owed',
+    text: 'the client left or unsubscribed first',
+    applies: (miss, facts) => leaveOf(miss, facts) !== undefined,
+  },
+  // 1. c2 subscribes. 2. c1 sends m1. 3. Within the latency limit a server crashes, or a fault ends c2's subscription.
+  'not-connected': {
+    state: 'tolerated',
+    text: 'to connected clients, and a fault hit the path',
+    applies: (miss, facts) => facts.guarantees.to === 'connected' && findBrokenConnection(miss, facts),
+  },
+  // 1. m1 is confirmed to c1. 2. A server on the path restarts. 3. c2 gets m2, and never m1.
+  'not-persisted': {
+    state: 'tolerated',
+    text: 'not persisted, and a server restarted',
+    applies: (miss, { guarantees, faults }) =>
+      !guarantees.persisted &&
+      guarantees.to !== 'connected' &&
+      faults.find(miss, (fault) => fault.scope === 'crash' && overlaps(fault, miss.message.sentSeq, miss.skippedSeq)),
+  },
+  // 1. c2 is cut off. 2. m1 is confirmed to c1. 3. The cut ends. 4. c2 gets m2, and never m1.
+  'at-most-once': {
+    state: 'tolerated',
+    text: 'at-most-once, during a fault',
+    applies: (miss, facts) =>
+      facts.guarantees.delivery === 'at-most-once' &&
+      (findLoss(miss, facts, ({ startSeq }) => startSeq < miss.skippedSeq) ?? findSubscriptionFault(miss, facts)),
+  },
+  // 1. c1 sends m1, and reports no outcome. 2. A server crashes. 3. c1 shows m1, and nobody else does.
+  echo: {
+    state: 'undecided',
+    text: 'only its sender got it, which may be a local echo; add a third client, or report `accepted`',
+    applies: (miss, facts) =>
+      miss.message.hasLateEcho &&
+      isUnconfirmed(miss) &&
+      (!facts.listsAllFaults || findFailedSend(miss, facts) !== undefined),
+  },
+  // 1. c1 sends m1. 2. A server crashes. 3. c1 reports the outcome as unknown. 4. Nobody gets m1.
+  unconfirmed: {
+    state: 'tolerated',
+    text: 'never confirmed, and a fault hit its path',
+    applies: (miss, facts) => isUnconfirmed(miss) && findFailedSend(miss, facts),
+  },
+  // 1. A server loses power, and boots. 2. An idle hour passes. 3. c1's first send fails on the dead connection.
+  'first-attempt': {
+    state: 'undecided',
+    text: 'never confirmed, and the first attempt since a fault long ago; let the client retry',
+    applies: (miss, facts) => isUnconfirmed(miss) && miss.message.wasUnknown && isFirstAttempt(miss, facts),
+  },
+  // 1. A log has no line for faults. 2. m1 is confirmed to c1, under at-most-once. 3. c2 never gets m1.
+  'faults-unknown': {
+    state: 'undecided',
+    text: 'a fault may explain it; log all joins and faults, and use --complete',
+    applies: (miss, facts) => !facts.listsAllFaults && couldFaultExcuse(miss, facts),
+  },
+  // 1. c2 subscribes. 2. m1 is confirmed to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
+  'connection-ended': {
+    state: 'undecided',
+    text: 'the subscription ended without a fault while it was under way; keep the connection open',
+    applies: (miss, facts) =>
+      brokenSubscriptions(miss, facts).some(({ endUs = 0 }) => endUs <= deadlineOf(miss, facts)),
+  },
+  // 1. m1 is confirmed to c1. 2. c2 gets no probe, so the run is stuck. 3. m1 may come once c2 works again.
+  stuck: {
+    state: 'undecided',
+    text: 'the client is stuck',
+    applies: ({ receivers, skippedSeq }) => skippedSeq === never && receivers.some(({ state }) => state === 'stuck'),
+  },
+  // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be refused.
+  unfinished: {
+    state: 'undecided',
+    text: 'the history ends while it may be under way',
+    applies: (miss) =>
+      miss.stage === 'unfinished' &&
+      (miss.skippedSeq === never || (isUnconfirmed(miss) && miss.message.outcome === undefined)),
+  },
+  // 1. m1 is confirmed to c1. 2. Two of three replicas lose their disks, and the protocol claims to survive one.
+  'beyond-budget': {
+    state: 'tolerated',
+    text: 'damage beyond the fault budget',
+    // A pending message is still awaited, because a reconfiguration may bring the damage within the budget again.
+    applies: ({ message, receivers, skippedSeq, stage }, { isBeyondBudget }) =>
+      stage === 'finished' &&
+      skippedSeq === never &&
+      receivers.some(({ node }) => isBeyondBudget?.(node, message.room.name)),
+  },
+
+  // The next two replace a row above if its fault is in doubt.
+
+  // 1. m1 is confirmed to c1, and not persisted. 2. No fault happens, but a server exits. 3. c2 never gets m1.
+  'own-exit': { state: 'undecided', text: 'a program exited without a fault; keep it running' },
+  // 1. A fault ends. 2. c1 sends m1, and no line has a time. 3. Nobody gets m1.
+  'no-times': { state: 'undecided', text: 'a fault had ended before, perhaps long ago; give each line a `time`' },
+
+  // The others are for anomalies that are no miss of a known receiver.
+
+  // 1. m1 is confirmed to c1. 2. The log names no member of m1's room.
+  'no-receiver': { state: 'undecided', text: 'the log shows no member of its room; log `joined`' },
+  // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
+  retention: { state: 'not owed', text: 'older than the claimed history' },
+  // 1. c2 gets m1. 2. c2 gets m1 again.
+  'at-least-once': { state: 'tolerated', text: 'at-least-once allows it' },
+  // 1. c1 sends m1, and c2 sends m2. 2. c3 gets m1 and m2. 3. c4 gets m2 and m1, under per-sender order.
+  unordered: { state: 'tolerated', text: 'the claimed order allows it' },
+  // 1. c1 sends m1. 2. Within the latency limit, c2 is cut off. 3. The cut ends. 4. c2 gets m1 before it is overdue.
+  delayed: { state: 'tolerated', text: 'a fault or a backlog delayed it' },
+} as const satisfies Record<string, Row>;
+
+export type ExcuseReason = keyof typeof rows;
+
+export const excuses: Readonly<Record<ExcuseReason, Row>> = rows;
+
+export const excuseReasons = Object.keys(rows) as readonly ExcuseReason[];
+
+export interface Excuse {
+  readonly reason: ExcuseReason;
+  readonly fault?: Fault;
+}
+
+/** Undefined if the miss is a finding. */
+export function excuseOf(miss: Miss, facts: Facts): Excuse | undefined {
+  for (const reason of excuseReasons) {
+    const { state, applies } = excuses[reason];
+    const evidence = applies?.(miss, facts);
+    if (typeof evidence === 'object') return excuseByFault(reason, evidence, miss.message);
+    if (evidence !== true) continue;
+    // The fault budget adds up many faults. The result of the run names them.
+    assert(state !== 'tolerated' || reason === 'beyond-budget', 'a tolerated loss has a fault');
+    return { reason };
+  }
+  return undefined;
+}
+
+export function excuseByFault(reason: ExcuseReason, fault: Fault, { sentSeq, sentUs }: MessageRecord): Excuse {
+  if (fault.isSpontaneous) return { reason: 'own-exit' };
+  if (fault.endSeq < sentSeq && (sentUs === undefined || fault.endUs === undefined)) return { reason: 'no-times' };
+  return { reason, fault };
+}
+
+/** Nothing shows that the system ever had the message. */
+export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
+  return message.committedSeq === never && message.appliedSeq === never;
+}
+
+/** The event at which the client itself gave up the message. */
+export function leaveOf(miss: Miss, facts: Facts): number | undefined {
+  const isDurable = facts.guarantees.to === 'subscribed';
+  const ended = brokenSubscriptions(miss, facts).find(
+    ({ isEndedByClient, endUs = 0 }) => isDurable || (isEndedByClient && endUs <= deadlineOf(miss, facts)),
+  );
+  const leaver = miss.receivers.find(({ state }) => state === 'leaving' || state === 'left');
+  return ended?.endSeq ?? (miss.skippedSeq === never ? leaver?.leavingSeq : undefined);
+}
+
+function overlaps({ startSeq, endSeq }: Interval, fromSeq: number, untilSeq: number): boolean {
+  return endSeq > fromSeq && startSeq < untilSeq;
+}
+
+function deadlineOf({ message }: Miss, { latencyLimitUs }: Facts): number {
+  return (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
+}
+
+/** The receivers that are owed the message only within a subscription. */
+function subscribersOf({ receivers }: Miss, { guarantees: { to, delivery } }: Facts): readonly Receiver[] {
+  if (to === 'subscribed' || to === 'connected') return receivers;
+  return delivery === 'at-most-once' ? receivers.filter(({ subscriptions }) => subscriptions.length > 0) : [];
+}
+
+/** An event of the receiver at which the message was still to come; -1 if the history shows none. */
+function expectedFrom(message: MessageRecord, receiver: Receiver, { happensBefore }: Facts): number {
+  if (happensBefore === undefined || message.sender === receiver.node) return message.sentSeq;
+  for (let each = message.previousOfSender; each !== undefined; each = each.previousOfSender) {
+    const deliveredSeq = receiver.deliveries.get(each);
+    if (deliveredSeq !== undefined) return deliveredSeq + 1;
+  }
+  return -1;
+}
+
+function isUnsubscribed(miss: Miss, facts: Facts): boolean {
+  const subscribers = subscribersOf(miss, facts);
+  const wasSubscribed = (receiver: Receiver) => {
+    const seq = expectedFrom(miss.message, receiver, facts);
+    return receiver.wasSubscribed(seq, seq);
+  };
+  return subscribers.length > 0 && !subscribers.some(wasSubscribed);
+}
+
+/** The subscriptions that the message was sent in, and that ended before a later message came through them. */
+function brokenSubscriptions(miss: Miss, facts: Facts) {
+  return subscribersOf(miss, facts).flatMap((receiver) => {
+    const seq = expectedFrom(miss.message, receiver, facts);
+    const subscription = receiver.subscriptionBefore(seq);
+    const endSeq = subscription?.endSeq ?? never;
+    return subscription !== undefined && seq <= endSeq && endSeq < miss.skippedSeq ? subscription : [];
+  });
+}
+
+/** A fault that can lose the message, and from which the path is not known to have recovered. */
+function findLoss(miss: Miss, { faults }: Facts, filter: (fault: Fault) => boolean): Fault | undefined {
+  return faults.find(miss, (fault) => !fault.onlyDelays && filter(fault) && !faults.hasRecovered(miss, fault));
+}
+
+/** A fault that may have ended the subscription. The client may notice the end long after the fault. */
+function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
+  const broken = brokenSubscriptions(miss, facts);
+  if (broken.length === 0) return undefined;
+  const deadlineUs = deadlineOf(miss, facts);
+  return facts.faults.find(miss, (fault) => {
+    const { scope, node, onlyDelays, startUs = 0 } = fault;
+    if (scope === 'client' && !miss.receivers.some((receiver) => receiver.node === node)) return false;
+    if (onlyDelays || startUs > deadlineUs) return false;
+    return broken.some(({ startSeq }) => overlaps(fault, startSeq, miss.skippedSeq));
+  });
+}
+
+/** An unbroken subscription must bring the message, unless a server failed. Not every client reports subscriptions. */
+function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
+  const deadlineUs = deadlineOf(miss, facts);
+  const isReported = miss.receivers.some(({ subscriptions }) => subscriptions.length > 0);
+  const isCause = ({ scope, startSeq, startUs = 0 }: Fault) =>
+    startSeq < miss.skippedSeq && startUs <= deadlineUs && (!isReported || scope === 'crash' || scope === 'server');
+  return findLoss(miss, facts, isCause) ?? findSubscriptionFault(miss, facts);
+}
+
+/** Even a delay explains a timeout, if the sender was waiting then. */
+function findFailedSend(miss: Miss, facts: Facts): Fault | undefined {
+  const { sentSeq, wasUnknown, outcomeUs = never } = miss.message;
+  const loss = findLoss(miss, facts, () => true);
+  if (loss !== undefined || !wasUnknown) return loss;
+  return facts.faults.find(miss, ({ endSeq, startUs = 0 }) => endSeq > sentSeq && startUs <= outcomeUs);
+}
+
+/** Whether the sender had no chance to notice some fault: it has sent nothing since, except just now. */
+function isFirstAttempt(miss: Miss, { faults, latencyLimitUs }: Facts): boolean {
+  const { sentSeq, sentUs = 0 } = miss.message;
+  let earlier = miss.message.previousInOutbox;
+  while (earlier !== undefined && (earlier.outcomeUs ?? 0) > sentUs - latencyLimitUs)
+    earlier = earlier.previousInOutbox;
+  const triedSeq = earlier?.sentSeq ?? -1;
+  const isUnnoticed = (fault: Fault) =>
+    triedSeq < fault.endSeq && fault.endSeq < sentSeq && !faults.hasRecovered(miss, fault);
+  return faults.on(miss).some((fault) => !fault.onlyDelays && isUnnoticed(fault));
+}
+
+function couldFaultExcuse(miss: Miss, facts: Facts): boolean {
+  const { to, delivery, persisted } = facts.guarantees;
+  if (isUnconfirmed(miss) || delivery === 'at-most-once') return true;
+  if (to !== 'connected') return !persisted;
+  return (
+    miss.receivers.some(({ subscriptions }) => subscriptions.length === 0) ||
+    brokenSubscriptions(miss, facts).length > 0
+  );
+}

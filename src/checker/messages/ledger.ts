@@ -1,0 +1,110 @@
+/**
+ * Gives each message, for each possible receiver, exactly one state. A receiver is one membership of a client, all
+ * consumers of a queue together, or a final read. Probes are left out. Source: Jepsen's `set-full` and `total-queue`.
+ */
+import { assert } from '../../base/assert.ts';
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { type Excuse, type ExcuseReason, excuses } from './excuses.ts';
+import type { Fault } from './fault-log.ts';
+import type { MessageCheckerOptions, MessageRecord } from './records.ts';
+
+/** Invariant: the five states add up to `total`. */
+export interface Ledger {
+  /** The pairs of a message and a possible receiver. */
+  readonly total: number;
+  readonly delivered: number;
+  readonly notOwed: number;
+  readonly tolerated: number;
+  readonly findings: number;
+  readonly undecided: number;
+  /** The first 100 tolerated losses. */
+  readonly toleratedLosses: readonly LedgerEntry[];
+  /** The first 100 undecided entries of messages that were confirmed, or delivered elsewhere. */
+  readonly undecidedConfirmed: readonly LedgerEntry[];
+}
+
+export interface LedgerEntry {
+  readonly message: MessageId;
+  readonly room: RoomId;
+  /** Null for any consumer of a queue, and in a room without members. */
+  readonly receiver: string | null;
+  readonly reason: ExcuseReason;
+  /** Null if undecided, and for damage beyond the fault budget, which `beyondBudget` of the run lists. */
+  readonly fault: {
+    readonly name: string;
+    /** The node, and for a fault of its links the other ends. */
+    readonly nodes: readonly string[];
+    /** Null in a log without times. `endUs` also if the fault never ended. */
+    readonly startUs: number | null;
+    readonly endUs: number | null;
+  } | null;
+}
+
+export type LedgerState = 'delivered' | 'notOwed' | 'tolerated' | 'findings' | 'undecided';
+
+const maxEntries = 100;
+
+export class LedgerBuilder {
+  readonly #options: Pick<MessageCheckerOptions, 'nameOfNode'>;
+  readonly #counts: Record<LedgerState, number>;
+  readonly #toleratedLosses: LedgerEntry[];
+  readonly #undecidedConfirmed: LedgerEntry[];
+
+  /** Starts as a copy of `earlier`. */
+  constructor(options: Pick<MessageCheckerOptions, 'nameOfNode'>, earlier?: LedgerBuilder) {
+    this.#options = options;
+    this.#counts = earlier
+      ? { ...earlier.#counts }
+      : { delivered: 0, notOwed: 0, tolerated: 0, findings: 0, undecided: 0 };
+    this.#toleratedLosses = earlier ? [...earlier.#toleratedLosses] : [];
+    this.#undecidedConfirmed = earlier ? [...earlier.#undecidedConfirmed] : [];
+  }
+
+  addMany(state: LedgerState, count: number): void {
+    assert(count >= 0, 'no message has two states for one receiver');
+    this.#counts[state] += count;
+  }
+
+  add(state: LedgerState, { isProbe }: MessageRecord): void {
+    if (!isProbe) this.#counts[state]++;
+  }
+
+  addExcused(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Excuse): void {
+    const { state } = excuses[reason];
+    this.add(state === 'not owed' ? 'notOwed' : state, message);
+    const isListed = state === 'tolerated' || (state === 'undecided' && Number.isFinite(message.committedSeq));
+    const entries = state === 'tolerated' ? this.#toleratedLosses : this.#undecidedConfirmed;
+    if (!isListed || message.isProbe || entries.length === maxEntries) return;
+    entries.push({
+      message: message.id,
+      room: message.room.name,
+      receiver: receiver === undefined ? null : this.#options.nameOfNode(receiver),
+      reason,
+      fault: fault === undefined ? null : this.#describe(fault),
+    });
+  }
+
+  /** `total` must come from a count that no rule takes part in. */
+  close(total: number): Ledger {
+    const { delivered, notOwed, tolerated, findings, undecided } = this.#counts;
+    const sum = delivered + notOwed + tolerated + findings + undecided;
+    assert(sum === total, `the ledger has a state for each of ${total} pairs, but has ${sum}`);
+    return {
+      total,
+      ...this.#counts,
+      toleratedLosses: this.#toleratedLosses,
+      undecidedConfirmed: this.#undecidedConfirmed,
+    };
+  }
+
+  #describe({ name, node, peers = [], startUs, endUs }: Fault): LedgerEntry['fault'] {
+    const nodes = node === undefined ? [] : [node, ...peers];
+    return { name, nodes: nodes.map(this.#options.nameOfNode), startUs: startUs ?? null, endUs: endUs ?? null };
+  }
+}
+
+/** Why a history with this entry is no pass, and what would decide it. */
+export function describeUndecided({ message, room, receiver, reason }: LedgerEntry): string {
+  const lack = receiver === null ? 'nobody got' : `${receiver} never got`;
+  return `${lack} ${message} in room ${room}, which is undecided: ${excuses[reason].text}`;
+}

@@ -1,0 +1,148 @@
+/** Translates the faults and the traffic of a simulated run to events of the message checker, each with its place. */
+import type { LinkOutage, NodeId, Operation, Property } from '../contract/index.ts';
+import type { FaultPlace, HistoryFact } from './messages/events.ts';
+import type { RunFacts } from './run-facts.ts';
+
+/**
+ * The effect of a random fault of one packet. `drop`: a datagram is gone, or comes again much later. `retransmission`:
+ * TCP sends the bytes again. `broken-connection`: TCP has not repaired the loss in time.
+ */
+export type PacketFault = 'drop' | 'retransmission' | 'broken-connection';
+
+/** After a fault without a duration, equal ones are not recorded for this long. */
+const instantFaultUs = 100_000;
+
+export class RunFaults implements Property {
+  readonly #facts: RunFacts;
+  readonly #add: (fact: HistoryFact) => void;
+  readonly #paused = new Set<NodeId>();
+  readonly #disconnected = new Set<NodeId>();
+  readonly #instantFaultsUs = new Map<string, number>();
+  readonly #contacts = new Set<number>();
+  /** By the higher id of a pair, the lower one. Saves the lookup in `#contacts` for nearly each packet of a client. */
+  readonly #latestPeers: Int32Array;
+
+  constructor(facts: RunFacts, add: (fact: HistoryFact) => void) {
+    this.#facts = facts;
+    this.#add = add;
+    this.#latestPeers = new Int32Array(facts.nodes.length);
+  }
+
+  /** A packet that the network loses counts too. */
+  packetSent(from: NodeId, to: NodeId): void {
+    const high = Math.max(from, to);
+    const low = Math.min(from, to);
+    if (this.#latestPeers[high] === low || from === to) return;
+    this.#latestPeers[high] = low;
+    const pair = low * this.#latestPeers.length + high;
+    if (this.#contacts.has(pair)) return;
+    this.#contacts.add(pair);
+    for (const end of this.#endsOf(from, to)) this.#add({ type: 'contact', ...end });
+  }
+
+  packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {
+    for (const { scope, node, peer } of this.#endsOf(from, to)) {
+      this.#addInstant(name, {
+        scope: scope === 'server' && name !== 'broken-connection' ? 'network' : scope,
+        node,
+        peers: [peer],
+        onlyDelays: name === 'retransmission' || undefined,
+      });
+    }
+  }
+
+  /** A fault without a duration, such as a step of the clock. */
+  struck(name: string, node: NodeId): void {
+    this.#addInstant(name, { scope: this.#scopeOf(node), node });
+  }
+
+  requested(node: NodeId, { kind }: Operation): void {
+    if (kind === 'disconnect') this.#begin(this.#disconnected, node, kind);
+    if (kind === 'connect') this.#end(this.#disconnected, node);
+  }
+
+  booted(node: NodeId, incarnation: number): void {
+    if (incarnation > 1) this.#add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'crash', node });
+  }
+
+  crashed(node: NodeId, isExit?: boolean): void {
+    this.#end(this.#paused, node);
+    this.#end(this.#disconnected, node);
+    this.#add({
+      type: 'fault',
+      scope: this.#isClient(node) ? 'client' : 'crash',
+      node,
+      name: isExit ? 'exit' : 'crash',
+    });
+  }
+
+  paused(node: NodeId): void {
+    this.#begin(this.#paused, node, 'pause');
+  }
+
+  unpaused(node: NodeId): void {
+    this.#end(this.#paused, node);
+  }
+
+  degraded(node: NodeId, name?: string): void {
+    this.#add({ type: 'fault', scope: this.#scopeOf(node), node, name });
+  }
+
+  recovered(node: NodeId): void {
+    this.#add({ type: 'recovered', scope: this.#scopeOf(node), node });
+  }
+
+  outageStarted(outage: LinkOutage): void {
+    for (const place of this.#placesOf(outage)) this.#add({ type: 'fault', name: 'link-outage', ...place });
+  }
+
+  outageEnded(outage: LinkOutage): void {
+    for (const place of this.#placesOf(outage)) this.#add({ type: 'recovered', ...place });
+  }
+
+  /** A client is affected if the other side of the outage has a server, or if neither side has one. */
+  #placesOf({ from, to }: LinkOutage): readonly FaultPlace[] {
+    const serversIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => !this.#isClient(node));
+    const clientsIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => this.#isClient(node));
+    const fromServers = serversIn(from);
+    const toServers = serversIn(to);
+    if (fromServers.length + toServers.length === 0) return [...from, ...to].map((node) => ({ scope: 'client', node }));
+    const links = (nodes: readonly NodeId[], peers: readonly NodeId[]) =>
+      peers.length === 0 ? [] : nodes.map((node) => ({ scope: this.#scopeOf(node), node, peers }));
+    return [...links([...from], toServers), ...links(clientsIn(to), fromServers)];
+  }
+
+  /** A link belongs to each client at its ends, or else to the servers. */
+  #endsOf(from: NodeId, to: NodeId) {
+    const sender = { scope: this.#scopeOf(from), node: from, peer: to };
+    const receiver = { scope: this.#scopeOf(to), node: to, peer: from };
+    const clients = [sender, receiver].filter(({ scope }) => scope === 'client');
+    return clients.length > 0 ? clients : [sender];
+  }
+
+  #addInstant(name: string, place: FaultPlace): void {
+    const key = `${name} ${place.node} ${place.peers}`;
+    const nowUs = this.#facts.nowUs();
+    if (nowUs < (this.#instantFaultsUs.get(key) ?? 0)) return;
+    this.#instantFaultsUs.set(key, nowUs + instantFaultUs);
+    this.#add({ type: 'fault', name, ...place });
+    this.#add({ type: 'recovered', ...place });
+  }
+
+  #begin(affectedNodes: Set<NodeId>, node: NodeId, name: string): void {
+    if (!affectedNodes.has(node)) this.degraded(node, name);
+    affectedNodes.add(node);
+  }
+
+  #end(affectedNodes: Set<NodeId>, node: NodeId): void {
+    if (affectedNodes.delete(node)) this.recovered(node);
+  }
+
+  #scopeOf(node: NodeId): 'client' | 'server' {
+    return this.#isClient(node) ? 'client' : 'server';
+  }
+
+  #isClient(node: NodeId): boolean {
+    return this.#facts.nodes[node]?.role === 'client';
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * Tells the checker which nodes talk to each other, and what each random fault of a packet can do to messages. TCP
+ * turns a lost segment into a delay, unless an end closes the connection before the retransmission. If that is lost
+ * too, an end may give up without sending anything, so the connection also counts as broken.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { RunFaults } from '../../checker/index.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { PacketWatcher } from '../../simulator/index.ts';
+import { isTcpPacket, type TcpPacket } from '../trace/mentions.ts';
+
+/** Other segments take no sequence number, and are never sent again. */
+const retransmittedKinds = new Set(['syn', 'syn-ack', 'data', 'fin']);
+
+interface LostSegment {
+  readonly from: NodeId;
+  readonly kind: string;
+  readonly sequence: number;
+  readonly atUs: number;
+}
+
+export function watchPacketFaults(
+  faults: Pick<RunFaults, 'packetSent' | 'packetFailed'>,
+  nowUs: () => number,
+): PacketWatcher {
+  const losses = new UnrepairedLosses();
+  return (from, to, packet, fate) => {
+    faults.packetSent(from, to);
+    if (fate.arrivesNormally && losses.isEmpty) return;
+    const isLost = fate.lossReason === 'drop' || fate.flips !== 0;
+    if (!isTcpPacket(packet)) {
+      if (isLost || fate.stragglerDelayUs >= 0) faults.packetFailed(from, to, 'drop');
+    } else if (losses.breaksConnection(from, packet, isLost, nowUs())) {
+      faults.packetFailed(from, to, 'broken-connection');
+    } else if (isLost) {
+      faults.packetFailed(from, to, 'retransmission');
+    }
+  };
+}
+
+class UnrepairedLosses {
+  readonly #byConnection = new Map<string, Set<LostSegment>>();
+
+  get isEmpty(): boolean {
+    return this.#byConnection.size === 0;
+  }
+
+  /** Records a segment that is sent now. */
+  breaksConnection(from: NodeId, { connection, kind, sequence }: TcpPacket, isLost: boolean, atUs: number): boolean {
+    const segments = getOrCreate(this.#byConnection, connection, () => new Set<LostSegment>());
+    const original = [...segments].find(
+      (each) => each.from === from && each.kind === kind && each.sequence === sequence,
+    );
+    if (original !== undefined) segments.delete(original);
+    const isClosing = kind === 'fin' || kind === 'rst';
+    const abandonsBytes = isClosing && [...segments].some((each) => each.kind !== 'fin' && each.atUs < atUs);
+    if (isLost && retransmittedKinds.has(kind)) segments.add({ from, kind, sequence, atUs });
+    if (segments.size === 0) this.#byConnection.delete(connection);
+    return abandonsBytes || (isLost && original !== undefined);
+  }
+}

@@ -1,0 +1,45 @@
+/** Broken servers that hide behind a fault, each beside a sound twin. */
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { outcomeOf, runChat } from '../../support/fixture-chat.ts';
+
+function runFeed(env: object, keys: object = {}) {
+  const program = (name: string) => ({ run: resolve(`test/fixtures/programs/feed/${name}.mjs`), restart: '200ms' });
+  return runChat('', {
+    programs: {
+      server: { ...program('server'), env },
+      unused: program('server'),
+      client: { ...program('client'), role: 'client', count: 2, after: ['server'] },
+    },
+    guarantees: { to: 'connected' },
+    workload: { broadcasts: 16, every: '2s' },
+    ...keys,
+  });
+}
+
+it.each([
+  ['drops', 'lost'],
+  ['fails', 'lost'],
+  ['rejects-listeners', 'stuck'],
+])('a server that %s after a restart must recover within heal.within', (MISTAKE, kind) => {
+  const faults = [{ at: '3s', crash: 'server', restart: '100ms' }];
+  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '20' }, { faults }))).toBe(kind);
+  expect(outcomeOf(runFeed({ MISTAKE, OUTAGE_S: '8' }, { faults }))).toBe('held');
+});
+
+it.each([
+  ['drops', 'a pause of an unused program', { faults: [{ at: '0s', pause: 'unused', for: '30s' }] }],
+  ['fails', 'packet loss', { network: { loss: '1%' } }],
+  ['drops', 'packet loss', { network: { loss: '1%' }, guarantees: { delivery: 'at-most-once' } }],
+])('a server that %s messages is not excused by %s', (MISTAKE, _, keys) => {
+  const { counts } = runFeed({ MISTAKE }, keys);
+  expect(counts.violated).toEqual({ lost: 5 });
+  expect(outcomeOf(runFeed({}, keys))).toBe('held');
+});
+
+it('a server that closes connections instead of delivering proves nothing', () => {
+  expect(runFeed({ MISTAKE: 'kicks' })).toMatchObject({
+    verdict: 'vacuous',
+    reason: expect.stringContaining('undecided'),
+  });
+});

@@ -1,0 +1,223 @@
+/** Each excuse with a history that it covers, and with the nearest histories that it must not cover. */
+import { describe, expect, it } from 'vitest';
+import { LedgerBuilder } from '../../../../src/checker/messages/ledger.ts';
+import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
+import { Recording } from '../../../../src/logs/recording.ts';
+import { logLine } from '../../../support/history-shorthand.ts';
+
+type Line = Readonly<Record<string, unknown>> & { readonly time: number };
+
+const at = (seconds: number, events: string): Line[] =>
+  events.split(';').map((event) => ({ ...JSON.parse(logLine(event)), time: seconds * 1000 }));
+
+const fault = (fromSeconds: number, toSeconds: number, place: object = {}): Line[] => [
+  { event: 'fault', scope: 'crash', node: 'db', ...place, time: fromSeconds * 1000 },
+  { event: 'recovered', scope: 'crash', node: 'db', ...place, time: toSeconds * 1000 },
+];
+
+const confirmed = (seconds: number, id = 'm') => at(seconds, `a broadcast ${id}; ${id} accepted`);
+const arrives = (seconds: number, id = 'm') => at(seconds, `a delivered ${id}; b delivered ${id}`);
+const works = (seconds: number, id: string) => [...confirmed(seconds, id), ...arrives(seconds + 0.1, id)];
+const fails = (seconds: number, id = 'm') => [...at(seconds, `a broadcast ${id}`), ...at(seconds + 1, `${id} unknown`)];
+
+/** Both clients reach `db` through `api`. `metrics` talks only to `dashboard`. */
+const start: readonly Line[] = [
+  { event: 'contact', scope: 'client', node: 'a', peer: 'api', time: 0 },
+  { event: 'contact', scope: 'client', node: 'b', peer: 'api', time: 0 },
+  { event: 'contact', scope: 'server', node: 'api', peer: 'db', time: 0 },
+  { event: 'contact', scope: 'server', node: 'metrics', peer: 'dashboard', time: 0 },
+  ...at(0, 'a joined; b joined; a subscribed; b subscribed'),
+  ...works(1, 'first'),
+];
+
+function checkFiles(files: readonly (readonly object[])[], options: CheckOptions) {
+  const recording = new Recording();
+  for (const [index, lines] of files.entries())
+    recording.read(
+      `${index}.jsonl`,
+      lines.map((line) => JSON.stringify(line)),
+    );
+  expect(recording.errors).toEqual([]);
+  return checkHistory(recording, options);
+}
+
+function check(options: CheckOptions, ...parts: readonly Line[][]) {
+  const lines = [...start, ...parts.flat()].sort((one, other) => one.time - other.time);
+  return checkFiles([lines], { isComplete: true, healWithinMs: 60_000, ...options });
+}
+
+/** The kinds of findings, or else the verdict and its excuses. */
+function outcome(options: CheckOptions, ...parts: readonly Line[][]): string {
+  const { verdict, violations, counts } = check(options, ...parts);
+  const reasons = new Set(counts.excused.map(({ reason }) => reason));
+  return violations.map(({ kind }) => kind).join() || [verdict, ...reasons].join(' ');
+}
+
+const atMostOnce = { guarantees: { delivery: 'at-most-once' } } as const;
+const connected = { guarantees: { to: 'connected' } } as const;
+const queue = { guarantees: { to: 'one', persisted: false, delivery: 'at-least-once' } } as const;
+const inMemory = { guarantees: { persisted: false } } as const;
+const withinASecond = { latencyMs: 1000 };
+
+describe('a fault near a message that is lost at 100 s', () => {
+  it.each([
+    ['of a server behind another', fault(99, 101)],
+    ['of the sender', fault(99, 101, { scope: 'client', node: 'a' })],
+    ['of a used link', fault(99, 101, { scope: 'server', peers: ['api'] })],
+    ['that ends heal.within before', fault(30, 40)],
+    ['that begins heal.within later', fault(160, 161)],
+  ])('excuses it: %s', (_, lines) => {
+    expect(outcome(atMostOnce, lines, confirmed(100))).toMatch(/^held (at-most-once|not-persisted)$/);
+  });
+
+  it.each([
+    ['of a server that no traffic has reached', fault(99, 101, { node: 'metrics' })],
+    ['of another client', fault(99, 101, { scope: 'client', node: 'c' })],
+    ['of an unused link', fault(99, 101, { scope: 'client', node: 'a', peers: ['db'] })],
+    ['that only delays', fault(99, 101, { scope: 'network', onlyDelays: true })],
+    ['that ends too early', fault(30, 39)],
+    ['that begins too late', fault(161, 162)],
+    ['after which the path has worked', [...fault(70, 80), ...works(90, 'proof')]],
+    ['that begins after the skip', [...works(101, 'later'), ...fault(102, 103)]],
+  ])('does not excuse it: %s', (_, lines) => {
+    expect(outcome(atMostOnce, lines, confirmed(100))).toBe('lost');
+  });
+
+  it('leaves it undecided if the program has exited by itself', () => {
+    const exit = fault(99, 101, { name: 'exit', node: 'api' });
+    expect(outcome(inMemory, exit, confirmed(100))).toBe('vacuous own-exit');
+    expect(outcome(inMemory, fault(90, 91), exit, confirmed(100))).toBe('held not-persisted');
+  });
+
+  it('leaves it undecided if no line has a time', () => {
+    const lines = [...start, ...fault(30, 40), ...confirmed(100)].map(({ time: _, ...line }) => line);
+    expect(checkFiles([lines], { ...atMostOnce, isComplete: true }).reason).toContain('give each line a `time`');
+  });
+});
+
+describe('a message is overdue', () => {
+  it('even if it comes later', () => {
+    expect(outcome({}, fault(90, 110), confirmed(100), arrives(170))).toBe('held');
+    expect(outcome({}, fault(90, 110), confirmed(100), arrives(171))).toBe('stuck');
+  });
+
+  it('even if a second fault follows', () => {
+    expect(outcome({}, confirmed(100), fault(150, 300), arrives(301))).toBe('held');
+    expect(outcome({}, confirmed(100), fault(170, 300), arrives(301))).toBe('stuck');
+  });
+
+  it('even if the client then leaves', () => {
+    const missed = [...confirmed(100), ...at(101, 'a delivered m')];
+    expect(outcome({}, missed, at(150, 'b left'))).toBe('held left');
+    expect(outcome({}, missed, at(170, 'b left'))).toBe('stuck');
+  });
+
+  it('unless the backlog before it shrinks', () => {
+    const job = (sentSeconds: number) => [...confirmed(sentSeconds, 'job'), ...at(150, 'b delivered job')];
+    expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('held');
+    expect(outcome(queue, job(140), confirmed(100), fault(200, 201))).toBe('lost');
+  });
+});
+
+describe('a stated latency', () => {
+  it.each([
+    ['the log ends', { isUnfinished: true }, (seconds: number) => at(seconds, 'c joined')],
+    ['the clients leave', {}, (seconds: number) => at(seconds, 'a left; b left')],
+    ['a server forgets it', inMemory, (seconds: number) => fault(seconds, 110)],
+    ['a fault delays it', {}, (seconds: number) => [...fault(seconds, 110), ...arrives(111)]],
+  ])('holds for a missing message until %s', (_, options, end) => {
+    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(101))).toContain('held');
+    expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(102))).toBe('late');
+  });
+
+  it('holds again after a fault', () => {
+    expect(outcome(withinASecond, fault(10, 11), confirmed(100), arrives(102))).toBe('late');
+  });
+});
+
+describe('a subscription that ends instead of bringing the message', () => {
+  const missed = [...confirmed(100), ...at(100.1, 'a delivered m')];
+  it.each([
+    ['vacuous connection-ended', at(101, 'b unsubscribed')],
+    ['not-delivered', at(110, 'b unsubscribed')],
+    ['held not-connected', [...fault(90, 91, { scope: 'client', node: 'b' }), ...at(110, 'b unsubscribed')]],
+    ['held left', at(101, 'b joining in other; b unsubscribed')],
+    ['held not-subscribed', at(99, 'b unsubscribed')],
+  ])('is %s', (expected, lines) => {
+    expect(outcome(connected, missed, lines)).toBe(expected);
+  });
+});
+
+describe('a failed send', () => {
+  it('needs a fault, and a delay counts only while the sender waits', () => {
+    const delay = (seconds: number) => fault(seconds, seconds, { scope: 'network', onlyDelays: true });
+    expect(outcome({}, fails(100), delay(100.5))).toBe('held unconfirmed');
+    expect(outcome({}, delay(99), fails(100), delay(102))).toBe('lost');
+  });
+
+  it('may find a dead connection long after the fault, but only once', () => {
+    expect(outcome({}, fault(10, 11), fails(1000))).toBe('held first-attempt');
+    expect(outcome({}, fault(10, 11), fails(1000), fails(1100, 'second'))).toBe('lost');
+    const steady = Array.from({ length: 40 }, (_, nth) => fails(12 + 2 * nth, `m${nth}`));
+    expect(outcome({}, fault(10, 11), ...steady)).toBe('lost');
+  });
+});
+
+describe('a log that may lack lines', () => {
+  it('proves nothing about a room without members', () => {
+    const { verdict, reason } = check({ isComplete: false }, at(5, 'a broadcast m in attic; m accepted'));
+    expect([verdict, reason]).toEqual(['vacuous', expect.stringContaining('room attic')]);
+  });
+
+  it.each(['total', 'per-sender', 'none'] as const)(
+    'owes a subscriber the messages between two that it got: %s',
+    (order) => {
+      const sender = ['m1', 'm2', 'm3'].flatMap((id) => confirmed(0, id));
+      const verdictOf = (got: string) =>
+        checkFiles([sender, at(0, `b subscribed; ${got}`)], { guarantees: { to: 'subscribed', order } }).verdict;
+      expect(verdictOf('b delivered m2; b delivered m3')).toBe('held');
+      expect(verdictOf('b delivered m1; b delivered m3')).toBe('violated');
+    },
+  );
+});
+
+describe('the ledger', () => {
+  it('has one state for each message and receiver, and the fault behind each tolerated loss', () => {
+    const cut = fault(9, 11, { scope: 'client', node: 'b', name: 'cut' });
+    const refused = at(20, 'a broadcast spam; spam refused');
+    expect(check(atMostOnce, cut, confirmed(10), refused, at(30, 'c joined')).counts.ledger).toEqual({
+      total: 9,
+      delivered: 2,
+      notOwed: 5,
+      tolerated: 1,
+      findings: 1,
+      undecided: 0,
+      toleratedLosses: [
+        {
+          message: 'm',
+          room: 'general',
+          receiver: 'b',
+          reason: 'at-most-once',
+          fault: { name: 'cut', nodes: ['b'], startUs: 9e6, endUs: 11e6 },
+        },
+      ],
+      undecidedConfirmed: [],
+    });
+  });
+
+  it('lists only the first losses', () => {
+    const many = Array.from({ length: 60 }, (_, nth) => confirmed(10, `m${nth}`));
+    const { tolerated, toleratedLosses } = check(atMostOnce, fault(9, 11), ...many).counts.ledger;
+    expect([tolerated, toleratedLosses.length]).toEqual([120, 100]);
+  });
+
+  it('asserts its sum', () => {
+    expect(() => new LedgerBuilder({ nameOfNode: String }).close(1)).toThrow('assertion failed');
+  });
+});
+
+it('measures the longest outage without the idle time around it', () => {
+  const outageUs = (...parts: Line[][]) => check({}, ...parts).counts.longestOutageUs;
+  expect(outageUs(fails(100, 'm1'), fails(130, 'm2'), works(900, 'm3'), fails(999))).toBe(30e6);
+  expect(outageUs(confirmed(100), arrives(140))).toBe(40e6);
+});
