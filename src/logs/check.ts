@@ -2,8 +2,11 @@
 
 import { describeUndecided, MessageChecker, type MessageCounts, type MessageFinding } from '../checker/index.ts';
 import { completeGuarantees, findContradiction, type Guarantees, type StatedGuarantees } from '../contract/index.ts';
+import { errorAt } from '../scenario/errors.ts';
+import type { ScenarioError } from '../scenario/index.ts';
 import { beforeLog, eventsOf } from './events.ts';
 import { type EvidenceLine, evidenceLine, findEvidence } from './evidence.ts';
+import { timeForms } from './line.ts';
 import { findNotChecked } from './not-checked.ts';
 import type { Recording } from './recording.ts';
 import { findRemedy } from './remedies.ts';
@@ -50,6 +53,15 @@ const defaultLatencyMs = 5_000;
 
 /** Programs have the same default for `heal.within`. */
 const defaultHealWithinMs = 180_000;
+
+/** Under a latency limit, a line without a time could hide a late message. Several files get no check of latency. */
+export function findMissingTime(recording: Recording, options: CheckOptions): ScenarioError | undefined {
+  const { files, firstUntimedSeq } = recording;
+  const latencyMs = options.latencyMs ?? recording.options?.latencyMs;
+  if (latencyMs === undefined || files.length > 1 || firstUntimedSeq === undefined) return undefined;
+  const location = { ...recording.locationOf(firstUntimedSeq), column: 1 };
+  return errorAt(location, '"time" is missing, and a latency limit needs it on every line', timeForms);
+}
 
 export function checkHistory(recording: Recording, options: CheckOptions): CheckResult {
   const { files, options: logged } = recording;

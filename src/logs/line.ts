@@ -20,8 +20,8 @@ const message = name.describe('the id of the message, unique in the history');
 const room = name.optional().describe(`default: the room in which the message was broadcast, or ${defaultRoom}`);
 const body = z.string().optional().describe('the text of the message, or a hash of it: shows whether it was altered');
 
-// Logs often have a `time` or `position` in another format. Such values are ignored.
 const time = z.unknown().optional().describe('milliseconds, or an ISO 8601 date and time');
+// Logs often have a `position` that is no number. Such a value is ignored.
 const position = z.unknown().optional().describe("the system's own number for the message; numbers may have holes");
 const fault = {
   scope: z
@@ -118,7 +118,20 @@ export type LineOf<Kind extends EventKind> = Extract<HistoryLine, { event: Kind 
 /** Undefined if the line has no time in a known format. */
 export function timeUsOf({ time }: HistoryLine): number | undefined {
   const ms = typeof time === 'string' && /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : time;
-  return typeof ms === 'number' && ms >= 0 ? Math.round(ms * 1_000) : undefined;
+  if (typeof ms !== 'number' || ms < 0) return undefined;
+  // Microseconds or nanoseconds since 1970 are out of this range.
+  const us = Math.round(ms * 1_000);
+  return Number.isSafeInteger(us) ? us : undefined;
+}
+
+export const timeForms =
+  'a time is a number of milliseconds, such as 1767261600000, or ISO 8601, such as "2026-01-01T10:00:00.000Z"';
+
+/** Database drivers and `quoteLargeIntegers` give 64-bit integers as text. */
+export function positionOf({ position }: LineOf<'delivered'>): number | bigint | undefined {
+  if (typeof position === 'number') return position;
+  if (typeof position !== 'string' || !/^-?\d+$/.test(position)) return undefined;
+  return Number.isSafeInteger(Number(position)) ? Number(position) : BigInt(position);
 }
 
 /** The index of a kind in this list stands for it in memory. */
@@ -139,13 +152,24 @@ const example = 'a line looks like {"event":"delivered","node":"alice","message"
 export function parseLine(text: string): HistoryLine | LineMistake {
   let data: unknown;
   try {
-    data = JSON.parse(text);
+    data = JSON.parse(quoteLargeIntegers(text));
   } catch {
     return { message: `expected one JSON object, found ${quoteValue(text)}`, remedy: example };
   }
   const parsed = lineSchema.safeParse(data);
   if (parsed.success) return parsed.data;
   return { message: describeMistake(data, itemAt(parsed.error.issues, 0)), remedy: example };
+}
+
+/** 2^53 has 16 digits. */
+const largeValue = /[:,[]\s*-?\d{16}/;
+const largeInteger = /^-?[1-9]\d{15,}$/;
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
+
+/** `JSON.parse` rounds integers beyond 2^53, and Node 20 does not give their source text to a reviver. */
+function quoteLargeIntegers(json: string): string {
+  if (!largeValue.test(json)) return json;
+  return json.replace(stringOrNumber, (token) => (largeInteger.test(token) ? `"${token}"` : token));
 }
 
 function describeMistake(data: unknown, issue: z.core.$ZodIssue): string {

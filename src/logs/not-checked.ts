@@ -47,10 +47,11 @@ export function findNotChecked(
       'subscribers get every message',
       hasSeveralFiles ? noOrder : 'no line has the event `subscribed`',
     ],
+    [checksLatency && hasSeveralFiles, 'messages are late', noOrder],
     [
-      checksLatency && (hasSeveralFiles || !recording.hasTimes),
-      'messages are late',
-      hasSeveralFiles ? noOrder : 'no line has a `time`',
+      recording.hasTimes && recording.firstUntimedSeq !== undefined && recording.countOf('fault') > 0,
+      'the system recovers in time after a fault',
+      'only some lines have a `time`',
     ],
     [
       hasSeveralFiles && order === 'total',

@@ -18,6 +18,8 @@ import {
   type LineMistake,
   type LineOf,
   parseLine,
+  positionOf,
+  timeForms,
   timeUsOf,
 } from './line.ts';
 
@@ -80,6 +82,8 @@ export class Recording {
   length = 0;
   hasBodies = false;
   hasTimes = false;
+  /** The first event whose line has no `time`. */
+  firstUntimedSeq: number | undefined;
   /** The last `options` line of the log. It states the guarantees and other settings of the check. */
   options: LineOf<'options'> | undefined;
   readonly #counts = new Map<EventKind, number>();
@@ -93,6 +97,8 @@ export class Recording {
   readonly #probes = new Set<number>();
   readonly #timesUs = doubles();
   readonly #positions = doubles();
+  /** By event, the positions that a double would round. */
+  readonly #largePositions = new Map<number, bigint>();
   readonly #details = new Map<number, HistoryLine>();
   /** By message, its `broadcast` event: a client sends it. */
   readonly #broadcasts = integers();
@@ -148,13 +154,14 @@ export class Recording {
     return this.#messages.get(seq);
   }
 
+  /** Undefined unless every event has a time: the duration of a fault or a wait needs both of its ends. */
   timeUsOf(seq: number): number | undefined {
-    return this.#timesUs.find(seq);
+    return this.firstUntimedSeq === undefined ? this.#timesUs.find(seq) : undefined;
   }
 
   /** The position that the logged system gave to the message. */
-  positionOf(seq: number): number | undefined {
-    return this.#positions.find(seq);
+  positionOf(seq: number): number | bigint | undefined {
+    return this.#positions.find(seq) ?? this.#largePositions.get(seq);
   }
 
   detailsOf<Kind extends (typeof detailedKinds)[number]>(seq: number): LineOf<Kind> {
@@ -233,6 +240,9 @@ export class Recording {
       const wrong = findContradiction(parsed);
       return wrong && { message: wrong.reason, remedy: `remove "${wrong.key}"` };
     }
+    const timeUs = timeUsOf(parsed);
+    if (timeUs === undefined && parsed.time !== undefined && parsed.time !== null)
+      return { message: `expected a time as "time", found ${quoteValue(parsed.time)}`, remedy: timeForms };
     const seq = this.length;
     const message = 'message' in parsed ? this.messages.numberOf(parsed.message) : none;
     if (parsed.event === 'broadcast') {
@@ -260,7 +270,7 @@ export class Recording {
     this.#lines.set(seq, line);
     this.#bodies.set(seq, body);
     this.#counts.set(parsed.event, this.countOf(parsed.event) + 1);
-    this.#addOptionalFields(parsed, seq);
+    this.#addOptionalFields(parsed, seq, timeUs);
     this.length++;
     return undefined;
   }
@@ -270,11 +280,13 @@ export class Recording {
     return text === this.originalBodyOf(message) ? this.#originalBodies.get(message) : this.#bodyTexts.push(text) - 1;
   }
 
-  #addOptionalFields(parsed: HistoryLine, seq: number): void {
-    const timeUs = timeUsOf(parsed);
-    this.hasTimes ||= timeUs !== undefined;
+  #addOptionalFields(parsed: HistoryLine, seq: number, timeUs: number | undefined): void {
+    if (timeUs === undefined) this.firstUntimedSeq ??= seq;
+    else this.hasTimes = true;
     this.#timesUs.set(seq, timeUs);
-    if ('position' in parsed && typeof parsed.position === 'number') this.#positions.set(seq, parsed.position);
+    const position = parsed.event === 'delivered' ? positionOf(parsed) : undefined;
+    if (typeof position === 'bigint') this.#largePositions.set(seq, position);
+    else this.#positions.set(seq, position);
     if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(seq, parsed);
     if (parsed.event !== 'read') return;
     for (const { message } of this.messagesReadAt(seq))

@@ -31,7 +31,7 @@ export type HistoryFact =
       readonly type: 'delivered';
       readonly node: NodeId;
       readonly room: RoomId;
-      readonly position?: number | undefined;
+      readonly position?: number | bigint | undefined;
     } & MessageCopy)
   /**
    * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;

@@ -43,7 +43,7 @@ export class OrderCheck {
   }
 
   /** Appends a message that the sequence does not have yet. */
-  append(sequence: Sequence, message: MessageRecord, seq: number, position?: number): void {
+  append(sequence: Sequence, message: MessageRecord, seq: number, position?: number | bigint): void {
     if (message.rank === unranked) assignRank(message, sequence.last);
     const inversion = this.#findInversion(sequence, message, position);
     if (inversion !== undefined) this.#report(sequence, message, inversion, seq);
@@ -60,7 +60,11 @@ export class OrderCheck {
     sequence.deliveries.add(message, seq);
   }
 
-  #findInversion(sequence: Sequence, message: MessageRecord, position: number | undefined): Inversion | undefined {
+  #findInversion(
+    sequence: Sequence,
+    message: MessageRecord,
+    position: number | bigint | undefined,
+  ): Inversion | undefined {
     const { last, lastPosition, newest } = sequence;
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;

@@ -113,7 +113,7 @@ export class Sequence {
   readonly deliveries: Deliveries<MessageRecord>;
   last: MessageRecord | undefined;
   /** The system's own position of `last`, if it has one. */
-  lastPosition: number | undefined;
+  lastPosition: number | bigint | undefined;
   /** The delivered message that was sent last. */
   newest: MessageRecord | undefined;
   /** The same for each incarnation of a sender, by `firstOfSender`. Built when it is first needed. */

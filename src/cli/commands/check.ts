@@ -1,7 +1,7 @@
 import { InputError } from '../../api/inputs.ts';
 import { findContradiction, guaranteeValues, type StatedGuarantees } from '../../contract/index.ts';
 import { readLines } from '../../files/read.ts';
-import { type CheckOptions, type CheckResult, checkHistory } from '../../logs/check.ts';
+import { type CheckOptions, type CheckResult, checkHistory, findMissingTime } from '../../logs/check.ts';
 import { Recording } from '../../logs/recording.ts';
 import { checkText } from '../../report/index.ts';
 import { readHistory } from '../../values/history.ts';
@@ -46,6 +46,8 @@ function checkFiles(files: readonly string[], options: CheckOptions, terminal: T
     recording.read(file, readLines(file));
     if (recording.errors.length > 0) throw new InputError(recording.errors);
   }
+  const missingTime = findMissingTime(recording, options);
+  if (missingTime !== undefined) throw new InputError([missingTime]);
   terminal.progress('checking');
   return checkHistory(recording, options);
 }

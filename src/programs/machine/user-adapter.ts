@@ -108,8 +108,19 @@ export class UserAdapter {
   #delivered({ room, text, position }: Extract<UserReport, { type: 'delivered' }>, observe: Observer): void {
     const message = messageOf(encoder.encode(text));
     getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
-    if (this.#finalDeliveries === undefined) observe.delivered(room, positionOf(position), message);
+    if (this.#finalDeliveries === undefined) observe.delivered(room, this.#positionOf(position), message);
     else getOrCreate(this.#finalDeliveries, room, () => []).push(message);
+  }
+
+  /**
+   * 0 for a message without a position. Database drivers return 64-bit ids as strings or bigints. An id that is no
+   * integer is passed on, and reported as a misuse.
+   */
+  #positionOf(id: number | bigint | string | undefined): number {
+    const position = Number(id ?? 0);
+    if (Number.isSafeInteger(position) || !Number.isInteger(position)) return position;
+    this.#diagnostics.warnings.add('reports positions beyond 2^53, so tutti checks the order of messages without them');
+    return 0;
   }
 
   #returned({ read, texts, length }: Extract<UserReport, { type: 'returned' }>, observe: Observer): void {
@@ -123,13 +134,4 @@ export class UserAdapter {
     this.#pageStarts.set(room, texts[0]);
     observe.readReturned(read, from, messages, Number(length ?? from + texts.length - (mayHaveMore ? 0 : 1)), 1);
   }
-}
-
-/**
- * 0 for a message without a position. Database drivers return 64-bit ids as strings or bigints. An integer beyond 2^53
- * is ignored. An id that is no integer is passed on, and reported as a misuse.
- */
-function positionOf(id: number | bigint | string | undefined): number {
-  const position = Number(id ?? 0);
-  return Number.isInteger(position) && !Number.isSafeInteger(position) ? 0 : position;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkHistory } from '../../../src/logs/check.ts';
+import { checkHistory, findMissingTime } from '../../../src/logs/check.ts';
 import { Recording } from '../../../src/logs/recording.ts';
 import { formatError } from '../../../src/scenario/index.ts';
 
@@ -86,4 +86,59 @@ describe('a log', () => {
       expect(errorsOf(shown, line)).toHaveLength(1);
     },
   );
+});
+
+describe('a time', () => {
+  const shownAt = (time: string) => shown.replace('}', `,"time":${time}}`);
+
+  it.each(['"2026-01-01 10:00:00"', '"2026-13-01T10:00:00Z"', '"17"', '-1', '1767261600000000', '{}'])(
+    'like %s is an error that names the accepted forms',
+    (time) => {
+      const { errors } = read(shownAt('1.5'), shownAt('"2026-01-01T10:00:00+01:00"'), shownAt(time));
+      expect(errors.map((error) => formatError(error))).toEqual([
+        expect.stringMatching(/^chat.jsonl:3:1: expected a time.*milliseconds.*ISO 8601/s),
+      ]);
+    },
+  );
+
+  it('must be on every line under a latency limit', () => {
+    const partly = read(shownAt('1'), shown);
+    expect(findMissingTime(partly, { latencyMs: 1 })).toMatchObject({ file: 'chat.jsonl', line: 2 });
+    expect(findMissingTime(read('{"event":"options","latencyMs":1}', shown), {})).toMatchObject({ line: 2 });
+    expect(findMissingTime(partly, {})).toBeUndefined();
+    expect(findMissingTime(read(shownAt('1')), { latencyMs: 1 })).toBeUndefined();
+  });
+});
+
+describe('a 64-bit integer', () => {
+  const low = '9223372036854775001';
+  const high = '9223372036854775002';
+
+  it('stays exact as an id, and unchanged in a text', () => {
+    const body = `":${low}, \\`;
+    const recording = read(
+      `{"event":"broadcast","body":${JSON.stringify(body)},"node":-${low},"room": ${low},"message":${low},"time":0.${low}}`,
+      `{"event":"read","node":${high},"room":"${low}","messages":[${low},{"message":${high}}]}`,
+    );
+    expect(recording.nodes.texts).toEqual([`-${low}`, high]);
+    expect(recording.rooms.texts).toEqual([low]);
+    expect(recording.messages.texts).toEqual([low, high]);
+    expect(recording.bodyOf(0)).toBe(body);
+  });
+
+  it.each([
+    [low, high, 'held'],
+    [high, low, 'violated'],
+    [`"${high}"`, '7', 'violated'],
+  ])('stays exact as a position: %s before %s is %s', (first, second, verdict) => {
+    const recording = read(
+      '{"event":"options","complete":true}',
+      '{"event":"joined","node":"ann"}',
+      '{"event":"broadcast","node":"bob","message":"m1"}',
+      '{"event":"broadcast","node":"cy","message":"m2"}',
+      `{"event":"delivered","node":"ann","message":"m1","position":${first}}`,
+      `{"event":"delivered","node":"ann","message":"m2","position":${second}}`,
+    );
+    expect(checkHistory(recording, {}).verdict).toBe(verdict);
+  });
 });
