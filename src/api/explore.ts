@@ -101,7 +101,8 @@ export async function explore(
   signal?.addEventListener('abort', interrupt);
   try {
     const forMs = timeLimit && timeToExploreMs(timeLimit);
-    const settings = { ...driver.defaultOptions, seeds, workers, forMs, deadline };
+    // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
+    const settings = { ...driver.defaultOptions, seeds, workers, forMs, deadline, finishesIfHealed: false };
     const results = await driver.explore({ regressions: [], scenarios: planned }, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
     if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);

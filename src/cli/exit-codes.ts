@@ -1,4 +1,4 @@
-import type { Batch } from '../run/index.ts';
+import { type Batch, batchProvesNothing } from '../run/index.ts';
 
 /** `--help` of each command explains its exit codes. */
 export const ExitCode = {
@@ -7,7 +7,7 @@ export const ExitCode = {
   notAsExpected: 1,
   /** Wrong options, a wrong scenario, a protocol that cannot be loaded or cannot create its nodes. */
   usage: 2,
-  /** Too little happened to mean anything. */
+  /** The runs proved nothing: they are neither a pass nor a finding. */
   vacuous: 3,
   /** A replayed or repeated run differs from the original one. */
   diverged: 4,
@@ -42,7 +42,7 @@ export function batchExitCode({ batches, errors, bug }: BatchOutcome, isInterrup
   const codes: ExitCode[] = batches.map(({ asExpected, problems }) => {
     if (asExpected) return ExitCode.asExpected;
     if (problems.some(({ kind }) => kind === 'diverged')) return ExitCode.diverged;
-    return problems.every(({ kind }) => kind === 'vacuous') ? ExitCode.vacuous : ExitCode.notAsExpected;
+    return batchProvesNothing({ problems }) ? ExitCode.vacuous : ExitCode.notAsExpected;
   });
   if (errors.length > 0) codes.push(ExitCode.usage);
   if (bug !== undefined) codes.push(ExitCode.bug);

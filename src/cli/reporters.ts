@@ -222,8 +222,7 @@ function explorationExitCode({ results, batches }: ExplorationSummary, problems:
   return mostSevere([
     batchExitCode({ batches: batches.map(({ batch }) => batch), errors, bug }, ended === 'interrupted'),
     problems > 0 ? ExitCode.usage : ExitCode.asExpected,
-    runsWithoutResult.length > 0 ? ExitCode.notAsExpected : ExitCode.asExpected,
-    isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
+    runsWithoutResult.length > 0 || isOutOfTime(results) ? ExitCode.vacuous : ExitCode.asExpected,
   ]);
 }
 

@@ -13,7 +13,7 @@ import {
   prepare,
 } from '../harness/prepare.ts';
 import { refusalOfProtocol } from '../harness/trust.ts';
-import { type RunResult, ScheduleError, type SetupError, signatureOf } from '../run/index.ts';
+import { ScheduleError, type SetupError } from '../run/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
@@ -408,7 +408,7 @@ function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): 
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
-/** The failure file of a fixed bug. Its run is checked for violations only: no fault or delivery has to happen. */
+/** The failure file of a fixed bug. */
 export interface Regression {
   /** The name of its file without `.json`. */
   readonly name: string;
@@ -447,11 +447,4 @@ export function readRegression(text: string, file: string): FailureFile | Scenar
 export function prepareRegression(failureFile: FailureFile): Regression | InvalidScenario {
   const prepared = prepareFailure(failureFile);
   return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
-}
-
-/** The result under the regression's name: `held` unless the run is violated or stuck, and no `unmet` expectations. */
-export function asRegressionResult(result: RunResult, scenario: string): RunResult {
-  const held = { ...result, scenario, unmet: [] };
-  if (signatureOf(result) !== undefined) return { ...held, asExpected: false };
-  return { ...held, verdict: 'held', reason: null, asExpected: true };
 }

@@ -15,9 +15,9 @@ import {
   withEachKindFirst,
 } from '../run/index.ts';
 import { stepOf } from '../run/trace/event-list.ts';
-import { describeUnmet, unmetByOneRun } from '../run/verdict/verdict.ts';
+import { provesNothing, withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
-import { type Decisions, faultName, idOf, patternOf, seedOf } from '../simulator/random/index.ts';
+import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { causesIn, TraceRecorder, timelineOf } from '../timeline/causes.ts';
 import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
 import {
@@ -33,9 +33,10 @@ import {
 /**
  * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
  * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries or `--set` give
- * another run, so with them the same violation counts as `reproduced`.
+ * another run, so with them the same violation counts as `reproduced`. `proves-nothing`: the run is vacuous, or a
+ * new limit has cut it short, so it does not show whether the violation is gone.
  */
-export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails';
+export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails' | 'proves-nothing';
 
 export interface Replay {
   readonly outcome: ReplayOutcome;
@@ -100,7 +101,8 @@ export function replay(
     checkpoints: checkpointOptions,
     recordDecisions: failure.schedule.overrides.length > 0,
   });
-  const reordered = withViolationFirst(withVerdictOfReplay(result, execution, failure), failure.violation.signature);
+  const judged = withVerdictOfRecordedRun(result, failure.schedule, execution.nemesis);
+  const reordered = withViolationFirst(judged, failure.violation.signature);
   const trace = recorder.traceOf(execution);
   const { sets } = prepared;
   const violation = violationOf(reordered, execution.simulator);
@@ -115,7 +117,7 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const outcome = outcomeOf(failure, violation, isExact || isOtherRun || changes.isOtherArchitecture);
+  const outcome = outcomeOf(failure, reordered, isExact || isOtherRun || changes.isOtherArchitecture);
   // Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change.
   const hasChange = !changes.isOtherArchitecture && (isOtherRun || changes.isChanged || failure.fingerprint === '');
   return {
@@ -156,25 +158,6 @@ export function changesSinceRecording(
 }
 
 /**
- * A replay is vacuous only if it shows nothing about the failure. Coverage points and counts of faults are goals of a
- * whole search. A shrunk failure has also dropped most faults, messages and clients on purpose.
- */
-function withVerdictOfReplay(result: RunResult, { nemesis }: Execution, { schedule }: Failure): RunResult {
-  if (signatureOf(result) !== undefined) return result;
-  if (schedule.faults?.length && nemesis.injectedFaults.length === 0)
-    return { ...result, verdict: 'vacuous', reason: 'none of the faults in the file happened' };
-  const isShrunk = seedOf(schedule) === undefined;
-  const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
-  const unmet = unmetByOneRun(result.unmet).filter(({ kind }) =>
-    isShrunk
-      ? hasMessages && (kind === 'deliveries' || kind === 'persistence')
-      : kind !== 'sometimes' && kind !== 'at-least',
-  );
-  if (unmet.length === 0) return { ...result, verdict: 'held', reason: null };
-  return { ...result, verdict: 'vacuous', reason: unmet.map(describeUnmet).join('; ') };
-}
-
-/**
  * Compares the hashes of the code under test. False for a protocol that was passed as an object instead of a file: its
  * code is unknown, and its hash is empty.
  */
@@ -187,9 +170,12 @@ function changedBinariesOf({ binaries = {} }: Failure, prepared: PreparedScenari
   return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
 }
 
-function outcomeOf({ expect, violation }: Failure, found: Replay['violation'], isExpectedRun: boolean): ReplayOutcome {
-  if (expect === 'held') return found === undefined ? 'holds' : 'fails';
-  if (found?.signature !== violation.signature) return 'not-reproduced';
+function outcomeOf({ expect, violation }: Failure, result: RunResult, isExpectedRun: boolean): ReplayOutcome {
+  const signature = signatureOf(result);
+  const isRecorded = signature === violation.signature;
+  if (provesNothing(result) && !isRecorded) return 'proves-nothing';
+  if (expect === 'held') return signature === undefined ? 'holds' : 'fails';
+  if (!isRecorded) return 'not-reproduced';
   return isExpectedRun ? 'reproduced' : 'diverged';
 }
 

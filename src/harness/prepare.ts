@@ -239,7 +239,9 @@ export function scenarioForSchedule(
     const parsed = read(changed);
     return 'errors' in parsed ? undefined : parsed.scenario;
   };
-  const drawn = read(drawScenario({ scenario, system, data, parse, onProgress }, seed));
+  // The heal of a profiling run is not the heal of the seed's run.
+  const onProfiling: typeof onProgress = onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));
+  const drawn = read(drawScenario({ scenario, system, data, parse, onProgress: onProfiling }, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
   return { ...prepared, scenario: { ...drawn.scenario, isDrawn: true }, data: drawn.data, isGenerated: true };
 }

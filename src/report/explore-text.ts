@@ -138,7 +138,7 @@ function summaryLines(
       ],
       colors.warn,
     ),
-    ...section('no result', runsWithoutResult.flatMap(linesOfRun), colors.bad),
+    ...section('no result', runsWithoutResult.flatMap(linesOfRun), colors.warn),
   ];
 }
 

@@ -69,8 +69,9 @@ function describeOutcome(replay: Replay): string {
       : `no longer ${failure.violation.kind ?? 'crashed'}; other findings remain`;
   }
   const { outcome, failure, divergence, violation, result, sets } = replay;
-  if (outcome === 'not-reproduced' && result.verdict === 'vacuous') return 'not reproduced, but the run is vacuous';
   switch (outcome) {
+    case 'proves-nothing':
+      return `proved nothing, the run is ${result.verdict === 'vacuous' ? 'vacuous' : 'cut short'}`;
     case 'reproduced':
       return sets.length > 0 ? 'still fails' : 'reproduced';
     case 'holds':
@@ -92,9 +93,14 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
 }
 
 function replayHeadline(replay: Replay, colors: Colors): string {
-  const colour = holds(replay) ? colors.good : colors.bad;
-  const words = [holds(replay) ? '✓' : '✗', describeOutcome(replay)].map(colour);
+  const [mark, colour] = markOf(replay, colors);
+  const words = [mark, describeOutcome(replay)].map((word) => colour(word));
   return [...words, runTitle(replay.result, colors)].join('  ');
+}
+
+function markOf(replay: Replay, colors: Colors) {
+  if (replay.outcome === 'proves-nothing') return ['?', colors.warn] as const;
+  return holds(replay) ? (['✓', colors.good] as const) : (['✗', colors.bad] as const);
 }
 
 function holds(replay: Replay): boolean {
@@ -118,10 +124,11 @@ function recordedLines({ outcome, failure, violation, result, sets }: Replay): s
   const { signature, description, event, atUs } = failure.violation;
   const isSameSignature = violation?.signature === signature;
   const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
+  if (outcome === 'proves-nothing') return [...lines, `now ${result.reason}`];
   if (outcome !== 'not-reproduced')
     return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
   if (violation !== undefined) return [...lines, 'now there is another violation'];
-  return [...lines, result.verdict === 'vacuous' ? `now ${result.reason}` : 'now there is no violation'];
+  return [...lines, 'now there is no violation'];
 }
 
 function divergenceLines(replay: Replay): string[] {

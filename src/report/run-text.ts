@@ -5,6 +5,7 @@
 
 import type { Replay } from '../failures/replay.ts';
 import type { Batch, BatchDimension, RunResult } from '../run/index.ts';
+import { batchProvesNothing } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
@@ -135,11 +136,7 @@ function selfCheckLines({ selfChecks }: Batch): string[] {
 function batchHeadline(batch: Batch, { colors, widths }: BatchTextOptions): string {
   const { asExpected, runs } = batch;
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
-  const colour = asExpected
-    ? colors.good
-    : batch.problems.every(({ kind }) => kind === 'vacuous')
-      ? colors.warn
-      : colors.bad;
+  const colour = asExpected ? colors.good : batchProvesNothing(batch) ? colors.warn : colors.bad;
   const events = sum((run) => run.events);
   const deliveries = sum((run) => run.deliveries);
   const seeds = runs.map(({ seed }) => seed);
@@ -167,7 +164,7 @@ export function verdictLabel({ asExpected, verdict, problems }: Batch): string {
 
 function markOf({ asExpected, problems }: Batch): string {
   if (asExpected) return '✓';
-  return problems.every(({ kind }) => kind === 'vacuous') ? '?' : '✗';
+  return batchProvesNothing({ problems }) ? '?' : '✗';
 }
 
 /** One run for each kind of violation. If the batch is unexpected, only unexpected runs count. */

@@ -36,6 +36,8 @@ export interface Progress {
   readonly virtualUs: number;
   readonly events: number;
   readonly deliveries: number;
+  /** Whether the workload and all faults have ended. */
+  readonly isHealed?: boolean;
   /** The last lines that the programs have printed. */
   readonly lastOutput?: () => Stuck['output'];
   readonly usage?: Diagnosis['usage'];
@@ -179,7 +181,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
     setup,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => progressOf(simulator, checker, diagnosis),
+    onProgress: () => ({ ...progressOf(simulator, checker, diagnosis), isHealed: nemesis.isFrozen }),
     keepGoing,
   });
   clock.follow(simulator);
@@ -188,7 +190,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
   executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);
-  const nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
+  const nemesis: Nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
   const phases = new RunPhases({
     simulator,
     checker,

@@ -30,6 +30,7 @@ export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts'
 export {
   type Batch,
   type BatchDimension,
+  batchProvesNothing,
   evaluateBatch,
   isFailure,
   violatedPropertiesOf,

@@ -22,6 +22,7 @@ export function isFailed(verdict: Verdict): boolean {
  * - `persistence`: a server restarted, but nothing could show whether messages survived.
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
+ * - `recorded-faults`: none of the faults of a failure file happened.
  * - `trigger`: the event that ends a `hold` fault never happened.
  * - `sometimes`: a coverage point was never reached.
  * - `refused`: too many messages were refused.
@@ -40,6 +41,7 @@ export interface UnmetExpectation {
     | 'sometimes'
     | 'fault-rule'
     | 'fault-setting'
+    | 'recorded-faults'
     | 'trigger'
     | 'at-least';
   readonly name: string;

@@ -135,6 +135,7 @@ export function rejectMisuse(result: RunResult, execution: Execution): void {
 function rejectBrokenClient({ verdict, violations, stuck, crashes }: RunResult, execution: Execution): void {
   const hasOtherCause =
     Number.isFinite(execution.simulator.counters.firstFaultEvent) ||
+    execution.end === 'resources' ||
     crashes.length > 0 ||
     violations.some(({ kind }) => kind === undefined) ||
     ['crash-loop', 'exited', 'not-ready'].includes(stuck?.cause ?? '');

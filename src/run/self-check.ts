@@ -46,7 +46,9 @@ export function checkDeterminism(
   { seed, digest, violations, verdict, endedEarly }: CheckedResult,
 ): SelfCheck | undefined {
   if (violations.some(exceedsLimit) || (verdict === 'cut-short' && endedEarly)) return undefined;
-  if (digestOf(options, true) === digest) return { seed, divergence: undefined };
+  const repeated = digestOf(options, true);
+  if (repeated === undefined) return undefined;
+  if (repeated === digest) return { seed, divergence: undefined };
   const isShared = digestOf(options, false) === digest;
   return {
     seed,
@@ -77,8 +79,10 @@ function describeSide(side: DescribedEvent | null): string {
   return side === null ? 'the run is over' : `${side.text} (${formatDuration(side.atUs)})`;
 }
 
-function digestOf(options: RunOptions, isolateProcesses: boolean): string {
-  return execute(options, { isolateProcesses }).simulator.digest.hex();
+/** Undefined if a limit of real time or memory has ended the run, which a busy machine can cause. */
+function digestOf(options: RunOptions, isolateProcesses: boolean): string | undefined {
+  const { end, simulator } = execute(options, { isolateProcesses });
+  return end === 'resources' || end === 'event-timeout' ? undefined : simulator.digest.hex();
 }
 
 function exceedsLimit({ property, check }: Violation): boolean {

@@ -43,8 +43,10 @@ export interface ExplorationOptions extends PoolOptions, SeedLoopOptions {
   readonly seeds: number | readonly PlannedRun[] | undefined;
   /** Default: 1. */
   readonly firstSeed?: number | undefined;
-  /** Shortens the deadline. Includes shrinking. A run that is still in progress then is aborted. */
+  /** Shortens the deadline. Includes shrinking. A run that has not healed by then is aborted. */
   readonly forMs: number | undefined;
+  /** Whether a run that has healed may finish after `forMs`. */
+  readonly finishesIfHealed: boolean;
   /** The part of the seeds that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
   /** The most runs for shrinking one failure; 0 does not shrink. */
@@ -56,6 +58,7 @@ export const defaultOptions = {
   toolVersion,
   seeds: 100,
   forMs: undefined,
+  finishesIfHealed: true,
   shard: undefined,
   selfCheckPpm: 20_000,
   stopOnFirst: false,
@@ -204,7 +207,7 @@ function* learn(search: Search, loop: SeedLoop): Generator<Promise<unknown>> {
 
 async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<void> {
   const { testCases } = loop;
-  const { firstSeed = 1, shard = unsharded, forMs, deadline, shrinkRuns } = options;
+  const { firstSeed = 1, shard = unsharded, forMs, deadline, shrinkRuns, finishesIfHealed } = options;
   const seeds = seedCount(options) ?? Number.POSITIVE_INFINITY;
   const givenRuns = typeof options.seeds === 'object' ? options.seeds : undefined;
   const searches = testCases.flatMap((explored, testCase): Search[] =>
@@ -225,7 +228,7 @@ async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<vo
         const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
         const run = givenRuns?.[seedIndex] ?? { seed: search.order.next() };
-        const request = { ...run, testCase, seedIndex, deadline: deadline.endingIn(allowedMs) };
+        const request = { ...run, testCase, seedIndex, finishesIfHealed, deadline: deadline.endingIn(allowedMs) };
         if (givenRuns === undefined && search.order.learnsFromResults) search.requests.push(request);
         yield request;
       }

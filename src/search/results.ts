@@ -129,9 +129,9 @@ export interface ExplorationResults {
   readonly shard: Shard | undefined;
   /** In order of test case and seed index. */
   readonly runs: readonly RunRecord[];
-  /** Runs without a result, because their worker died or they hang. They fail the exploration. */
+  /** Runs without a result, because their worker died or they reached `--timeout`. The exploration is no pass. */
   readonly runsWithoutResult: readonly RunWithoutResult[];
-  /** Runs that were in progress when `--for` ended, and not yet for unusually long. */
+  /** Runs that the end of `--for` has aborted. They count as not run. */
   readonly runsCutOff: readonly RunWithoutResult[];
   /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;

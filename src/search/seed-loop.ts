@@ -47,13 +47,6 @@ export interface SeedLoopOptions {
 
 type RunId = Pick<RunRecord, 'testCase' | 'seedIndex'>;
 
-/**
- * The end of an exploration's time cuts off the runs in progress. Such a run counts as hanging if it has taken this
- * time, and `hangingFactor` times as long as the slowest finished run of its test case.
- */
-const minHangingMs = 30_000;
-const hangingFactor = 3;
-
 export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
@@ -62,7 +55,7 @@ export class SeedLoop {
   readonly #pool: Pool;
   readonly #options: SeedLoopOptions;
   readonly #runs: RunRecord[] = [];
-  /** Runs without a result, because their worker died or they hang. */
+  /** Runs without a result, because their worker died or they reached their timeout. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
   readonly #runsCutOff: RunWithoutResult[] = [];
   /** The place of the first failure in the order of runs (by seed, then test case), if `stopOnFirst` is set. */
@@ -92,7 +85,7 @@ export class SeedLoop {
     return this.#inOrder(this.#runsWithoutResult);
   }
 
-  /** Runs that were in progress when the time for all runs ended, and not yet for unusually long. */
+  /** Runs that the end of the time for all runs has aborted. They count as not run. */
   get runsCutOff(): readonly RunWithoutResult[] {
     return this.#inOrder(this.#runsCutOff);
   }
@@ -235,17 +228,8 @@ export class SeedLoop {
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
     const run = { testCase, seedIndex, seed, why, spent: { wallMs, events, usage } };
-    const finished = this.#runs.filter((ran) => ran.testCase === testCase);
-    const slowestMs = finished.reduce((slowest, { result }) => Math.max(slowest, result.wallMs), 0);
-    if (wallMs >= timeoutMs) {
-      this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output });
-    } else if (finished.length > 0 && wallMs >= Math.max(minHangingMs, hangingFactor * slowestMs)) {
-      this.#addRunWithoutResult({
-        ...run,
-        why: `${why}; no finished run took over ${seconds(slowestMs + 500)}`,
-        output,
-      });
-    } else this.#runsCutOff.push(run);
+    if (wallMs >= timeoutMs) this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output });
+    else this.#runsCutOff.push(run);
   }
 
   /** Keeps the error of the earliest seed, whichever worker is faster. */

@@ -92,8 +92,10 @@ describe.each(cases.map((one) => ({ name: one[0], ...shrunkCaseOf(one) })))(
     if (tried === sound) return;
 
     it('is not reproduced once the bug is fixed', () => {
-      const { outcome, divergence, violation } = replay(shrunk, { protocol: sound });
-      expect([outcome, violation]).toEqual(['not-reproduced', undefined]);
+      const { outcome, divergence, violation, result } = replay(shrunk, { protocol: sound });
+      // A fix may remove the event that the fault waits for.
+      const lacksFaults = result.unmet.some(({ kind }) => kind === 'recorded-faults');
+      expect([outcome, violation]).toEqual([lacksFaults ? 'proves-nothing' : 'not-reproduced', undefined]);
       // The first event that differs, and no less.
       expect(divergence?.by).toBe((divergence?.after ?? 0) + 1);
       expect(divergence?.by).toBeLessThanOrEqual(shrunk.violation.event);

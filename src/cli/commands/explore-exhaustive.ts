@@ -140,7 +140,8 @@ function searchExitCode(
   const isExpected =
     found.length === 0 ? scenario.expect.kind === 'held' : found.every(({ replay }) => replay.result.asExpected);
   return mostSevere([
-    isExpected && workerDeaths.length === 0 ? ExitCode.asExpected : ExitCode.notAsExpected,
+    isExpected ? ExitCode.asExpected : ExitCode.notAsExpected,
+    workerDeaths.length > 0 ? ExitCode.vacuous : ExitCode.asExpected,
     output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
     deliversNothing && found.length === 0 ? ExitCode.vacuous : ExitCode.asExpected,
     isInterrupted ? ExitCode.interrupted : ExitCode.asExpected,

@@ -70,9 +70,9 @@ export const exploreCommand = defineCommand({
   example: 'tutti explore scenarios/disk --for 5m',
   details: `Exit codes:
   0    as expected
-  1    not as expected, or a run has no result
+  1    not as expected
   2    wrong options, scenario or protocol, or a report could not be written
-  3    too little happened to mean anything, or a limit cut a run short
+  3    proved nothing: a run is vacuous, cut short by a limit, or has no result
   4    a repeated run differs from the first one
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

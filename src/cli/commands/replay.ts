@@ -55,7 +55,7 @@ export const replayCommand = defineCommand({
   0   the finding is gone, and there is no new one
   1   the recorded failure is still there; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
-  3   the run is vacuous, so it does not show that the finding is gone
+  3   proved nothing: the run is vacuous, or cut short by a limit
   4   the run fails with a new violation, or differs although the code has not changed
   70  a bug in tutti`,
   action: replayFailure,
@@ -140,7 +140,7 @@ function listEvents(
 function replayExitCode(result: Replay): ExitCode {
   const { outcome, isChanged } = result;
   if (outcome === 'holds' || result.isFixed) return ExitCode.asExpected;
-  if (result.result.verdict === 'vacuous') return ExitCode.vacuous;
+  if (outcome === 'proves-nothing') return ExitCode.vacuous;
   const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
   return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
 }

@@ -93,7 +93,7 @@ export const runCommand = defineCommand({
   0    as expected
   1    not as expected
   2    wrong options, scenario or protocol
-  3    too little happened to mean anything, or a limit cut a run short
+  3    proved nothing: a run is vacuous, or cut short by a limit
   4    a failure or the first of several seeds was run twice, and the runs differ
   70   a bug in tutti
   130  interrupted by Ctrl-C or SIGTERM; what was found is reported`,

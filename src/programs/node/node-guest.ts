@@ -70,7 +70,8 @@ export class NodeGuest implements Guest {
     const { worker, channel } = this.#thread;
     if (channel.threadId === 0) {
       this.#waitedForStartMs += waitedMs;
-      if (this.#waitedForStartMs > maxStartMs) throw new Error(`a thread did not start within ${maxStartMs / 1_000} s`);
+      if (this.#waitedForStartMs > maxStartMs)
+        throw new NoAnswer(`gets no thread within ${maxStartMs / 1_000} s of real time`, '');
       return;
     }
     this.#watchdog ??= new Watchdog(worker.threadId, channel.threadId);

@@ -145,6 +145,10 @@ export class Nemesis {
     }
   }
 
+  get isFrozen(): boolean {
+    return this.#isFrozen;
+  }
+
   /** From now on no fault is injected or undone. `Simulator.heal` ends the active ones. */
   freeze(): void {
     this.#isFrozen = true;

@@ -6,7 +6,7 @@ import type { Expectation, Scenario } from '../../scenario/index.ts';
 import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { describeNonDeterminism, type SelfCheck } from '../self-check.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expected-findings.ts';
-import { describeUnmet } from './verdict.ts';
+import { describeUnmet, provesNothing } from './verdict.ts';
 
 /**
  * Why a batch is not as expected. `vacuous`: too little happened, or a limit cut the run short. `diverged`: runs are not deterministic, so they prove
@@ -80,6 +80,11 @@ export function evaluateBatch(
   };
 }
 
+/** Whether the batch has neither passed nor shown anything wrong. A busy machine can leave a run unfinished. */
+export function batchProvesNothing({ problems }: Pick<Batch, 'problems'>): boolean {
+  return problems.length > 0 && problems.every(({ kind }) => kind === 'vacuous' || kind === 'unfinished');
+}
+
 /** Whether the scenario forbids this result for every seed. */
 export function isFailure(expect: Expectation, run: RunResult): boolean {
   return unexpectedFindings(expect, run).length > 0 || (isFailed(run.verdict) && expect.kind === 'held');
@@ -98,10 +103,6 @@ function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchPro
   if (run.asExpected) return [];
   const description = `expected ${describeExpectation(scenario.expect)}, but ${describeVerdict(run)}`;
   return [{ kind: provesNothing(run) ? 'vacuous' : 'verdict', description }];
-}
-
-function provesNothing({ verdict }: RunResult): boolean {
-  return verdict === 'vacuous' || verdict === 'cut-short';
 }
 
 interface BatchFacts extends Required<Omit<BatchOptions, 'selfChecks'>> {

@@ -1,10 +1,15 @@
-/** The verdict of a single run, and the expectations that it did not meet. */
+/**
+ * The verdict of a single run. A run without a finding proves nothing (`vacuous`) if it has an unmet expectation. Each
+ * written fault is expected, also beside `chaos`. A generated fault has `at-least: 0`, so it may miss. The run of a
+ * failure file needs at least one of the file's faults.
+ */
 import { describeUndecided, type LedgerEntry } from '../../checker/index.ts';
 import type { Violation } from '../../contract/index.ts';
 import { catalogue, randomFaultRates } from '../../scenario/fault-catalogue.ts';
 import type { Expectation, Scenario } from '../../scenario/index.ts';
+import { type Schedule, seedOf } from '../../simulator/random/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import type { RunResult, UnmetExpectation, Verdict } from '../result.ts';
+import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { findingsOf, unexpectedFindings } from './expected-findings.ts';
 
 interface VerdictInput {
@@ -36,6 +41,11 @@ function verdictOf({ violations, limit, stuck }: VerdictInput, unmet: readonly U
   if (limit !== undefined) return 'cut-short';
   if (stuck !== undefined) return 'stuck';
   return unmet.length > 0 ? 'vacuous' : 'held';
+}
+
+/** Whether the run is neither a pass nor a finding. */
+export function provesNothing({ verdict }: Pick<RunResult, 'verdict'>): boolean {
+  return verdict === 'vacuous' || verdict === 'cut-short';
 }
 
 /** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
@@ -153,6 +163,31 @@ export function unmetByOneRun(unmet: readonly UnmetExpectation[]): readonly Unme
   return unmet.filter(({ ofPpm }) => ofPpm === allSeedsPpm);
 }
 
+/** Judges the run of a failure file, as a replay or as a regression. */
+export function withVerdictOfRecordedRun(
+  result: RunResult,
+  schedule: Schedule,
+  { faultCounts }: Pick<Nemesis, 'faultCounts'>,
+): RunResult {
+  if (isFailed(result.verdict)) return result;
+  const isShrunk = seedOf(schedule) === undefined;
+  const plannedFaults = schedule.faults?.length ?? (isShrunk ? 0 : faultCounts.length);
+  const lacksFaults = plannedFaults > 0 && faultCounts.every((count) => count === 0);
+  const unmet: readonly UnmetExpectation[] = lacksFaults
+    ? [{ kind: 'recorded-faults', name: 'faults', found: 0, wanted: 1, ofPpm: allSeedsPpm }]
+    : unmetByOneRun(result.unmet).filter(({ kind }) => isExpectedOfRecordedRun(kind, schedule));
+  return { ...result, unmet, ...decideVerdict({ violations: [], stuck: undefined, unmet, expect: { kind: 'held' } }) };
+}
+
+function isExpectedOfRecordedRun(kind: UnmetExpectation['kind'], schedule: Schedule): boolean {
+  // These are goals of a whole search.
+  if (kind === 'sometimes' || kind === 'at-least') return false;
+  if (seedOf(schedule) !== undefined) return true;
+  // Shrinking has dropped most faults, messages and clients on purpose.
+  const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
+  return hasMessages && (kind === 'deliveries' || kind === 'persistence');
+}
+
 /** Describes an unmet expectation, and how the scenario can waive it. */
 export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): string {
   switch (kind) {
@@ -172,6 +207,8 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return `fault "${name}" never happened (to allow this, add \`at-least: 0\` to the fault)`;
     case 'fault-setting':
       return `fault "${name}" never happened (to allow this, write \`at-least: { ${name}: 0 }\`)`;
+    case 'recorded-faults':
+      return 'none of the faults in the file happened';
     case 'trigger':
       return `the event that "${name}" waits for never happened (to allow this, add \`at-least: 0\` to the fault)`;
     case 'at-least':

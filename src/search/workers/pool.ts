@@ -152,7 +152,10 @@ class WorkerThread {
     clearInterval(this.#heartbeatTimer);
     this.#checksWithoutHeartbeat = 0;
     this.#heartbeatTimer = setInterval(() => {
-      if (++this.#checksWithoutHeartbeat >= checksPerTimeout) this.#fail(`no sign of life for ${ms / 1000}s`);
+      if (++this.#checksWithoutHeartbeat < checksPerTimeout) return;
+      // A busy machine can cause this, so it is no bug even before the worker is ready.
+      this.hasFailed = true;
+      this.#reply({ kind: 'worker-died', why: `no sign of life for ${ms / 1000}s` });
     }, ms / checksPerTimeout);
   }
 

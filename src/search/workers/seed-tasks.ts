@@ -5,7 +5,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
-import { asRegressionResult, type Regression } from '../../failures/file.ts';
+import type { Regression } from '../../failures/file.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import {
@@ -24,6 +24,7 @@ import {
   type Stuck,
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
+import { withVerdictOfRecordedRun } from '../../run/verdict/verdict.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { type FailureGroup, groupKeyOf, groupOf, unexpectedResults } from '../failure-groups.ts';
@@ -38,6 +39,11 @@ export interface RunRequest extends PlannedRun {
   readonly deadline: Deadline;
   /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * After the heal, only `timeoutMs` and an interrupt abort the run. A run that waits for a lost message is the slowest
+   * one, so a deadline would abort failing runs more often than others.
+   */
+  readonly finishesIfHealed?: boolean;
 }
 
 interface RunTask extends RunRequest {
@@ -87,12 +93,14 @@ export type TaskWrapper = (task: SeedTask, perform: (hooks: TaskHooks) => SeedRe
 /** @throws SetupError if scenario and protocol do not fit each other. */
 export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const startedMs = nowMs();
-  const deadline = task.deadline.within(task.timeoutMs);
+  const timeout = task.deadline.endingIn(task.timeoutMs ?? Number.POSITIVE_INFINITY);
+  let deadline = task.deadline.within(task.timeoutMs);
   const { seed, syncPoint } = task;
   const testCase = syncPoint === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, { seed, syncPoint }) };
   let reached: Reached = { virtualUs: 0, events: 0, usage: [], output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
+    if (task.finishesIfHealed && progress.isHealed) deadline = timeout;
     if (!deadline.hasPassed) return;
     const { virtualUs, events, usage, lastOutput } = progress;
     reached = { virtualUs, events, usage: usage?.() ?? [], output: lastOutput?.() ?? [] };
@@ -117,8 +125,11 @@ function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestC
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
   const ran = executePrepared(testCase.prepared, schedule, { ...hooks, keepsTrace: buildsTimeline || undefined });
   const result = buildsTimeline ? { ...ran.result, timeline: ran.timelineOf(ran.result) } : ran.result;
-  if (regression !== undefined)
-    return { kind: 'ran', result: asRegressionResult(result, regression.name), failures: [] };
+  if (regression !== undefined) {
+    const judged = withVerdictOfRecordedRun(result, schedule, ran.execution.nemesis);
+    const asExpected = judged.verdict === 'held';
+    return { kind: 'ran', result: { ...judged, scenario: regression.name, asExpected }, failures: [] };
+  }
   if (recording === undefined || result.asExpected) return { kind: 'ran', result, failures: [] };
   const explored = testCaseOf(testCase.prepared);
   const failures = unexpectedResults(result, explored).flatMap((failed) => {

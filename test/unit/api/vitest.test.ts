@@ -112,7 +112,7 @@ describe('toHold()', () => {
       summary: { ...explored.summary, results: { ...results, runsWithoutResult: [lost] } },
     };
     const complaint = complaintOf(() => expect(incomplete).toHold({ allowVacuous: true }));
-    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n✗ {2}unfinished /);
+    expect(complaint).toMatch(/^expected to hold, but it proves nothing\n\n\? {2}unfinished /);
     expect(complaint).toContain('no result   two-people seed 3: out of memory');
     expect(complaintOf(() => expect(incomplete).not.toHold())).toMatch(/^expected not to hold, but it proves nothing/);
     const talk = { summary: 'Two people talk.', protocol: countsRuns.name, topology: { clients: 2 } };

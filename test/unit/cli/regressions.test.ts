@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { replayFailure } from '../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../src/cli/commands/run.ts';
 import type { Failure } from '../../../src/failures/failure.ts';
 import { failureText } from '../../../src/failures/file.ts';
@@ -18,6 +19,8 @@ function folderWith(failure: Failure): string {
   return temporaryFolder({ 'a.yaml': readFileSync(twoPeople, 'utf8'), 'regressions/old.json': failureText(failure) });
 }
 
+const missing = { after: { observed: 'delivered' }, nth: 9_999, crash: 'chat1' };
+
 describe('a regression', () => {
   it('of a folder runs first, and once, for any number of seeds', async () => {
     const { terminal, printed } = fakeTerminal();
@@ -32,6 +35,25 @@ describe('a regression', () => {
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
     expect(printed[0]).toContain('✗  violated  old  chat-server+ack-before-sync  seed 1');
     expect(printed[0]).toContain(`repeat      npx tutti replay ${join(folder, 'regressions/old.json')}`);
+  });
+
+  it.each([
+    ['its written fault misses', { faults: [missing] }, 'none of the faults in the file happened'],
+    [
+      'all generated faults miss',
+      { faults: [{ ...missing, 'at-least': 0 }] },
+      'none of the faults in the file happened',
+    ],
+    ['a limit ends it', { limits: { events: 20 } }, 'limits.events'],
+  ])('proves nothing in run and replay if %s', async (_, changes, reason) => {
+    const failure = mended();
+    const folder = folderWith({ ...failure, scenario: { ...failure.scenario, ...changes } });
+    const file = join(folder, 'regressions/old.json');
+    const ran = fakeTerminal();
+    const replayed = fakeTerminal();
+    expect(await runScenarios([file], {}, ran.terminal)).toBe(3);
+    expect(await replayFailure(file, {}, replayed.terminal)).toBe(3);
+    for (const { printed } of [ran, replayed]) expect(printed.join('\n')).toContain(reason);
   });
 
   it('is skipped for another protocol and for a mutant', async () => {

@@ -87,7 +87,7 @@ describe('an exploration as text', () => {
 ✗  violated    leader-crash  rooms  2 seeds    162,468 events    9,600 deliveries   280ms
    checked for atomic broadcast; ledger of 1,600 possible deliveries: 1,592 delivered, 8 not owed
   expected held, but violated (exactly-once) with 1 of 2 seeds (2)
-✗  unfinished  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
+?  unfinished  steady        rooms  seed 1      81,234 events    4,800 deliveries   140ms
    checked for atomic broadcast; ledger of 800 possible deliveries: 796 delivered, 4 not owed; persistence was not exercised: no server restarted while it had to keep a message
   no result for seed 2
 
@@ -98,7 +98,7 @@ describe('an exploration as text', () => {
   no result   steady seed 2: out of memory, with 64 MB of heap
 
   ✗ leader-crash  rooms
-  ✗ steady  rooms
+  ? steady  rooms
 0 scenarios as expected, 2 not, 3 runs, 2s`.slice(1),
     );
   });

@@ -1,9 +1,10 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AnyPacket, NodeSpec, Protocol } from '../../../src/contract/index.ts';
 import { loadProtocol } from '../../../src/harness/load-protocol.ts';
 import type { RunOptions } from '../../../src/run/index.ts';
 import { protocolSystem, run } from '../../../src/run/index.ts';
 import { checkDeterminism, describeNonDeterminism } from '../../../src/run/self-check.ts';
+import { Simulator } from '../../../src/simulator/index.ts';
 import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
 import { inlineScenario } from '../../support/inline-scenario.ts';
 
@@ -34,6 +35,14 @@ describe('a self-check', () => {
     const options = await optionsFor('relay');
     const timeout = { property: 'contract', check: 'limit-exceeded', description: '', nodes: [], event: 1, atUs: 0 };
     expect(checkDeterminism(options, { ...run(options), violations: [timeout] })).toBeUndefined();
+  });
+
+  it('claims nothing if only the repetition runs out of real time or memory', async () => {
+    const options = await optionsFor('relay');
+    const first = run(options);
+    const starved = vi.spyOn(Simulator.prototype, 'run').mockReturnValueOnce('resources');
+    onTestFinished(() => starved.mockRestore());
+    expect(checkDeterminism(options, first)).toBeUndefined();
   });
 
   it.each(['newsfeed', 'chat-server', 'rooms'])('finds nothing in %s, whatever goes wrong', (name) => {

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { batchExitCode } from '../../../src/cli/exit-codes.ts';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import { colorsAt, explorationText } from '../../../src/report/index.ts';
+import type { Progress } from '../../../src/run/index.ts';
 import { type ExplorationOptions, explore } from '../../../src/search/explore.ts';
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { mergeShards } from '../../../src/search/shards.ts';
@@ -199,27 +201,48 @@ describe('a run that does not finish', () => {
     };
     const summary = summarize(await exploredWith(answer, { forMs: 240_000, ...given }));
     const text = explorationText(summary, { colors: colorsAt(0), out: 'failures', unwritten: new Set() });
-    return { text, asExpected: summary.batches.map(({ batch }) => batch.asExpected) };
+    return {
+      text,
+      exitCode: batchExitCode({ ...summary.results, batches: summary.batches.map(({ batch }) => batch) }, false),
+    };
   }
 
-  it('fails its scenario if it ran much longer than the others', async () => {
-    const { text, asExpected } = await reportAfter(113_000);
-    expect(asExpected).toEqual([false, true]);
-    expect(text).toMatch(/^✗ {2}unfinished /);
+  it('proves nothing at the timeout of a run', async () => {
+    const { text, exitCode } = await reportAfter(113_000, { timeoutMs: 113_000 });
+    expect(exitCode).toBe(3);
+    expect(text).toMatch(/^\? {2}unfinished /);
     expect(text).toMatch(
       /no result +a seed 2: unfinished after 113s.*\n.* db .*\n +last output of db:\n +PANIC: no space left/,
     );
     expect(text).toContain('3 runs were not started');
   });
 
-  it('is listed, and does not fail, if the time ended soon after its start', async () => {
-    const { text, asExpected } = await reportAfter(3_000);
-    expect(asExpected).toEqual([true, true]);
-    expect(text).toMatch(/time is up +a seed 2: unfinished after 3s.*\n +3 runs were not started/);
+  it('counts as not run at the end of the time, however slow it was', async () => {
+    const { text, exitCode } = await reportAfter(113_000);
+    expect(exitCode).toBe(0);
+    expect(text).toMatch(/time is up +a seed 2: unfinished after 113s.*3 runs were not started/s);
   });
 
-  it('fails its scenario at the timeout of a run', async () => {
-    expect((await reportAfter(3_000, { timeoutMs: 3_000 })).asExpected).toEqual([false, true]);
+  it.each([
+    { when: 'after the heal', broadcasts: 2, isInterrupted: false, finished: 1, cutOff: 0 },
+    { when: 'before the heal', broadcasts: 1_000, isInterrupted: false, finished: 0, cutOff: 1 },
+    { when: 'by Ctrl-C after the heal', broadcasts: 2, isInterrupted: true, finished: 0, cutOff: 0 },
+  ])('has $finished results if the time ends $when', async ({ broadcasts, isInterrupted, finished, cutOff }) => {
+    const advance = stopRealTime();
+    const deadline = new Deadline();
+    // A run reports its progress at its end, which the limit puts before or after the heal.
+    const onProgress = ({ isHealed }: Progress) => {
+      if (isHealed === false && cutOff === 0) return;
+      advance(60_000);
+      if (isInterrupted) deadline.interrupt();
+    };
+    const text = `{ protocol: newsfeed, workload: { broadcasts: ${broadcasts}, every: 5ms }, limits: { events: 1000 } }`;
+    const { runs, runsCutOff } = await runExploration(
+      { regressions: [], scenarios: [prepareText({ file: 'a.yaml', text })] },
+      { forMs: 10_000, deadline, wrapTask: (_, perform) => perform({ onProgress }) },
+    );
+    expect(runs).toHaveLength(finished);
+    expect(runsCutOff).toHaveLength(cutOff);
   });
 
   it('is given up at the timeout, also without a limit for the exploration', async () => {

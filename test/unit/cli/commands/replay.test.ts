@@ -76,8 +76,8 @@ describe('tutti replay', () => {
   it.each([
     ['the finding is gone', 'faults=[]', 0, /^✓ {2}no longer fails .*now there is no violation/s],
     ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}still fails /],
-    ['the fault never happens', 'faults.0.nth=999', 3, /vacuous.*never happened/s],
-    ['another finding appears', 'limits.events=30', 4, /now there is another violation/],
+    ['the fault never happens', 'faults.0.nth=999', 3, /vacuous.*none of the faults/s],
+    ['a limit ends the run', 'limits.events=30', 3, /proved nothing.*now the limit of 30 events/s],
   ])('changes the scenario under --set, and says that %s', async (_, setting, exitCode, message) => {
     const file = written(failure);
     const { terminal, printed } = fakeTerminal();

@@ -1,5 +1,6 @@
 /** A fault that hits no node makes a run vacuous. */
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../../src/api/index.ts';
 import { protocolSystem, run } from '../../../../src/run/index.ts';
 import type { FaultAction, FaultRule, Target } from '../../../../src/scenario/types.ts';
 import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
@@ -92,4 +93,14 @@ describe('a retired node', () => {
 it('a fault that takes no time happens even if it comes last', () => {
   const { verdict, faults } = outcome('protocol: chat-server, faults: [{ at: 7s, clock-step: c3 }]');
   expect([verdict, faults.get('clock-step')]).toEqual(['held', 1]);
+});
+
+it('a written fault must also happen beside generated ones', () => {
+  const faults = [{ after: { observed: 'delivered' }, nth: 9_999, crash: 'chat1' }] as const;
+  const { verdict, unmet } = simulate(
+    { protocol: 'chat-server', chaos: 'everything', faults: [...faults] },
+    { seed: 3 },
+  );
+  expect(verdict).toBe('vacuous');
+  expect(unmet).toMatchObject([{ kind: 'fault-rule', name: 'crash-chat1' }]);
 });
