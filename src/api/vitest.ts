@@ -9,7 +9,7 @@ import { expect, type RunnerTestCase, TestRunner } from 'vitest';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { Deadline } from '../harness/deadline.ts';
 import { colorsAt, counterexampleText, explorationText, foundTexts, passText, runText } from '../report/index.ts';
-import type { RunResult } from '../run/index.ts';
+import { isUndecided, type RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
@@ -22,7 +22,7 @@ export interface HoldOptions {
   readonly shrinkRuns?: number;
   /** The folder for failure files, relative to the current one. Default: `failures`; `false` writes none. */
   readonly failureFolder?: string | false;
-  /** Accepts runs in which too little happened to mean anything. */
+  /** Accepts runs in which too little happened to mean anything, but none with an undecided confirmed message. */
   readonly allowVacuous?: boolean;
 }
 
@@ -54,10 +54,10 @@ expect.extend({
       throw new TypeError('toHold() needs the result of simulate(), or the awaited result of explore()');
     }
     const verdict = verdictOf(received);
-    const holds = verdict === 'held' || (verdict === 'vacuous' && allowVacuous);
-    const provesNothing = verdict === 'unknown' || verdict === 'cut-short' || (verdict === 'vacuous' && !allowVacuous);
-    if (holds && !this.isNot)
-      reportPass('verdict' in received ? [received] : received.batches.flatMap(({ runs }) => runs));
+    const runs = 'verdict' in received ? [received] : received.batches.flatMap((batch) => batch.runs);
+    const holds = verdict === 'held' || (verdict === 'vacuous' && allowVacuous && !runs.some(isUndecided));
+    const provesNothing = verdict === 'unknown' || verdict === 'cut-short' || (verdict === 'vacuous' && !holds);
+    if (holds && !this.isNot) reportPass(runs);
     return {
       // A result that proves nothing fails with and without `not`.
       pass: this.isNot ? holds || provesNothing : holds,

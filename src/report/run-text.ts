@@ -4,8 +4,7 @@
  */
 
 import type { Replay } from '../failures/replay.ts';
-import type { Batch, BatchDimension, RunResult } from '../run/index.ts';
-import { batchProvesNothing } from '../run/index.ts';
+import { type Batch, type BatchDimension, batchProvesNothing, isUndecided, type RunResult } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
@@ -101,6 +100,8 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   }
   const rerunnable = shownRuns.length > 0 ? shownRuns : full && !hasShownFailures ? runs.slice(0, 1) : [];
   const reruns = rerunnable.map((run) => options.rerun(run));
+  const undecidedRun = asExpected ? undefined : runs.find(isUndecided);
+  if (undecidedRun !== undefined && !rerunnable.includes(undecidedRun)) reruns.push(options.rerun(undecidedRun));
   const divergedRun = runs.find(({ seed }) => seed === divergedSeed);
   if (divergedRun !== undefined) {
     // Only the first of several seeds is run twice.
@@ -173,7 +174,8 @@ function runsToShow({ runs, asExpected }: Batch): readonly RunResult[] {
     return asExpected ? verdict !== 'held' && verdict !== 'vacuous' : verdict !== 'held' && !expected;
   });
   const bySignature = new Map<string, RunResult>();
-  for (const run of unexpected) {
+  // Of all vacuous runs, an undecided one is the reason why the batch is no pass.
+  for (const run of [...unexpected.filter(isUndecided), ...unexpected]) {
     const [violation] = run.violations;
     const signature = violation === undefined ? run.verdict : `${violation.property}/${violation.check}`;
     if (!bySignature.has(signature)) bySignature.set(signature, run);

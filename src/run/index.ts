@@ -35,3 +35,4 @@ export {
   isFailure,
   violatedPropertiesOf,
 } from './verdict/batch.ts';
+export { isUndecided } from './verdict/verdict.ts';

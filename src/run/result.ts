@@ -29,7 +29,7 @@ export function isFailed(verdict: Verdict): boolean {
  * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
  *   count, in parts per million.
  *
- * All kinds except `at-least` count over all seeds of the scenario together.
+ * All kinds except `at-least` and `undecided` count over all seeds of the scenario together.
  */
 export interface UnmetExpectation {
   readonly kind:

@@ -5,7 +5,7 @@
 
 import { allowedClassesOfSeed, classesOfSeed } from '../chaos/index.ts';
 import { findingKinds, type Guarantees } from '../contract/index.ts';
-import { isFailed, type RunResult, withEachKindFirst } from '../run/index.ts';
+import { isFailed, isUndecided, type RunResult, withEachKindFirst } from '../run/index.ts';
 import { classOfFault } from '../scenario/fault-catalogue.ts';
 import type { FaultClass } from '../scenario/index.ts';
 import type { Cell, TestCase } from './results.ts';
@@ -134,7 +134,8 @@ export function survivalOf(
     classesWithoutEffect: missing.filter((name) => picked.has(name)),
     vacuousSeeds: runs.flatMap(({ seed, verdict }) => (verdict === 'vacuous' ? seed : [])),
     seedsWithoutResult,
-    passingSettings: seedsWithoutResult.length > 0 ? undefined : findPassingSettings(testCase, runs, rows),
+    passingSettings:
+      seedsWithoutResult.length > 0 || runs.some(isUndecided) ? undefined : findPassingSettings(testCase, runs, rows),
     weakerGuarantees: weakerGuarantees(failedRuns(runs)),
   };
 }

@@ -6,7 +6,7 @@ import type { Expectation, Scenario } from '../../scenario/index.ts';
 import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { describeNonDeterminism, type SelfCheck } from '../self-check.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expected-findings.ts';
-import { describeUnmet, provesNothing } from './verdict.ts';
+import { describeUnmet, isUndecided, provesNothing } from './verdict.ts';
 
 /**
  * Why a batch is not as expected. `vacuous`: too little happened, or a limit cut the run short. `diverged`: runs are not deterministic, so they prove
@@ -60,7 +60,7 @@ export function evaluateBatch(
 ): Batch {
   const [first] = runs;
   if (first === undefined) throw new Error('a batch has at least one run, not 0');
-  const unmet = isPartial ? [] : unmetByBatch(runs, unit);
+  const unmet = [...describeUndecidedRuns(runs, unit), ...(isPartial ? [] : unmetByBatch(runs, unit))];
   const isSingle = runs.length === 1 && !isPartial;
   const problems = isSingle
     ? singleRunProblems(scenario, first)
@@ -101,6 +101,7 @@ function divergenceProblems(selfChecks: readonly SelfCheck[]): BatchProblem[] {
 
 function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchProblem[] {
   if (run.asExpected) return [];
+  if (isUndecided(run)) return [{ kind: 'vacuous', description: `proved nothing: ${run.reason}` }];
   const description = `expected ${describeExpectation(scenario.expect)}, but ${describeVerdict(run)}`;
   return [{ kind: provesNothing(run) ? 'vacuous' : 'verdict', description }];
 }
@@ -189,6 +190,15 @@ export function violatedPropertiesOf({ violations, undecidedCheck }: RunResult):
   return undecidedCheck === null ? violated : [...violated, undecidedCheck.property];
 }
 
+/** One sentence for all undecided runs, with the reason of the first. */
+function describeUndecidedRuns(runs: readonly RunResult[], unit: BatchDimension): string[] {
+  const undecided = runs.filter(isUndecided);
+  const [first] = undecided;
+  if (first === undefined) return [];
+  const seeds = undecided.map(({ seed }) => seed);
+  return [`proved nothing with ${describeSeeds(seeds, runs.length, unit)}: ${first.reason}`];
+}
+
 /** The expectations that the batch did not meet. Runs that ended early are left out. */
 function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[] {
   const runs = all.filter(({ endedEarly }) => !endedEarly);
@@ -196,6 +206,7 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[]
   for (const { seed, unmet } of runs) {
     for (const expectation of unmet) {
       const { kind, name, wanted, ofPpm } = expectation;
+      if (kind === 'undecided') continue;
       const key = kind === 'at-least' ? `${kind} ${name} ${wanted} ${ofPpm}` : `${kind} ${name}`;
       const group = seedsByExpectation.get(key) ?? { expectation, seeds: [] };
       group.seeds.push(seed);

@@ -48,6 +48,11 @@ export function provesNothing({ verdict }: Pick<RunResult, 'verdict'>): boolean 
   return verdict === 'vacuous' || verdict === 'cut-short';
 }
 
+/** Such a run may hide a loss, so no other run makes up for it. */
+export function isUndecided({ verdict, unmet }: Pick<RunResult, 'verdict' | 'unmet'>): boolean {
+  return verdict === 'vacuous' && unmet.some(({ kind }) => kind === 'undecided');
+}
+
 /** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
 function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   const { expect } = run;
@@ -182,7 +187,7 @@ export function withVerdictOfRecordedRun(
 function isExpectedOfRecordedRun(kind: UnmetExpectation['kind'], schedule: Schedule): boolean {
   // These are goals of a whole search.
   if (kind === 'sometimes' || kind === 'at-least') return false;
-  if (seedOf(schedule) !== undefined) return true;
+  if (kind === 'undecided' || seedOf(schedule) !== undefined) return true;
   // Shrinking has dropped most faults, messages and clients on purpose.
   const hasMessages = schedule.operations?.some(({ operation }) => operation.kind === 'broadcast') !== false;
   return hasMessages && (kind === 'deliveries' || kind === 'persistence');
