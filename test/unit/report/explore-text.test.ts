@@ -183,6 +183,7 @@ describe('an exploration for GitHub', () => {
     expect(failure).toBe(
       '::error file=scenarios/leader-crash.yaml,title=leader-crash%3A exactly-once/twice::c7 delivered general#41 twice' +
         '%0Afails with 1 of 2 seeds%0A%0Amessages    400 sent, 398 confirmed: 0 lost, 0 duplicated, 0 out of order' +
+        '%0A            ledger of 800 possible deliveries: 796 delivered, 4 not owed' +
         '%0Achecked     atomic broadcast: exactly-once, total order, to all members, persisted' +
         '%0Ashrunk      from 120 elements to 1, and each one is needed' +
         '%0A            crash-leader #1 happens (without this: held)%0Anpx tutti replay f/leader-crash-rooms-exactly-once-2-0c9a1f.json',

@@ -164,7 +164,7 @@ describe('a batch that is not as expected', () => {
     expect(
       text(evaluateBatch(held, [violation]))
         .split('\n')
-        .slice(0, 10)
+        .slice(0, 11)
         .join('\n'),
     ).toBe(
       lines(
