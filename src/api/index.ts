@@ -22,6 +22,7 @@ export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { Colors } from '../report/format.ts';
 export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
 export type {
+  Audit,
   Bounds,
   CopiesBeforeLoss,
   Percentiles,

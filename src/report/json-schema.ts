@@ -223,6 +223,15 @@ const runSchema = z.strictObject({
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could
   // show whether messages survived.
   persistence: z.enum(['not-claimed', 'not-exercised', 'tested', 'untestable']),
+  audit: z
+    .strictObject({
+      quietUs: countSchema.describe('how long the run waited for late duplicates'),
+      isHistoryUnchecked: z.boolean().describe('a history is claimed, and no client could read it'),
+      restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
+      notRestarted: z.array(z.string()).readonly(),
+    })
+    .nullable()
+    .describe('null for a protocol, and for a run that had failed before its audit'),
   reason: z.string().nullable().describe('why the run is stuck, cut short or vacuous'),
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
   violation: violationSchema.nullable().describe('the first violation'),

@@ -143,18 +143,39 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
           ...excusedLines(runs.flatMap(({ counts }) => counts.excused)),
         ]
       : []),
-    isPass ? persistenceText(runs.map(({ persistence }) => persistence)) : '',
+    ...(isPass ? auditLines(runs) : []),
   ].filter(Boolean);
+}
+
+function auditLines(runs: readonly RunResult[]): string[] {
+  const audits = runs.flatMap(({ audit }) => audit ?? []);
+  const uncheckedCount = audits.filter(({ isHistoryUnchecked }) => isHistoryUnchecked).length;
+  const inRuns = uncheckedCount === runs.length ? '' : ` in ${uncheckedCount} of ${runs.length} runs`;
+  return [
+    persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
+    uncheckedCount > 0 ? `history not checked${inRuns}: a new client got no old message` : '',
+    audits.length > 0 ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates` : '',
+  ];
+}
+
+function untestedServersText(runs: readonly RunResult[]): string {
+  const audits = runs.filter(({ persistence }) => persistence === 'tested').flatMap(({ audit }) => audit ?? []);
+  const tested = uniqueTexts(audits.flatMap(({ restarted }) => restarted));
+  const others = uniqueTexts(audits.flatMap(({ notRestarted }) => notRestarted)).filter(
+    (name) => !tested.includes(name),
+  );
+  return others.length === 0 ? '' : ` only for ${tested.join(', ')}: ${others.join(', ')} did not restart`;
 }
 
 /** Under `chaos`, each seed may have its own deadline. */
 function deadlineText(deadlinesUs: readonly number[]): string {
-  const sorted = deadlinesUs.toSorted((a, b) => a - b);
-  const shortest = sorted[0];
-  const longest = sorted.at(-1);
-  if (shortest === undefined || longest === undefined) return '';
-  const range = uniqueTexts([shortest, longest].map((us) => shortDuration(us)));
-  return `delivery within ${range.join(' to ')} unless a fault delays it`;
+  return deadlinesUs.length === 0 ? '' : `delivery within ${rangeText(deadlinesUs)} unless a fault delays it`;
+}
+
+function rangeText(durationsUs: readonly number[]): string {
+  const sorted = durationsUs.toSorted((a, b) => a - b);
+  const ends = [...sorted.slice(0, 1), ...sorted.slice(-1)];
+  return uniqueTexts(ends.map((us) => shortDuration(us))).join(' to ');
 }
 
 /** `checkedLines` as one line, for lists of scenarios. Shortens the guarantees to "atomic broadcast" if they match. */

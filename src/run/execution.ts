@@ -150,11 +150,34 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
       traced++;
       tracer?.record(entry);
     };
-    return executeOnce(options, { ...executionOptions, tracer: tracer && { record, lastEvent: tracer.lastEvent } });
+    return executeWithControl(options, {
+      ...executionOptions,
+      tracer: tracer && { record, lastEvent: tracer.lastEvent },
+    });
   });
 }
 
-function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): Execution {
+/** Adds a control run if the verdict needs one. */
+function executeWithControl(options: RunOptions, executionOptions: ExecutionOptions): Execution {
+  const { translateAt, isolateProcesses = false, recordDecisions = false } = executionOptions;
+  // A translation has state, so the control run only repeats its answers.
+  const translations = new Map<string, string>();
+  const translateAndKeep = (id: string, series: string, nowUs: number) => {
+    const translated = translateAt?.(id, series, nowUs) ?? id;
+    if (translated !== id) translations.set(`${nowUs} ${id}`, translated);
+    return translated;
+  };
+  const execution = executeOnce(options, { ...executionOptions, translateAt: translateAt && translateAndKeep });
+  if (!execution.phases.needsControlRun) return execution;
+  const repeat = (id: string, _series: string, nowUs: number) => translations.get(`${nowUs} ${id}`) ?? id;
+  const controlOptions = { isolateProcesses, recordDecisions, translateAt: translateAt && repeat };
+  const control = executeOnce(options, controlOptions, { isControl: true });
+  execution.phases.adoptControlRun(control.phases);
+  // A control run that reaches a limit has decided nothing, so the run is no pass.
+  return control.end === 'events' || control.end === 'virtual-time' ? { ...execution, end: control.end } : execution;
+}
+
+function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { isControl = false } = {}): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
   const clock = new RunClock();
@@ -206,6 +229,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions): E
     heal: scenario.heal,
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
+    isControl,
     expectsFindings: scenario.expect.kind !== 'held',
     reportsReads: observationsOf(system).has('readReturned'),
   });

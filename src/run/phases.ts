@@ -12,6 +12,7 @@ import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.t
 import { Probes, probeGapUs } from './recovery/probes.ts';
 import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
+import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { awaitLogins, awaitStartup, hasStartup } from './setup/startup.ts';
 import { explainStranded, explainStuck, type StuckReason, type Symptom } from './verdict/stuck.ts';
 
@@ -22,6 +23,9 @@ const quiescencePollIntervalUs = 10_000;
 /** Once a run is sure to fail, it waits only this long to name the failure, even if `heal.within` is longer. */
 const diagnosisWaitUs = 10_000_000;
 
+/** Programs get their probes after this time without progress. Most retries come sooner, and so need no control run. */
+const briefDrainUs = 5_000_000;
+
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
 
@@ -31,6 +35,8 @@ export interface RunPhasesOptions extends RecoveryContext {
   readonly chaosEndUs: number;
   /** The run ends at this virtual time at the latest. */
   readonly maxVirtualUs: number;
+  /** A control run sends no early probes, and ends once it is known whether a message is stranded. */
+  readonly isControl: boolean;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
   /** Whether the scenario expects some findings. The first one then does not decide whether the run is as expected. */
@@ -46,10 +52,12 @@ type Phase =
   | { readonly name: 'startup' }
   /** Operations and faults. */
   | { readonly name: 'chaos' }
-  /** All faults have ended, and pending messages must arrive without the help of new ones. */
+  /** All faults have ended, and pending messages may arrive without the help of new ones. */
   | { readonly name: 'draining' }
   /** Every member must send or receive a probe, and every pending delivery and answer must arrive. */
   | { readonly name: 'probing'; readonly probes: Probes }
+  /** Programs run on, so that late duplicates show. */
+  | { readonly name: 'quiet-time' }
   /** A probe may still be confirmed now, and must then be delivered, unless the run has given up on messages. */
   | { readonly name: 'final-read'; readonly awaitsMessages: boolean }
   /** If nothing is broken, disks must stop growing, and only heartbeats may be sent. */
@@ -60,6 +68,10 @@ export class RunPhases {
   stuck: StuckReason | undefined;
   /** Times of faults and operations count from this. Undefined during the startup. */
   workloadStartUs: number | undefined;
+  /** Defined once the quiet time is over. */
+  quietUs: number | undefined;
+  /** The moment from which probes no longer waited for pending messages. */
+  #earlyProbes: { readonly event: number; readonly atUs: number } | undefined;
   readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
   readonly #finalRead: FinalRead;
@@ -82,6 +94,28 @@ export class RunPhases {
   /** The operations that reached a running node, in order. */
   get performedOperations(): readonly TimedOperation[] {
     return this.#options.requests.performed;
+  }
+
+  /** Whether the run would pass, although an early probe may have released a stranded message. */
+  get needsControlRun(): boolean {
+    return this.#earlyProbes !== undefined && this.isFinished && !this.#hasFailed;
+  }
+
+  /** Both runs are equal until the first early probe, so a timeline can follow a stranded message until then. */
+  adoptControlRun({ stuck }: RunPhases): void {
+    if (stuck?.details.stranded === undefined) return;
+    const stranded = { ...stuck.details.stranded, ...this.#earlyProbes };
+    this.stuck = { ...stuck, details: { ...stuck.details, stranded } };
+  }
+
+  get #hasFailed(): boolean {
+    const { checker } = this.#options;
+    return this.stuck !== undefined || checker.hasViolation || checker.history.pendingFinding() !== undefined;
+  }
+
+  /** Only programs have final readers. */
+  get #isAudited(): boolean {
+    return this.#options.readBack.finalReaders().length > 0;
   }
 
   start(): void {
@@ -166,18 +200,10 @@ export class RunPhases {
     this.#poll();
   }
 
-  /**
-   * New traffic can hide a lost wake-up: it makes a service read its backlog, or a client notice a dead connection. So
-   * pending messages get the whole time limit first. After that, probes only show whether they are lost or stranded.
-   */
   #sendDueProbes(): void {
-    const { simulator, heal, guarantees } = this.#options;
+    const { simulator, heal } = this.#options;
     const awaited = this.#awaitedMessage();
-    if (awaited !== undefined) {
-      if (simulator.nowUs - this.#progressUs < heal.withinUs) return;
-      this.stuck = explainStranded(this.#options, awaited, guarantees, heal.withinUs);
-      this.#markProgress(simulator.nowUs);
-    }
+    if (awaited !== undefined && !this.#endWaitFor(awaited)) return;
     if (this.#phase.name === 'probing') {
       this.#phase.probes.send(simulator.nowUs - this.#progressUs, this.#limitUs);
       return;
@@ -186,6 +212,30 @@ export class RunPhases {
     this.#phase = { name: 'probing', probes };
     probes.send(0, heal.withinUs);
     this.#markProgress(simulator.nowUs + probeGapUs);
+  }
+
+  /**
+   * Ends the wait for a pending message if it is time for probes, and returns whether it is. A probe that overtakes the
+   * message proves its loss at once. But new traffic can also hide a lost wake-up:
+   *
+   * 1. A server stores m1, and forgets to notify its clients.
+   * 2. An early probe makes the server read its backlog, and m1 arrives. A slow retry of m1 would look the same.
+   * 3. A control run repeats the run, and holds the probes back for all of `heal.within`.
+   * 4. m1 does not arrive in that time, so m1 is stranded.
+   */
+  #endWaitFor(awaited: MessageFinding): boolean {
+    const { simulator, heal, guarantees, isControl } = this.#options;
+    const stalledUs = simulator.nowUs - this.#progressUs;
+    // Without an order, or before its confirmation, a message may be overtaken.
+    const canProveLoss = guarantees.order !== 'none' && awaited.check !== 'unresolved';
+    if (this.#isAudited && !isControl && canProveLoss && stalledUs >= briefDrainUs && stalledUs < heal.withinUs)
+      this.#earlyProbes ??= { event: simulator.events, atUs: simulator.nowUs };
+    if (this.#earlyProbes !== undefined) return true;
+    if (stalledUs < heal.withinUs) return false;
+    this.stuck = explainStranded(this.#options, awaited, guarantees, heal.withinUs);
+    this.#markProgress(simulator.nowUs);
+    if (isControl) simulator.stop();
+    return true;
   }
 
   /** A pending message that the next probes must wait for. None if the run has already failed. */
@@ -245,12 +295,10 @@ export class RunPhases {
     else simulator.stop();
   }
 
-  /** The longest wait without progress. */
+  /** The longest wait without progress. Probes always get the whole limit: a healthy worker may be slow. */
   get #limitUs(): number {
     const { withinUs } = this.#options.heal;
-    return this.stuck === undefined || (this.isFinished && this.#awaitsMessages)
-      ? withinUs
-      : Math.min(withinUs, diagnosisWaitUs);
+    return this.stuck === undefined || this.#awaitsMessages ? withinUs : Math.min(withinUs, diagnosisWaitUs);
   }
 
   #markProgress(timeUs: number): void {
@@ -285,9 +333,21 @@ export class RunPhases {
   }
 
   #nextPhase(isInTime: boolean, stuckNodes: readonly NodeId[] = []): void {
+    const { simulator, checker, isControl } = this.#options;
     this.#progress.probes = undefined;
-    if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
+    if (isControl) simulator.stop();
+    else if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
+    else if (this.#isAudited && !this.#hasFailed && checker.messages.deliveryCount > 0) this.#startQuietTime();
     else this.#startFinalRead(stuckNodes, isInTime);
+  }
+
+  #startQuietTime(): void {
+    const { simulator, maxVirtualUs } = this.#options;
+    this.#phase = { name: 'quiet-time' };
+    awaitQuietTime(simulator, maxVirtualUs, (quietUs) => {
+      this.quietUs = quietUs;
+      this.#startFinalRead([], true);
+    });
   }
 
   #startFinalRead(stuckNodes: readonly NodeId[], awaitsMessages: boolean): void {
@@ -305,12 +365,10 @@ export class RunPhases {
   }
 
   #startQuiescence(): void {
-    const { simulator, checker, replicas, heal, quiescence } = this.#options;
+    const { simulator, replicas, heal, quiescence } = this.#options;
     this.#phase = { name: 'quiescence' };
-    const hasFailed =
-      this.stuck !== undefined || checker.hasViolation || checker.history.pendingFinding() !== undefined;
     const isBroken = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
-    if (quiescence === undefined || hasFailed || isBroken) {
+    if (quiescence === undefined || this.#hasFailed || isBroken) {
       simulator.stop();
       return;
     }

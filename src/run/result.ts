@@ -176,6 +176,17 @@ export interface Stuck {
   readonly output: readonly NodeOutput[];
 }
 
+/** How far the end of a run has checked its programs. */
+export interface Audit {
+  /** How long the run waited for late duplicates. */
+  readonly quietUs: number;
+  /** A history is claimed, and no client could read it. */
+  readonly isHistoryUnchecked: boolean;
+  /** The servers that restarted after the first confirmation or delivery. Persistence is tested only for these. */
+  readonly restarted: readonly string[];
+  readonly notRestarted: readonly string[];
+}
+
 /** The result of one run. Everything except each `wallMs` is a function of code, scenario and seed. */
 export interface RunResult {
   readonly scenario: string;
@@ -190,6 +201,8 @@ export interface RunResult {
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
+  /** Null for a protocol, and for a run that had failed before its audit. */
+  readonly audit: Audit | null;
   /** Why the run is stuck, cut short or vacuous; null otherwise. */
   readonly reason: string | null;
   /** Null if the run is not stuck, or one of the scenario's `limits` ended it. */

@@ -7,6 +7,7 @@ import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
+import { auditOf } from './verdict/audit.ts';
 import { boundsOf } from './verdict/bounds.ts';
 import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
 
@@ -38,7 +39,10 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const { broadcasts, outcomes, latenciesUs, sometimesCounts } = statistics;
   const deliveries = checker.messages.deliveryCount;
   const faults = simulator.counters.all;
-  const { failedChecks, counts, persistence, hasDelivered, ...found } = checker.findings(phases.isFinished);
+  const { failedChecks, counts, hasDelivered, ...found } = checker.findings(phases.isFinished);
+  const audit = auditOf(execution);
+  // A delivery after a restart does not show that the claimed history has survived.
+  const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const limit = limitReached(end, scenario, simulator);
   const stuck = phases.stuck?.reason;
   // The reason of a stuck run, and a violation of the contract, name an exit themselves.
@@ -74,6 +78,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
     counts,
     persistence,
+    audit,
     stuck: decided.verdict === 'stuck' ? (phases.stuck?.details ?? null) : null,
     warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
     crashes,

@@ -417,6 +417,7 @@ class Client<Connection, Cursor> {
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;
+    if (this.#definition.receive !== undefined) simulation()?.report({ type: 'receives' });
     user.on('join', ({ room }) => {
       this.#rooms.add(room);
       this.#end(this.#session);

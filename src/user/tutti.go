@@ -241,6 +241,9 @@ func (r *runner[C]) listen() {
 	for _, kind := range kinds {
 		reports = append(reports, report{"type": "listens", "kind": kind})
 	}
+	if r.Receive != nil {
+		reports = append(reports, report{"type": "receives"})
+	}
 	r.report(reports...)
 	input, err := os.Open(devicePath)
 	must(err)

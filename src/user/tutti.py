@@ -188,7 +188,9 @@ class _Client:
         kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
         # A client without a connection cannot log out, so its machine loses the network instead.
         kinds += ["disconnect", "connect"] if self._connect else []
-        os.write(self._device, "".join(json.dumps(dict(type="listens", kind=kind)) + "\n" for kind in kinds).encode())
+        reports = [dict(type="listens", kind=kind) for kind in kinds]
+        reports += [dict(type="receives")] if self._receive else []
+        os.write(self._device, "".join(json.dumps(report) + "\n" for report in reports).encode())
         _start(self._read_requests)
 
     def _read_requests(self):

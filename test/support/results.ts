@@ -20,6 +20,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     deliveryDeadlineUs: null,
     counts: countsWith(),
     persistence: 'not-exercised',
+    audit: null,
     seed: '1',
     verdict,
     reason: null,

@@ -25,4 +25,4 @@ workload: { broadcasts: 30, every: 700ms, senders: [c1] }
 heal: { within: 15s }
 faults:
   - { at: 11s, partition: { isolate: [primary, c1] }, for: 7s }
-expect: not-delivered
+expect: lost

@@ -28,6 +28,7 @@ export function changeMembership(
   if (isDurable && (type === 'joined' || type === 'joining' || type === 'subscribed')) return;
   if (type === 'joined' || type === 'joining') {
     const receiver = room.addReceiver(node);
+    receiver.requestedUs = atUs ?? 0;
     if (type === 'joined') receiver.joinedSeq = seq;
     // An earlier leave may still be on its way.
     else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;

@@ -81,6 +81,12 @@ export class MessageChecker {
     return this.#persistence.of(this.#messages.values());
   }
 
+  /** The servers that restarted after a message was confirmed or delivered. */
+  get restartedServers(): ReadonlySet<NodeId> {
+    const firstSeq = [...this.#messages.values()].reduce((seq, { committedSeq }) => Math.min(seq, committedSeq), never);
+    return new Set(this.faults.crashes.filter(({ startSeq }) => startSeq > firstSeq).flatMap(({ node }) => node ?? []));
+  }
+
   /** In the order in which events first named them. */
   get rooms(): ReadonlyMap<RoomId, Readonly<Room>> {
     return this.#rooms;
@@ -175,6 +181,13 @@ export class MessageChecker {
       persistence: this.persistence,
       hasDelivered: messages.some(({ firstReceiver }) => firstReceiver !== undefined),
     };
+  }
+
+  /** Whether the join is unconfirmed, and a fault was near the client while its request was under way. */
+  mayHaveLostJoin({ node, joinedSeq, requestedUs }: Receiver): boolean {
+    if (joinedSeq !== never) return false;
+    const timesUs = [requestedUs, requestedUs + this.#options.latencyLimitUs];
+    return timesUs.some((atUs) => this.faults.near(node, atUs) !== undefined);
   }
 
   /** The messages of a room that were confirmed or delivered before an event. */

@@ -156,6 +156,8 @@ export class Receiver extends Sequence {
    * sent from then on proves the membership.
    */
   unconfirmedJoinUs: number | undefined;
+  /** When the client asked to join, or joined. */
+  requestedUs = 0;
   state: 'member' | 'stuck' | 'leaving' | 'left' = 'member';
   /** When the state ceased to be `member`, and when it became `left`. */
   leavingSeq: number;

@@ -19,6 +19,7 @@ const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconne
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
+  z.strictObject({ type: z.literal('receives') }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
   z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed']), room: text }),

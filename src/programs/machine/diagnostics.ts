@@ -62,6 +62,7 @@ export class Diagnostics implements ProgramStatus {
   hasSucceeded = false;
   isRunning = false;
   hasLoggedIn = false;
+  isReceiver = false;
   hasConfirmation = false;
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();

@@ -80,6 +80,9 @@ export class UserAdapter {
       case 'listens':
         this.#diagnostics.handledRequests.add(report.kind);
         break;
+      case 'receives':
+        this.#diagnostics.isReceiver = true;
+        break;
       case 'delivered':
         this.#delivered(report, observe);
         break;

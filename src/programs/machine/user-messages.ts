@@ -18,6 +18,8 @@ export type UserRequest =
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }
+  /** The client keeps trying to subscribe to each of its rooms. */
+  | { readonly type: 'receives' }
   | {
       readonly type: 'delivered';
       readonly room: string;

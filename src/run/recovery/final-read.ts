@@ -1,5 +1,5 @@
 /**
- * Tests persistence: reads every room once after the heal, from its oldest message. A member reads if it can. Otherwise
+ * Tests the history: reads every room once after the heal, from its oldest message. A member reads if it can. Otherwise
  * a final reader boots, and the history that it receives counts as the read.
  */
 import { itemAt } from '../../base/lists.ts';
@@ -60,11 +60,13 @@ export class FinalRead implements Property {
     const members = rooms.flatMap((room) => this.#drawMember(room, stuckNodes) ?? []);
     const finalReader = this.#readBack.finalReaders()[0]?.node;
     if (finalReader === undefined) return members;
-    const { persistence } = checker.messages;
-    if (guarantees.history === 'none' || persistence === 'not-claimed' || persistence === 'not-exercised') {
+    if (guarantees.history === 'none') {
       return requests.performed.some(({ operation }) => operation.kind === 'read') ? members : [];
     }
-    return members.length > 0 ? members : rooms.map(({ name }) => ({ node: finalReader, room: name }));
+    const isCovered = rooms.every(
+      ({ name, messages }) => messages.length === 0 || members.some(({ room }) => room === name),
+    );
+    return isCovered ? members : rooms.map(({ name }) => ({ node: finalReader, room: name }));
   }
 
   start(stuckNodes: readonly NodeId[], awaitsMessages: boolean): void {

@@ -95,15 +95,16 @@ export class Probes {
   }
 
   #plan(room: Readonly<Room>): ProbedRoom {
-    const { simulator, checker } = this.#context;
-    // If the run had faults, a request to join may have been lost, so clients that are still joining are left out.
+    const { checker } = this.#context;
+    // A fault may have lost a request to join, and only a declared receiver is known to repeat it.
+    const mayBeOutside = (member: Receiver) =>
+      !this.#isDeclaredReceiver(member) && checker.messages.mayHaveLostJoin(member);
     const members = room.clients
       .map((node) => defined(room.receiverOf(node), 'the receiver'))
-      .filter(({ state, joinedSeq }) => state === 'member' && (joinedSeq !== never || !checker.messages.hasFaults));
+      .filter((member) => member.state === 'member' && !mayBeOutside(member));
     const senderIds = new Set(room.messages.map(({ sender }) => sender));
     const senders = members.filter(({ node }) => senderIds.has(node));
-    const canSend = ({ node }: Receiver) => simulator.node(node).handles('broadcast');
-    const substitute = senders.length > 0 ? undefined : members.find(canSend);
+    const substitute = senders.length > 0 ? undefined : members.find((member) => this.#canSend(member));
     if (substitute !== undefined) senders.push(substitute);
     const probers = members.length > maxProbersPerRoom ? senders.slice(0, 1) : senders;
     return { room, members, senders: new Set(senders), probers, probes: [], candidates: members };
@@ -155,14 +156,27 @@ export class Probes {
     const isAway = (member: Receiver) => to === 'connected' && isUnsubscribed(member);
     // A connection may end at any time, so under `to: connected` nobody is done for good.
     if (to !== 'connected') probed.candidates = probed.candidates.filter((member) => !hasGot(member, false));
-    const sendersOnlyPublish = to !== 'members' && ![...senders].some(isReceiver);
+    const sendersOnlyPublish = to !== 'members' && ![...senders].some((sender) => this.#isReceiver(sender));
     return probed.candidates.filter((member) => {
-      if (senders.has(member) && (sendersOnlyPublish || (to === 'subscribed' && !isReceiver(member)))) return false;
+      if (senders.has(member) && (sendersOnlyPublish || (to === 'subscribed' && !this.#isReceiver(member))))
+        return false;
       if (to === 'subscribed' && isUnsubscribed(member)) return false;
       if (isAway(member)) return true;
       const hasWorkingPeer = working.length > (working.includes(member) ? 1 : 0);
       return !hasGot(member, false) && (hasWorkingPeer || !hasGot(member, true));
     });
+  }
+
+  #canSend({ node }: Receiver): boolean {
+    return this.#context.simulator.node(node).handles('broadcast');
+  }
+
+  #isReceiver(member: Receiver): boolean {
+    return member.deliveries.size > 0 || member.subscriptions.length > 0 || this.#isDeclaredReceiver(member);
+  }
+
+  #isDeclaredReceiver({ node }: Receiver): boolean {
+    return this.#context.simulator.node(node).spec.program?.isReceiver === true;
   }
 
   #symptomOf(waiting: Waiting): Symptom {
@@ -183,7 +197,7 @@ export class Probes {
     if (unsubscribed.length > 0) return symptom('not-resubscribed', unsubscribed, `did not subscribe to ${room} again`);
     // The producers of a queue are not expected to receive anything.
     const isQueue = this.#context.guarantees.to === 'one';
-    const consumers = cannotReceive.filter((member) => !isQueue || isReceiver(member) || !probed.senders.has(member));
+    const consumers = cannotReceive.filter((member) => !isQueue || this.#isReceiver(member) || !this.#canSend(member));
     const silent = consumers.length > 0 ? consumers : cannotReceive;
     if (silent.length > 0) return symptom('cannot-receive', silent, `received no new message of ${room}`);
     return symptom('cannot-send', cannotSend, `could not send to ${room}`);
@@ -192,10 +206,6 @@ export class Probes {
 
 function acceptsNothing({ probers, cannotSend }: Waiting): boolean {
   return cannotSend.length === probers.length;
-}
-
-function isReceiver({ deliveries, subscriptions }: Receiver): boolean {
-  return deliveries.size > 0 || subscriptions.length > 0;
 }
 
 function isUnsubscribed({ subscriptions }: Receiver): boolean {

@@ -219,7 +219,7 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[]
       // `persistence`: a server restarted, but nothing showed whether messages survived. Another run must test that.
       const isUnmet =
         expectation.kind === 'persistence'
-          ? runs.every(({ persistence }) => persistence !== 'tested')
+          ? runs.every(({ persistence }) => persistence !== 'tested') || runs.some(hasUnreadHistory)
           : seeds.length === runs.length;
       if (isUnmet) descriptions.push(describeUnmet(expectation));
       continue;
@@ -258,4 +258,9 @@ function describeVerdict({ verdict, violations }: RunResult): string {
 function describeSeeds(seeds: readonly string[], of: number, unit: BatchDimension): string {
   const shown = seeds.slice(0, 5).join(', ');
   return `${seeds.length} of ${of} ${unit}s (${shown}${seeds.length > 5 ? ', …' : ''})`;
+}
+
+/** No other run makes up for this one: its restart may have wiped the history. */
+function hasUnreadHistory({ verdict, persistence, audit }: RunResult): boolean {
+  return verdict === 'vacuous' && persistence === 'untestable' && audit?.isHistoryUnchecked === true;
 }

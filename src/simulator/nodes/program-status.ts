@@ -18,6 +18,8 @@ export interface ProgramStatus {
   readonly whyUnready: string;
   /** One of its processes has added a listener, or has reported a subscription. */
   readonly hasLoggedIn: boolean;
+  /** It has reported that it keeps trying to subscribe to each of its rooms. */
+  readonly isReceiver: boolean;
   /** One of its processes has ended with exit code 0. */
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */

@@ -1,0 +1,31 @@
+/**
+ * Lets programs run on after their last delivery, so that a late duplicate shows: a broker repeats a message when its
+ * acknowledgement times out. Idle programs cost processor time too, so events bound the wait.
+ */
+import type { Simulator } from '../../simulator/index.ts';
+
+const minQuietUs = 2_000_000;
+const maxQuietUs = 120_000_000;
+const minPollIntervalUs = 100_000;
+
+/** The quiet time may add a tenth to the run's events, or `minEvents` if that is more. */
+const eventsDivisor = 10;
+const minEvents = 300;
+
+/** Waits for twice the longest timer of any program, and calls `done` with the time that has passed. */
+export function awaitQuietTime(simulator: Simulator, maxVirtualUs: number, done: (quietUs: number) => void): void {
+  const startUs = simulator.nowUs;
+  const timersUs = simulator.participants.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [])]);
+  const longestTimerUs = timersUs.reduce((a, b) => Math.max(a, b), simulator.longestTimerUs);
+  // The final read needs the rest of the run's time.
+  const spareUs = (maxVirtualUs - startUs) / 4;
+  const wantedUs = Math.floor(Math.min(Math.max(minQuietUs, 2 * longestTimerUs), maxQuietUs, spareUs));
+  const lastEvent = simulator.events + Math.max(minEvents, simulator.events / eventsDivisor);
+  const poll = () => {
+    const quietUs = simulator.nowUs - startUs;
+    const intervalUs = Math.max(minPollIntervalUs, Math.floor(quietUs / 4));
+    if (quietUs >= wantedUs || simulator.events >= lastEvent) done(quietUs);
+    else simulator.schedule(startUs + Math.min(wantedUs, quietUs + intervalUs), poll);
+  };
+  poll();
+}

@@ -1,0 +1,19 @@
+/** Sums up how far the end of a run has checked its programs. */
+import type { Execution } from '../execution.ts';
+import type { Audit } from '../result.ts';
+
+export function auditOf({ phases: { quietUs }, checker, simulator, scenario }: Execution): Audit | null {
+  if (quietUs === undefined) return null;
+  const { messages, history } = checker;
+  const isUnread = (room: string) => messages.committed(room).length > 0 && !history.finalReads.has(room);
+  const restarted = messages.restartedServers;
+  const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
+  // A one-off job, such as a migration, keeps no messages.
+  const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
+  return {
+    quietUs,
+    isHistoryUnchecked: scenario.guarantees.history !== 'none' && [...messages.rooms.keys()].some(isUnread),
+    restarted: servers.filter(({ id }) => restarted.has(id)).map(({ name }) => name),
+    notRestarted: others.map(({ name }) => name),
+  };
+}
