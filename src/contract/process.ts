@@ -23,7 +23,10 @@ export interface Process<Packet extends AnyPacket> {
   receive(from: NodeId, packet: Packet): void;
   /** The application or an operator requests an operation. */
   perform?(operation: Operation): void;
-  /** If the process has stopped serving after a disk error: a message for its operator. */
+  /**
+   * A message for the operator if the process has stopped serving. The host asks after the callback of a failed disk
+   * operation. A real server then exits, and the simulator restarts the process when all faults have ended.
+   */
   failure?(): string | undefined;
 }
 

@@ -79,8 +79,8 @@ export interface EnvironmentEvents {
   unpaused(node: NodeId): void;
   /**
    * Something other than a crash or a pause keeps the node from serving in time: a slow process, packets that
-   * are not read, a frozen monotonic clock, a stalled disk, or a disk error, after which the process may have to
-   * be restarted. Several reasons may overlap.
+   * are not read, a frozen monotonic clock, a stalled or full disk, or the moment of a disk error. A process that
+   * reports a `failure` stays degraded until it ends. Several reasons may overlap.
    */
   degraded(node: NodeId, faultName?: string): void;
   /** One reason for `degraded` has ended. A crash ends the reasons that lie in the process, such as slowness. */

@@ -1,6 +1,6 @@
 /**
  * Starts a program from its image, as a container engine does: the program's keys override the image's configuration.
- * Left out: volumes are plain directories, and no container is removed, so all files survive a restart.
+ * Volumes are plain directories on the machine's one disk.
  */
 import { constants } from 'node:os';
 import { posix } from 'node:path';

@@ -183,11 +183,17 @@ function diskImageOf(program: Program, processSpec: MachineOptions['processSpec'
   return { sourceRoot, mountPoint, initialFiles, mountModes, system: system && { ...system, volumes: mountTable } };
 }
 
-/** An empty folder of `files` counts as a mount, because it stands for a bind mount without a source. */
-function mountModesOf({ 'read-only': readOnly, mountTable, files, unpacked }: Program) {
-  if (readOnly.length === 0) return [];
+/** Outer ones first. An empty folder of `files` counts, because it stands for a bind mount without a source. */
+function mountPathsOf({ mountTable, files, unpacked }: Program): readonly string[] {
   const folders = files.filter(([path]) => path.endsWith('/'));
-  const mounts = ['/dev', ...(unpacked?.config.volumes ?? []), ...[...mountTable, ...folders].map(([path]) => path)];
+  const paths = [...(unpacked?.config.volumes ?? []), ...[...mountTable, ...folders].map(([path]) => path)];
+  return paths.sort((a, b) => a.length - b.length);
+}
+
+function mountModesOf(program: Program) {
+  const readOnly = program['read-only'];
+  if (readOnly.length === 0) return [];
+  const mounts = ['/dev', ...mountPathsOf(program)];
   return [...mounts.map((path) => [path, 'rw'] as const), ...readOnly.map((path) => [path, 'ro'] as const)];
 }
 
@@ -292,9 +298,11 @@ function nodeOf(
 ): ProgramNodeSpec<Packet> {
   const { role, restartUs, after } = program;
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
+  // `setup` is like a step of the image's build. A first start belongs to the first container.
+  const container = program.unpacked && { mounts: mountPathsOf(program), keepsSaved: program.setup !== undefined };
   const options: MachineOptions = {
     processSpec,
-    diskImage: { ...diskImage, saved },
+    diskImage: { ...diskImage, saved, container },
     ...shared,
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader, assignment),

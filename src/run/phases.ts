@@ -13,7 +13,7 @@ import { Probes, probeGapUs } from './recovery/probes.ts';
 import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
-import { awaitLogins, awaitStartup, hasStartup } from './setup/startup.ts';
+import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { explainStranded, explainStuck, type StuckReason, type Symptom } from './verdict/stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
@@ -181,11 +181,16 @@ export class RunPhases {
   }
 
   #heal(): void {
-    const { simulator, nemesis, checker, replicas, heal, clients, requests } = this.#options;
+    const { simulator, nemesis, replicas, heal, clients, requests } = this.#options;
     nemesis.freeze();
     if (heal.mode === 'quorum' && replicas !== undefined) retireOutsideQuorum(simulator, replicas);
     simulator.heal();
     for (const client of clients) requests.perform(client, { kind: 'connect' });
+    awaitShutdowns(simulator, () => this.#onHealed());
+  }
+
+  #onHealed(): void {
+    const { simulator, checker } = this.#options;
     checker.healed();
     checker.addObserver(this.#progress);
     const lastArrivalUs = Math.max(simulator.nowUs, simulator.lastArrivalUs);

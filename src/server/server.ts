@@ -3,7 +3,7 @@
  * The protocol is the code that also runs in the simulator.
  */
 import { createSecureContext } from 'node:tls';
-import type { AnyPacket, NodeId, Observer, Process } from '../contract/index.ts';
+import type { AnyPacket, DiskError, NodeId, Observer, Process } from '../contract/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { adminListener } from './admin.ts';
 import { ClientSockets } from './client-sockets.ts';
@@ -35,7 +35,7 @@ const portKeys = ['address', 'websocket', 'admin'] as const;
  * Serves until `signal` aborts. The caller must then exit: disk operations may still be in flight, so the folder stays
  * locked until the process ends.
  *
- * @throws InputError if folder or ports cannot be used, or the disk fails. A restart recovers what is durable.
+ * @throws InputError if folder or ports cannot be used, or the process reports a `failure`.
  */
 export async function serve(cluster: Cluster, self: Server, options: ServeOptions): Promise<void> {
   checkEncryption(cluster, self, options);
@@ -81,19 +81,9 @@ export async function serve(cluster: Cluster, self: Server, options: ServeOption
         complete();
         // A message for the operator, if the protocol has stopped serving after a disk error.
         const failure = running.failure?.();
-        if (error?.code === 'full')
-          reject(
-            InputError.of(self.folder, `the disk is full: ${error.message}`, 'make room, and start the node again'),
-          );
-        else if (error?.code === 'io')
-          reject(
-            InputError.of(
-              self.folder,
-              `the disk has failed: ${error.message}`,
-              'check the disk, and start the node again',
-            ),
-          );
-        else if (failure !== undefined) reject(InputError.of(self.folder, failure, error?.message));
+        if (failure !== undefined) reject(stopError(self.folder, failure, error));
+        else if (error?.code === 'io' || error?.code === 'full')
+          monitor.warn('disk', `continues after a disk error: ${error.message}; check the disk`);
       };
       host = realHost({
         id: self.id,
@@ -179,4 +169,12 @@ async function listen(
       );
     }
   }
+}
+
+function stopError(folder: string, failure: string, error: DiskError | undefined): InputError {
+  if (error?.code === 'full')
+    return InputError.of(folder, `the disk is full: ${error.message}`, 'make room, and start the node again');
+  if (error?.code === 'io')
+    return InputError.of(folder, `the disk has failed: ${error.message}`, 'check the disk, and start the node again');
+  return InputError.of(folder, failure, error?.message);
 }

@@ -24,6 +24,8 @@ interface DispatcherOptions {
   readonly completions: DiskCompletions;
   /** The end of virtual time. */
   readonly untilUs: number;
+  /** Called when a node has handled an injected error of its disk. */
+  readonly afterDiskError: (node: SimNode) => void;
 }
 
 export class EventDispatcher {
@@ -37,6 +39,7 @@ export class EventDispatcher {
   readonly #timers: Timers;
   readonly #completions: DiskCompletions;
   readonly #untilUs: number;
+  readonly #afterDiskError: (node: SimNode) => void;
 
   constructor(options: DispatcherOptions) {
     this.#queue = options.queue;
@@ -47,6 +50,7 @@ export class EventDispatcher {
     this.#timers = options.timers;
     this.#completions = options.completions;
     this.#untilUs = options.untilUs;
+    this.#afterDiskError = options.afterDiskError;
     this.serviceQueues = new ServiceQueues(options.queue, options.log, (node, kindAndNode, slot) =>
       this.#handle(node, kindAndNode, slot),
     );
@@ -141,6 +145,7 @@ export class EventDispatcher {
     this.#log.recordEvent({ what: 'disk', name: kind, detail: failure, diskArguments }, node.id, 0, contentHash, cause);
     if (node.process !== undefined && node.awaitsDisk(incarnation)) {
       this.#runner.run(node, 'disk completion', '', outcome.done);
+      if (failure === 'io' || failure === 'full') this.#afterDiskError(node);
     }
   }
 
@@ -156,12 +161,7 @@ export class EventDispatcher {
   #completeDiskOperation(node: SimNode, slot: number): DiskOutcome | undefined {
     const { incarnation, complete } = this.#completions.take(slot);
     const outcome = complete();
-    if (outcome === undefined || !node.awaitsDisk(incarnation)) return undefined;
-    if ((outcome.failure === 'io' || outcome.failure === 'full') && !node.hasDiskFailure && node.state !== 'down') {
-      node.hasDiskFailure = true;
-      this.#log.observer.degraded(node.id);
-    }
-    return outcome;
+    return node.awaitsDisk(incarnation) ? outcome : undefined;
   }
 
   #reportTampering(from: NodeId, packet: AnyPacket): void {

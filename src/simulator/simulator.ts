@@ -95,7 +95,17 @@ export class Simulator {
       encodesPackets: options.encodesPackets ?? false,
     });
     const untilUs = limits.virtualUs;
-    const dispatcher = new EventDispatcher({ queue, log, runner, nodes, transport, timers, completions, untilUs });
+    const dispatcher = new EventDispatcher({
+      afterDiskError: (node) => this.nodeControl.afterDiskError(node),
+      queue,
+      log,
+      runner,
+      nodes,
+      transport,
+      timers,
+      completions,
+      untilUs,
+    });
     const validator = new ObservationValidator(options);
     const services = { queue, log, runner, transport, timers, decisions, validator };
     this.standbyNodes = (options.standbyNodes ?? []).map((id) => nodeWithId(nodes, id));
@@ -235,7 +245,7 @@ export class Simulator {
     return true;
   }
 
-  /** Ends all faults and boots every node that is down. Retired nodes are skipped. */
+  /** Ends all injected faults. Retired nodes are skipped. */
   heal(): void {
     this.#log.recordEvent({ what: 'heal' }, 0, 0, 0);
     this.links.heal(new Set(this.nodes.flatMap((node) => (node?.retired === true ? [node.id] : []))));

@@ -148,6 +148,28 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     ]);
   });
 
+  it.each([
+    ['deploy', '/app/own /app/set /data/new /mnt/new /var/db/new'],
+    ['crash', '/app/new /app/set /data/new /mnt/new /var/db/new'],
+  ])('has after a %s, and after a later power loss, the files %s', (fault, files) => {
+    const change = 'busybox rm /app/own; for d in /app /data /mnt /var/db; do echo > $d/new; done; sync';
+    const main = {
+      image: busyboxImage({ Volumes: { '/data': {} } }),
+      setup: 'echo > /app/set',
+      exec: `if [ -e /data/new ]; then echo /app/* /data/* /mnt/n* /var/db/*; else ${change}; fi; sleep 1000`,
+      mounts: { '/mnt': '.' },
+      volumes: ['/var/db'],
+    };
+    const faults = [
+      { at: '1s', [fault]: 'main', restart: '1s' },
+      { at: '20s', 'power-loss': 'main', restart: '1s' },
+    ];
+    expect(runProgram(main, undefined, { faults }).lines.map((line) => line.replace('ends with SIGTERM', ''))).toEqual([
+      files,
+      files,
+    ]);
+  });
+
   it.each(['crash', 'power-loss'])('keeps its disk and the result of setup through a %s, but no tmpfs', (fault) => {
     const exec = 'echo /data/* /run/*; echo > /data/new; echo > /run/new; sync; sleep 1000';
     const main = {

@@ -70,7 +70,7 @@ it('a client’s store knows what was skipped, whether or not the process came t
   const world = new FakeDiskContext(new Map(), 16);
   const lefts: StoredState[] = [];
   const boot = (then: (store: ClientStore) => void) => {
-    ClientStore.open({ disk: world.port, storeBytes: 1_000 }, (store, left) => {
+    ClientStore.open({ disk: world.port, storeBytes: 1_000, onFailure() {} }, (store, left) => {
       lefts.push(left);
       then(store);
     });
@@ -92,7 +92,7 @@ it('a client’s store has what it said was durable, and a reader of its disk fi
     world.draws = (decisionId) => hashText(`${salt} ${decisionId}`) >>> 0;
     const boot = () => {
       let opened: { store: ClientStore; cursor: number } | undefined;
-      ClientStore.open({ disk: world.port, storeBytes: 100 }, (store, { cursors: [found] }) => {
+      ClientStore.open({ disk: world.port, storeBytes: 100, onFailure() {} }, (store, { cursors: [found] }) => {
         opened = { store, cursor: found?.position ?? 0 };
       });
       world.run();

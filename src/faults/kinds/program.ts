@@ -9,7 +9,7 @@ import { defineFault, durationKey, type PlannedNode } from '../define.ts';
 
 const readinessPollUs = 10_000;
 
-/** The time that a deploy allows each new process until it is ready. Heal ends a slower deploy. */
+/** The time that a deploy allows each new process until it is ready. After the heal, no further copy is stopped. */
 const deployStartupUs = 2_000_000;
 
 const defaultGraceUs = 10_000_000;

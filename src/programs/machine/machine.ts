@@ -103,7 +103,8 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.connections = () => this.#network.connections();
   }
 
-  startProcess(): void {
+  startProcess(isDeploy: boolean): void {
+    if (isDeploy) this.#files.replaceContainer();
     const host = this.#host;
     const { processSpec, diagnostics, createGuest } = this.#options;
     // The node id keeps seeds distinct when shrinking sets `random` to 0, so clients still get different jitter.
@@ -295,7 +296,7 @@ export class ProgramMachine implements Machine<Packet> {
       return;
     }
     if (hasFailed) diagnostics.crashed(exit, crash, this.#options.reportsExceptions);
-    host.exit(restartUs, hasFailed);
+    host.exit({ restartUs, hasFailed, isRequested: signal !== undefined });
   }
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */

@@ -489,5 +489,5 @@ function hostWith(host: Host<Packet>, parts: Partial<Host<Packet>>): Host<Packet
 }
 
 function withReceive(inner: Process<Packet>, receive: Process<Packet>['receive']): Process<Packet> {
-  return { receive, perform: (operation) => inner.perform?.(operation) };
+  return { receive, perform: (operation) => inner.perform?.(operation), failure: () => inner.failure?.() };
 }

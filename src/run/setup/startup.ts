@@ -34,6 +34,12 @@ function clientsLoggingIn({ participants }: Simulator): readonly SimNode[] {
   );
 }
 
+/** The grace period of a deploy is the only fault that lasts beyond the heal. */
+export function awaitShutdowns(simulator: Simulator, done: () => void): void {
+  if (!simulator.participants.some(({ isTerminating }) => isTerminating)) done();
+  else simulator.schedule(simulator.nowUs + pollIntervalUs, () => awaitShutdowns(simulator, done));
+}
+
 export function awaitLogins(simulator: Simulator, done: () => void): void {
   const deadlineUs = simulator.nowUs + loginLimitUs;
   const poll = () => {
@@ -53,8 +59,9 @@ export function awaitStartup(
   limitUs: number,
   done: (symptom?: Symptom) => void,
 ): void {
-  const waiting = waitingNodes(simulator).map((node) => ({ node, incarnation: node.incarnation }));
   const startUs = simulator.nowUs;
+  const restarting = simulator.participants.filter(({ id }) => simulator.nodeControl.startsBy(id, startUs + limitUs));
+  const waiting = [...waitingNodes(simulator), ...restarting].map((node) => ({ node, incarnation: node.incarnation }));
   // Exits before this call do not count towards a crash loop.
   diagnosis.onProgress();
   const poll = () => {

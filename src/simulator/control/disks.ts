@@ -39,12 +39,14 @@ export class DiskControl {
     this.#recordFault(id, 'full');
     this.#full.add(id);
     this.#disk(id).setFull(true);
+    this.#log.observer.degraded(id, 'disk-full');
   }
 
   clearFull(id: NodeId): void {
     if (!this.#full.delete(id)) return;
     this.#recordFault(id, 'full-end');
     this.#disk(id).setFull(false);
+    this.#log.observer.recovered(id);
   }
 
   isStalled(id: NodeId): boolean {

@@ -4,7 +4,7 @@ import type { FileSystemModel } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { ProgramEnding, Slowdown, SocketCall } from '../engine/trace.ts';
 import type { HandlerRunner } from '../nodes/handler-runner.ts';
-import type { ProcessTask } from '../nodes/machine.ts';
+import type { ProcessExit, ProcessTask } from '../nodes/machine.ts';
 import { isSlowed, nodeWithId, type SimNode, type SimNodes, slowdowns } from '../nodes/node.ts';
 import { ProcessHost, type SimulatorServices } from '../nodes/process-host.ts';
 import { RunQueue } from '../nodes/run-queue.ts';
@@ -36,6 +36,11 @@ export class NodeControl {
   /** When the supervisor next tries to start each node. */
   readonly #startsUs = new Map<NodeId, number>();
   readonly #backoff = new RestartBackoff();
+  /** The nodes whose process an injected fault has ended, until they boot. */
+  readonly #downByFault = new Set<NodeId>();
+  /** The nodes whose next process is the new one of a deploy. */
+  readonly #deploying = new Set<NodeId>();
+  #isHealed = false;
 
   constructor(
     nodes: SimNodes,
@@ -60,6 +65,7 @@ export class NodeControl {
       return;
     }
     this.#startsUs.delete(id);
+    this.#downByFault.delete(id);
     node.incarnation++;
     node.state = 'up';
     this.#log.recordEvent({ what: 'boot' }, id, node.incarnation, 0);
@@ -80,10 +86,16 @@ export class NodeControl {
     });
   }
 
+  /** Whether the supervisor tries to start the node by this time. */
+  startsBy(id: NodeId, atUs: number): boolean {
+    return !this.#node(id).retired && (this.#startsUs.get(id) ?? Number.POSITIVE_INFINITY) <= atUs;
+  }
+
   #startProgram(node: SimNode, spec: ProgramNodeSpec): void {
     if (node.machine === undefined) this.#powerOn(node, spec);
     this.#backoff.started(node.id, this.#services.queue.nowUs);
-    this.#runner.run(node, 'boot', '', () => node.machine?.kernel.startProcess());
+    const isDeploy = this.#deploying.delete(node.id);
+    this.#runner.run(node, 'boot', '', () => node.machine?.kernel.startProcess(isDeploy));
   }
 
   #powerOn(node: SimNode, spec: ProgramNodeSpec): void {
@@ -106,13 +118,10 @@ export class NodeControl {
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       tracePreemption:
         this.#log.tracer && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
-      exit: (restartUs: number, hasFailed: boolean) =>
-        this.#stopAfter(
-          node,
-          0,
-          'exit',
-          this.#backoff.exited(node.id, this.#services.queue.nowUs, restartUs, hasFailed),
-        ),
+      exit: ({ restartUs, hasFailed, isRequested }: ProcessExit) => {
+        const delayUs = this.#backoff.exited(node.id, this.#services.queue.nowUs, restartUs, hasFailed);
+        this.#stopAfter(node, 0, 'exit', { restartUs: delayUs, isRequested });
+      },
     });
     node.host = host;
     this.#runner.powerOn(node, runQueue, () => spec.powerOn(host));
@@ -137,6 +146,7 @@ export class NodeControl {
     const node = this.#node(id);
     if (node.state === 'down') return;
     this.#log.counters.count('crash');
+    this.#downByFault.add(id);
     this.#crash(node);
   }
 
@@ -149,14 +159,15 @@ export class NodeControl {
     this.#runner.run(node, 'signal', name, () => node.machine?.kernel.signal(name, restartUs));
   }
 
-  /** The stop signal, then SIGKILL when the grace period ends or `heal` ends all faults, then a restart. */
+  /** A deploy: the stop signal, then SIGKILL when the grace period ends, then a restart. */
   terminate(id: NodeId, graceUs: number, restartUs: number): void {
     const node = this.#node(id);
     if (node.state === 'down' || node.isTerminating) return;
     node.isTerminating = true;
+    this.#deploying.add(id);
     this.#log.observer.degraded(id, 'shutdown');
     this.signal(id, node.spec.stop?.signal ?? 'SIGTERM', restartUs);
-    this.#stopAfter(node, graceUs, 'SIGKILL', restartUs);
+    this.#stopAfter(node, graceUs, 'SIGKILL', { restartUs, isRequested: true });
   }
 
   /** Ends the processes of a group at once. Each disk may lose unsynced changes. */
@@ -169,6 +180,7 @@ export class NodeControl {
       this.#runner.powerOff(node);
       this.#runner.endProcess(node);
       this.#startsUs.delete(id);
+      this.#downByFault.add(id);
       node.disk.losePower(model, this.#log.tracer && ((detail) => this.#log.trace({ what: 'data-loss', detail }, id)));
       this.#log.observer.lostPower(id);
     }
@@ -239,29 +251,46 @@ export class NodeControl {
     this.#log.observer.retired(id);
   }
 
+  /** A disk error degrades a protocol's node only for this moment, unless its process reports that it has stopped. */
+  afterDiskError(node: SimNode): void {
+    if (node.spec.program !== undefined || node.state === 'down' || node.hasStopped) return;
+    this.#log.observer.degraded(node.id, 'disk-error');
+    this.#runner.run(node, 'failure', '', () => {
+      node.hasStopped = node.process?.failure?.() !== undefined;
+    });
+    if (!node.hasStopped) this.#log.observer.recovered(node.id);
+    // A paused or slow process may get its error only after the heal.
+    else if (this.#isHealed && !node.retired) this.#stopAfter(node, 0, undefined, { restartUs: 0, isRequested: true });
+  }
+
   /**
-   * Ends pauses and slowdowns, and boots participants that are down, except retired ones. A process that got a disk
-   * error may stop serving, so it is restarted.
+   * Ends pauses and slowdowns, and boots the nodes that a fault has stopped, except retired ones. It cures nothing
+   * else: a deploy keeps its grace period, and a program that has exited by itself is left to its supervisor.
    */
   heal(): void {
-    this.#backoff.reset();
+    this.#isHealed = true;
     for (const node of this.#participants) {
       if (node.retired) continue;
       for (const slowdown of slowdowns) this.endSlowdown(node.id, slowdown);
       this.resume(node.id);
-      if (node.hasDiskFailure) this.#crash(node);
-      if (node.isTerminating) this.#crash(node, 'SIGKILL');
-      this.restart(node.id);
+      if (node.hasStopped) this.#crash(node);
+      if (node.spec.program === undefined || this.#downByFault.has(node.id)) this.restart(node.id);
     }
   }
 
-  #stopAfter(node: SimNode, delayUs: number, how: ProgramEnding, restartUs: number): void {
+  #stopAfter(
+    node: SimNode,
+    delayUs: number,
+    how: ProgramEnding | undefined,
+    { restartUs, isRequested }: Omit<ProcessExit, 'hasFailed'>,
+  ): void {
     const { queue } = this.#services;
     const { incarnation } = node;
     queue.schedule(queue.nowUs + delayUs, () => {
       if (node.state === 'down' || node.incarnation !== incarnation) return;
+      if (isRequested) this.#downByFault.add(node.id);
       this.#crash(node, how);
-      this.#restartAfter(node.id, restartUs);
+      this.#restartAfter(node.id, isRequested && this.#isHealed ? 0 : restartUs);
     });
   }
 
@@ -276,7 +305,7 @@ export class NodeControl {
 
   #crash(node: SimNode, how?: ProgramEnding): void {
     this.#log.recordEvent({ what: 'crash', name: how }, node.id, node.incarnation, 0);
-    this.#runner.endProcess(node, how === 'exit' && !node.isTerminating);
+    this.#runner.endProcess(node, how === 'exit' && !this.#downByFault.has(node.id));
     // A program's kernel cancels the disk operations of its process itself.
     if (node.machine === undefined) node.disk.crash();
   }

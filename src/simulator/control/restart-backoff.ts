@@ -25,9 +25,4 @@ export class RestartBackoff {
     const doublings = Math.min(Math.max(failures - failuresWithoutBackoff, 0), 30);
     return Math.max(restartUs, Math.min(restartUs * (1 << doublings), maxBackoffUs));
   }
-
-  /** Called when all faults end: the failures that they caused must not delay the recovery. */
-  reset(): void {
-    this.#failures.clear();
-  }
 }

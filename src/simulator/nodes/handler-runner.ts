@@ -123,10 +123,10 @@ export class HandlerRunner {
     // All degradations end with the process, so the checker needs a `recovered` for each.
     const degradations =
       slowdowns.filter((slowdown) => isSlowed(node, slowdown)).length +
-      Number(node.hasDiskFailure) +
+      Number(node.hasStopped) +
       Number(node.isTerminating);
     node.state = 'down';
-    node.hasDiskFailure = false;
+    node.hasStopped = false;
     node.isTerminating = false;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;

@@ -9,7 +9,8 @@ import type { SocketCall } from '../engine/trace.ts';
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
-  startProcess(): void;
+  /** A deploy gives a program with an image a new container. */
+  startProcess(isDeploy: boolean): void;
   /** SIGKILL. Also called after `MachineHost.exit`. */
   killProcess(): void;
   /** If the signal ends the process, the next one starts `restartUs` later. */
@@ -46,7 +47,14 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /**
    * The process has exited. The node goes down after this handler, and restarts `restartUs` later, or after a backoff.
    */
-  exit(restartUs: number, hasFailed: boolean): void;
+  exit(exit: ProcessExit): void;
+}
+
+export interface ProcessExit {
+  readonly restartUs: number;
+  readonly hasFailed: boolean;
+  /** Whether an injected signal has asked for the exit. */
+  readonly isRequested: boolean;
 }
 
 /** A piece of work for the process, such as handling a readable socket. */

@@ -24,8 +24,8 @@ export class SimNode {
   readonly spec: SimNodeSpec;
   readonly clock: NodeClock;
   readonly disk: SimDisk;
-  /** Whether its disk failed an operation of the running process, which may have stopped serving. */
-  hasDiskFailure = false;
+  /** Whether a protocol's process has reported a `failure` after a disk error, and waits for a restart. */
+  hasStopped = false;
   /** Whether its process is in the grace period of a deploy, and may have stopped serving. */
   isTerminating = false;
   incarnation = 0;

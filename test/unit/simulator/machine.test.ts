@@ -84,11 +84,11 @@ it('the waiting tasks end with their process', () => {
   expect(times).toEqual({ ...kernelOnTime, kill: 5, start: 5 });
 });
 
-it('SIGKILL follows SIGTERM after the grace period, or at heal', () => {
+it('SIGKILL follows SIGTERM after the grace period, which the heal does not shorten', () => {
   expect(timesOf((nodes) => nodes.terminate(1, 200_000, 100_000))).toMatchObject({ signal: 0, kill: 2, start: 3 });
   const healed = timesOf(
     (nodes) => nodes.terminate(1, 900_000, 100_000),
     (nodes) => nodes.heal(),
   );
-  expect(healed).toMatchObject({ kill: 5, start: 5 });
+  expect(healed).toMatchObject({ kill: 9, start: 9 });
 });

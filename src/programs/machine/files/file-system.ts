@@ -125,6 +125,10 @@ export class FileSystem {
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
   };
 
+  replaceContainer(): void {
+    this.#overlay.replaceContainer();
+  }
+
   processEnded(): void {
     this.#dispatcher.abandon();
     for (const file of this.#files.keys()) this.#close(file);

@@ -40,6 +40,8 @@ export interface DiskImage {
   readonly mountModes?: readonly (readonly [path: string, mode: MountMode])[];
   /** The files after the program's `setup` command. They include `initialFiles`. */
   readonly saved?: SavedNode | undefined;
+  /** Only for a container: the paths that a deploy keeps, outer ones first, and whether `saved` is part of its image. */
+  readonly container?: { readonly mounts: readonly string[]; readonly keepsSaved: boolean } | undefined;
   /** Owns the files of the image, except the installed files of the system. Default: root. */
   readonly owner?: Owner | undefined;
   /** Default: `realFiles`. */
@@ -57,25 +59,27 @@ export const realFiles: RealFiles = {
 const largeFileBytes = 2 ** 17;
 const noBytes = new Uint8Array(0);
 
-/** Stands for a change that no decision is about: one in a tmpfs, or to the files that a machine starts with. */
+/** Stands for a change that no decision is about, such as one in a tmpfs. */
 export const offDiskOperation: OperationId = { operation: '', node: '', file: '', nth: 1 };
 
 export class Overlay implements Volume {
   readonly device: Device;
-  readonly root: Inode;
+  root: Inode;
   readonly journal = new Journal<Inode>();
   readonly ext4: Ext4Journal;
   readonly writeBack: WriteBack;
   readonly mappings: Mappings;
   /** The paths that may differ from the lower layer. The set only grows. */
   readonly changedPaths = new Set<string>();
+  readonly #image: DiskImage;
   readonly #source: SourceTree;
   readonly #mountPoint: string;
   readonly #owner: Owner;
   #lastInodeNumber = 1;
 
   constructor(device: Device, image: DiskImage) {
-    const { sourceRoot, mountPoint, initialFiles, system, saved, real = realFiles } = image;
+    const { sourceRoot, mountPoint, system, saved, real = realFiles } = image;
+    this.#image = image;
     this.#owner = image.owner ?? { uid: 0, gid: 0 };
     this.device = device;
     this.ext4 = new Ext4Journal(device);
@@ -83,14 +87,36 @@ export class Overlay implements Volume {
     this.mappings = new Mappings(device, this.writeBack);
     this.#source = new SourceTree(real, sourceRoot, mountPoint, system);
     this.#mountPoint = mountPoint;
-    this.root = new Inode(
-      { ...this.#source.root.status, ...(this.#source.root.owner ?? this.#owner) },
-      this.#source.root,
-    );
+    this.root = this.#newRoot();
+    this.#populate(saved);
+  }
+
+  /** Discards all changes outside of a container's mounts. Unsynced changes inside them stay unsynced. */
+  replaceContainer(): void {
+    const { container, saved } = this.#image;
+    if (container === undefined) return;
+    const mounts = container.mounts.map((path) => ({ path, node: find(this, path, true) }));
+    this.root = this.#newRoot();
+    this.#populate(container.keepsSaved ? saved : undefined);
+    for (const { path, node } of mounts) {
+      const location = locate(this, path, true);
+      // Unlike Linux, the simulation lets a program remove a mount point.
+      if ('errno' in node || 'errno' in location || location.node === node) continue;
+      node.metadata.nlink--;
+      this.#linkDurably({ ...location, node });
+    }
+  }
+
+  #newRoot(): Inode {
+    const { root } = this.#source;
+    return new Inode({ ...root.status, ...(root.owner ?? this.#owner) }, root);
+  }
+
+  #populate(saved: SavedNode | undefined): void {
+    const { initialFiles, mountModes = [] } = this.#image;
     if (saved !== undefined) restoreTree(this, saved);
     else for (const [path, text] of initialFiles) this.#install(path, path.endsWith('/') ? undefined : text);
-    this.journal.commit(this.journal.lastSequence);
-    for (const [path, mode] of image.mountModes ?? []) {
+    for (const [path, mode] of mountModes) {
       const node = find(this, path, true);
       if (node instanceof Inode) node.mountMode = mode;
     }
@@ -142,15 +168,23 @@ export class Overlay implements Volume {
    */
   edit(operationId: OperationId, edits: readonly EntryEdit[]): void {
     if (!defined(edits[0], 'the first edit').directory.isOnTmpfs) this.journal.add(transactionOf(operationId, edits));
-    for (const edit of edits) {
-      const { directory, name, node } = edit;
-      const replaced = directory.entries.get(name);
-      if (replaced !== undefined) replaced.metadata.nlink--;
-      node?.addLink(directory, name);
-      applyEdit(edit, 'entries');
-      for (const changed of [directory, node ?? directory]) this.markChanged(changed);
-      this.markChanged(directory, name);
-    }
+    for (const edit of edits) this.#editCache(edit);
+  }
+
+  #editCache(edit: EntryEdit): void {
+    const { directory, name, node } = edit;
+    const replaced = directory.entries.get(name);
+    if (replaced !== undefined) replaced.metadata.nlink--;
+    node?.addLink(directory, name);
+    applyEdit(edit, 'entries');
+    for (const changed of [directory, node ?? directory]) this.markChanged(changed);
+    this.markChanged(directory, name);
+  }
+
+  /** Bypasses the journal. A tmpfs has no durable entries. */
+  #linkDurably(edit: EntryEdit): void {
+    this.#editCache(edit);
+    if (!edit.directory.isOnTmpfs) applyEdit(edit, 'durableEntries');
   }
 
   /** Adds an inode, or one entry of a directory, to `changedPaths`. */
@@ -260,7 +294,7 @@ export class Overlay implements Volume {
     const node =
       text === undefined ? this.allocate('directory', 0o755, mtimeUs) : this.allocate('file', 0o644, mtimeUs);
     if (text !== undefined) node.content = new FileContent(this.device.sectorBytes, new TextEncoder().encode(text));
-    this.edit(offDiskOperation, [{ directory: location.directory, name: location.name, node }]);
+    this.#linkDurably({ ...location, node });
   }
 }
 

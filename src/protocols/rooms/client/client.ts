@@ -50,6 +50,7 @@ export class Client implements Process<Packet>, ConnectionOwner {
   #isOnline = true;
   /** Whether the store was read. Always true for a client without one. */
   #isStoreOpen: boolean;
+  #failure: string | undefined;
 
   constructor(host: Host<Packet>, options: ClientOptions) {
     const { rules, settings, gateways, isDurable } = options;
@@ -71,11 +72,18 @@ export class Client implements Process<Packet>, ConnectionOwner {
       this.#connection.connect();
       return;
     }
-    ClientStore.open({ disk: host.disk, storeBytes: settings.storeBytes }, (store, stored) => {
+    const onFailure = () => {
+      this.#failure = 'it cannot store messages; check the disk, and start the client again';
+    };
+    ClientStore.open({ disk: host.disk, storeBytes: settings.storeBytes, onFailure }, (store, stored) => {
       this.#rooms.restore(store, stored);
       this.#isStoreOpen = true;
       if (this.#isOnline) this.#connection.connect();
     });
+  }
+
+  failure(): string | undefined {
+    return this.#failure;
   }
 
   cursors(): readonly Cursor[] {

@@ -50,6 +50,8 @@ export interface StoreOptions {
   readonly disk: Disk;
   /** The file is compacted at this size. */
   readonly storeBytes: number;
+  /** Called when a disk operation fails. The store then does nothing more. */
+  readonly onFailure: () => void;
 }
 
 export class ClientStore {
@@ -66,7 +68,7 @@ export class ClientStore {
 
   /** Calls `done` when the found records are durable. */
   static open(options: StoreOptions, done: (store: ClientStore, stored: StoredState) => void): void {
-    const { disk } = options;
+    const { disk, onFailure } = options;
     const begin = (found: Uint8Array) => {
       const store = new ClientStore(options);
       const { records, end } = readRecords(found, 0);
@@ -83,7 +85,8 @@ export class ClientStore {
     };
     disk.size(storeFile, (error, size) => {
       if (error?.code === 'missing') begin(new Uint8Array(0));
-      else if (error === undefined) disk.read(storeFile, 0, size, ifSuccessful(begin));
+      else if (error === undefined) disk.read(storeFile, 0, size, ifSuccessful(onFailure, begin));
+      else onFailure();
     });
   }
 
@@ -95,7 +98,7 @@ export class ClientStore {
 
   #writeNext(): void {
     if (this.#isBusy || this.#pending.length === 0) return;
-    const { disk, storeBytes } = this.#options;
+    const { disk, storeBytes, onFailure } = this.#options;
     const compacted = this.#size > storeBytes ? writeRecords([...this.#cursors.values()]) : undefined;
     // The cursors of many rooms may exceed the limit by themselves.
     if (compacted !== undefined && compacted.length < this.#size) {
@@ -105,7 +108,7 @@ export class ClientStore {
     this.#isBusy = true;
     const batch = this.#pending.splice(0);
     const bytes = writeRecords(batch.flatMap(({ records }) => records));
-    const synced = ifSuccessful(() => {
+    const synced = ifSuccessful(onFailure, () => {
       this.#isBusy = false;
       this.#size += bytes.length;
       for (const { records, then } of batch) {
@@ -114,28 +117,28 @@ export class ClientStore {
       }
       this.#writeNext();
     });
-    const written = ifSuccessful(() => disk.sync(storeFile, synced));
+    const written = ifSuccessful(onFailure, () => disk.sync(storeFile, synced));
     disk.write(storeFile, this.#size, bytes, written);
   }
 
   #rewrite(bytes: Uint8Array, then: () => void): void {
     this.#isBusy = true;
-    const { disk } = this.#options;
-    const renamed = ifSuccessful(() => {
+    const { disk, onFailure } = this.#options;
+    const renamed = ifSuccessful(onFailure, () => {
       this.#isBusy = false;
       this.#size = bytes.length;
       then();
     });
-    const syncDirectory = ifSuccessful(() => disk.syncDirectory(renamed));
-    const synced = ifSuccessful(() => disk.rename(temporaryFile, storeFile, syncDirectory));
-    const written = ifSuccessful(() => disk.sync(temporaryFile, synced));
-    const write = ifSuccessful(() => disk.write(temporaryFile, 0, bytes, written));
+    const syncDirectory = ifSuccessful(onFailure, () => disk.syncDirectory(renamed));
+    const synced = ifSuccessful(onFailure, () => disk.rename(temporaryFile, storeFile, syncDirectory));
+    const written = ifSuccessful(onFailure, () => disk.sync(temporaryFile, synced));
+    const write = ifSuccessful(onFailure, () => disk.write(temporaryFile, 0, bytes, written));
     // An interrupted rewrite may have left bytes.
     disk.write(
       temporaryFile,
       0,
       new Uint8Array(0),
-      ifSuccessful(() => disk.truncate(temporaryFile, 0, write)),
+      ifSuccessful(onFailure, () => disk.truncate(temporaryFile, 0, write)),
     );
   }
 }
@@ -169,9 +172,10 @@ function readRecords(
   }
 }
 
-function ifSuccessful<Value = undefined>(next: (value: Value) => void) {
+function ifSuccessful<Value = undefined>(onFailure: () => void, next: (value: Value) => void) {
   return (error: DiskError | undefined, value: Value): void => {
     if (error === undefined) next(value);
+    else onFailure();
   };
 }
 

@@ -16,7 +16,7 @@ const faultless = {
 };
 
 /** Writes a byte each millisecond, and says what the disk answers. */
-function scribe(answers: string[]): (host: Host<AnyPacket>) => Process<AnyPacket> {
+function scribe(answers: string[], failure?: string): (host: Host<AnyPacket>) => Process<AnyPacket> {
   return (host) => {
     let size = 0;
     const write = (): void => {
@@ -27,16 +27,21 @@ function scribe(answers: string[]): (host: Host<AnyPacket>) => Process<AnyPacket
       host.setTimer('write', ms, write);
     };
     host.setTimer('write', ms, write);
-    return { receive: () => {} };
+    return { receive: () => {}, failure: () => failure };
   };
 }
 
 /** At a power loss everything is kept: chance is plain. */
-function worldOf(answers: string[], faults = faultless, schedule: Schedule = { base: 'defaults', overrides: [] }) {
+function worldOf(
+  answers: string[],
+  faults = faultless,
+  schedule: Schedule = { base: 'defaults', overrides: [] },
+  failure?: string,
+) {
   const entries: TraceEntry[] = [];
   const tracer = { record: (entry: TraceEntry) => void entries.push(entry) };
   const disk = { latency, sectorBytes: 16, faults };
-  const made = testSimulator([scribe(answers)], {
+  const made = testSimulator([scribe(answers, failure)], {
     schedule,
     tracer,
     disk,
@@ -67,10 +72,13 @@ describe('disks', () => {
       ['stall', undefined],
       ['stall-end', undefined],
     ]);
-    expect(world.notes.lines.filter((line) => /degraded|recovered/.test(line))).toEqual(['degraded 1', 'recovered 1']);
+    expect(world.notes.lines.filter((line) => /degraded|recovered/.test(line))).toEqual([
+      'degraded 1 disk-stall',
+      'recovered 1',
+    ]);
   });
 
-  it('are full until the fault ends; the node counts as degraded until it boots again', () => {
+  it('are full until the fault ends, and the node is degraded just as long', () => {
     const answers: string[] = [];
     const world = worldOf(answers);
     const { disks, nodeControl } = world.simulator;
@@ -81,7 +89,8 @@ describe('disks', () => {
     world.simulator.run();
     expect(answers).toEqual(['1 0 done', '1 1 full', '1 2 full', '1 3 done']);
     const facts = world.notes.lines.filter((line) => !line.startsWith('booted'));
-    expect(facts).toEqual(['degraded 1', 'crashed 1', 'recovered 1']);
+    const error = ['degraded 1 disk-error', 'recovered 1'];
+    expect(facts).toEqual(['degraded 1 disk-full', ...error, ...error, 'recovered 1', 'crashed 1 false']);
   });
 
   it('rot and are rolled back, and the observer learns of both', () => {
@@ -104,25 +113,35 @@ describe('disks', () => {
     ]);
   });
 
-  it('restart at heal only processes that had a disk failure', () => {
+  it('restart at heal only processes that report a failure', () => {
     const answers: string[] = [];
-    const working = worldOf(answers);
+    const faults = { ...faultless, failWritePpm: 1_000_000 };
+    const working = worldOf(answers, faults, scheduleOfSeed('1'));
     at(working, 2.5, () => working.simulator.heal());
     at(working, 4.5, () => working.simulator.stop());
     working.simulator.run();
-    expect(working.notes.lines).toEqual(['booted 1 1']);
+    expect(working.notes.lines.filter((line) => /boot|crash/.test(line))).toEqual(['booted 1 1']);
 
-    const failing = worldOf(answers, { ...faultless, failWritePpm: 1_000_000 }, scheduleOfSeed('1'));
+    const failing = worldOf(answers, faults, scheduleOfSeed('1'), 'stopped');
     at(failing, 2.5, () => failing.simulator.heal());
     at(failing, 4.5, () => failing.simulator.stop());
     failing.simulator.run();
     expect(failing.notes.lines.filter((line) => /boot|crash|degraded|recovered/.test(line))).toEqual([
       'booted 1 1',
-      'degraded 1',
-      'crashed 1',
+      'degraded 1 disk-error',
+      'crashed 1 false',
       'recovered 1',
       'booted 1 2',
     ]);
     expect(failing.simulator.counters.of('crash')).toBe(0);
+  });
+
+  it('restart a process that was paused, and reports its failure only after the heal', () => {
+    const world = worldOf([], { ...faultless, failWritePpm: 1_000_000 }, scheduleOfSeed('1'), 'stopped');
+    world.simulator.schedule(ms + 5, () => world.simulator.nodeControl.pause(1));
+    at(world, 2.5, () => world.simulator.heal());
+    at(world, 4.5, () => world.simulator.stop());
+    world.simulator.run();
+    expect(world.notes.lines.at(-1)).toBe('booted 1 2');
   });
 });
