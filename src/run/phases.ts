@@ -185,7 +185,9 @@ export class RunPhases {
     nemesis.freeze();
     if (heal.mode === 'quorum' && replicas !== undefined) retireOutsideQuorum(simulator, replicas);
     simulator.heal();
-    for (const client of clients) requests.perform(client, { kind: 'connect' });
+    // Any other client must reconnect by itself.
+    const disconnected = clients.filter((client) => simulator.node(client).isDisconnected);
+    for (const client of disconnected) requests.perform(client, { kind: 'connect' });
     awaitShutdowns(simulator, () => this.#onHealed());
   }
 

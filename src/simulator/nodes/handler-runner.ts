@@ -65,6 +65,8 @@ export class HandlerRunner {
   }
 
   perform(node: SimNode, operation: Operation): void {
+    if (operation.kind === 'disconnect') node.isDisconnected = true;
+    if (operation.kind === 'connect') node.isDisconnected = false;
     this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
   }
 
@@ -128,6 +130,7 @@ export class HandlerRunner {
     node.state = 'down';
     node.hasStopped = false;
     node.isTerminating = false;
+    node.isDisconnected = false;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;

@@ -28,6 +28,8 @@ export class SimNode {
   hasStopped = false;
   /** Whether its process is in the grace period of a deploy, and may have stopped serving. */
   isTerminating = false;
+  /** Whether its process was asked to disconnect, and not yet to connect. */
+  isDisconnected = false;
   incarnation = 0;
   retired = false;
   /** Packets that its application has not read yet. */

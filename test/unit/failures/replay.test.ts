@@ -64,7 +64,10 @@ describe('a replay', () => {
     expect(violation).toMatchObject({ kind: 'not-delivered', related: expect.any(String) });
     expect(events).toBeGreaterThan(violation.event);
     expect(replay(skipping.failure, skipping.prepared).outcome).toBe('reproduced');
-    const { divergence } = replay({ ...skipping.failure, digest: 'another' }, skipping.prepared);
+    // The last checkpoint may be at the last event, and would leave no room for a difference.
+    const { every, digests } = skipping.failure.checkpoints!;
+    const checkpoints = { every, digests: digests.slice(0, -4) };
+    const { divergence } = replay({ ...skipping.failure, checkpoints, digest: 'another' }, skipping.prepared);
     expect(divergence?.after).toBeGreaterThan(violation.event);
   });
 

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { prepare, runOptionsOf } from '../../../src/harness/prepare.ts';
+import { execute } from '../../../src/run/execution.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+
+it('the heal asks only disconnected clients to connect', () => {
+  const text = JSON.stringify({
+    protocol: 'chat-server',
+    topology: { clients: 3, rooms: ['general'] },
+    workload: { broadcasts: 3 },
+    operations: [
+      { at: '1s', disconnect: 'c2' },
+      { at: '2s', client: 'c1', broadcast: 'general' },
+    ],
+  });
+  const prepared = prepare({ file: 'tutti.yaml', text });
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const { requests, simulator } = execute(runOptionsOf(prepared, scheduleOfSeed('1')), {});
+  const connects = requests.all.filter(({ operation }) => operation.kind === 'connect');
+  expect(connects.map(({ node }) => simulator.node(node).name)).toEqual(['c2']);
+});
