@@ -24,7 +24,7 @@ import {
 import { formatError } from '../scenario/index.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
-import { type ExplorationSummary, summarize } from '../search/summary.ts';
+import { type ExplorationSummary, savedFileNames, summarize } from '../search/summary.ts';
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
@@ -75,7 +75,7 @@ export interface Presentation {
 export function reportExploration(results: ExplorationResults, request: ReportRequest): ExitCode {
   const { output } = request;
   const exploration = summarize(results, (name, failure) => saveFailure(output, name, failure));
-  output.removeCreatedExcept(new Set(exploration.failures.map(({ file }) => file.name)));
+  output.removeCreatedExcept(new Set(savedFileNames(exploration)));
   return writeReports(exploration, request, {
     printText: () => printExploration(exploration, request),
     htmlPage: (errors) => explorationPage(exploration, errors, output.path),

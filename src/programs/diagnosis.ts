@@ -1,8 +1,9 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
 import { defined } from '../base/assert.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
+import { allowedExitProperty, type JudgedExits } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
-import type { Diagnostics } from './machine/diagnostics.ts';
+import type { Crash, Diagnostics } from './machine/diagnostics.ts';
 import { withoutRoutine } from './routine-output.ts';
 
 export interface ProgramNode {
@@ -29,6 +30,8 @@ export class ProgramDiagnosis implements Diagnosis {
   readonly #childCrashesBeforeStall = new Map<NodeId, number>();
   /** Those that had not succeeded when the workload began. Any other that has succeeded is a job, and no cause. */
   readonly #services = new Set<NodeId>();
+  /** Empty until the workload begins. */
+  readonly #startupCrashCounts = new Map<NodeId, number>();
   readonly #startupOutput = new Map<NodeId, readonly string[]>();
 
   /** `nodes` are in the order of their ids. */
@@ -39,6 +42,7 @@ export class ProgramDiagnosis implements Diagnosis {
 
   onWorkloadStart(): void {
     for (const { id, status } of this.#programs) {
+      this.#startupCrashCounts.set(id, status.crashes.length);
       this.#startupOutput.set(id, status.output);
       if (!status.hasSucceeded) this.#services.add(id);
     }
@@ -108,18 +112,34 @@ export class ProgramDiagnosis implements Diagnosis {
     return undefined;
   }
 
-  /** A program may exit and leave the retry to its supervisor. But an uncaught exception without an I/O error is a bug. */
-  findFatalExit(): Violation | undefined {
-    const violations = this.#programs.flatMap(({ id, name, isClient, status: { uncaught, finalExit } }) => {
-      const crash = uncaught ?? (isClient ? finalExit : undefined);
-      if (crash === undefined) return [];
-      const description =
-        crash === uncaught
-          ? `${name} crashes with ${crash.error}, without an error of its disk or of a connection that it opened`
-          : `${name} ends with ${crash.error}, and is not started again (see \`restart\`)`;
-      return { ...crash, property: 'contract', check: 'threw', description, nodes: [id] };
+  /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */
+  judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits {
+    const exits = this.#programs
+      .flatMap((node) => [...this.#judgeCrashes(node, followsFault), ...judgeFinalExit(node)])
+      .sort((one, other) => one.event - other.event);
+    const allowed = exits.filter(({ property }) => property === allowedExitProperty);
+    return {
+      fatal: exits.find(({ property }) => property !== allowedExitProperty),
+      allowed: allowed.filter((exit) => exit === allowed.find(({ check }) => check === exit.check)),
+    };
+  }
+
+  #judgeCrashes({ id, name, status }: ProgramNode, followsFault: (node: NodeId, atUs: number) => boolean) {
+    const startupCount = this.#startupCrashCounts.get(id) ?? status.crashes.length;
+    return status.crashes.map(({ isSegfault, isRequested, ...crash }, index): Violation => {
+      const text = `${name} crashes with ${crash.error}`;
+      if (isSegfault) return fatalExit(id, crash, text);
+      const allowed = { ...crash, property: allowedExitProperty, nodes: [id] };
+      if (index < startupCount)
+        return {
+          ...allowed,
+          check: `${status.name}-at-startup`,
+          description: `${text}; before the workload, this fails no run`,
+        };
+      if (isRequested || followsFault(id, crash.atUs))
+        return { ...allowed, check: status.name, description: `${text}; after a fault, this fails no run` };
+      return fatalExit(id, crash, `${text}, without a recent fault on it or on anything that it talks to`);
     });
-    return violations.sort((one, other) => one.event - other.event)[0];
   }
 
   remarks(): Remarks {
@@ -178,6 +198,15 @@ export class ProgramDiagnosis implements Diagnosis {
   #exitsOf({ id, status }: ProgramNode): number {
     return status.exitCount - (this.#exitsBeforeStall.get(id) ?? 0);
   }
+}
+
+function judgeFinalExit({ id, name, isClient, status: { finalExit } }: ProgramNode): readonly Violation[] {
+  if (!isClient || finalExit === undefined) return [];
+  return [fatalExit(id, finalExit, `${name} ends with ${finalExit.error}, and is not started again (see \`restart\`)`)];
+}
+
+function fatalExit(node: NodeId, crash: Crash, description: string): Violation {
+  return { ...crash, property: 'contract', check: 'threw', description, nodes: [node] };
 }
 
 function outputOf(

@@ -314,7 +314,6 @@ function nodeOf(
       words: command.words?.map((word) => withHostName(word, processSpec.hostName)),
     })),
     mayExit: isFinalReader,
-    reportsExceptions: program.run !== undefined,
     createGuest: guestOf(program),
   };
   const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);

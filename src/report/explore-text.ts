@@ -50,9 +50,23 @@ export function explorationText(exploration: ExplorationSummary, options: Explor
     plain.map(({ text }) => text),
     summaryLines(exploration, plainRuns, colors),
     ...scenarios.map(({ text, table }) => (table === undefined ? [] : [text, table])),
+    allowedExitsSection(exploration.allowedExits, options),
     batches.length === 1 ? [] : [batchesSummary(batches, results.timing.wallMs, colors)],
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
+}
+
+export function allowedExitsSection(
+  exits: readonly FoundFailure[],
+  { colors, out, unwritten }: ExplorationTextOptions,
+): string[] {
+  const lines = exits
+    .filter(({ file }) => !unwritten.has(file.name))
+    .flatMap(({ description, file }) => [
+      description,
+      commandLine({ command: 'replay', file: pathInFolder(out, file.name) }),
+    ]);
+  return section('allowed', lines, colors.warn);
 }
 
 /** The first failure of a kind, printed when it is found, and a blank line. `name` is that of its file. */

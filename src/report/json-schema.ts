@@ -81,6 +81,10 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('unexpected failures, one for each signature and set of needed faults; for run, the first of a scenario'),
+  allowedExits: z
+    .array(failureSchema)
+    .optional()
+    .describe('failing exits of programs that fail no run, with their files'),
   survival: z.array(survivalSchema).optional().describe('under `chaos`: findings by class of faults'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z

@@ -128,7 +128,7 @@ export interface ReportContext {
 
 export function explorationReport(exploration: ExplorationSummary, context: ReportContext): Report {
   const { exitCode, errors, out } = context;
-  const { results, batches, failures, coverage } = exploration;
+  const { results, batches, failures, allowedExits, coverage } = exploration;
   const { toolVersion, ended, testCases, runsWithoutResult, shard } = results;
   const scenarioFieldsOf = (testCase: number) => {
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
@@ -144,6 +144,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
   return {
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
+    ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
     survival: exploration.survival.map((survival) => ({
       scenario: survival.testCase.name,
       rows: survival.rows.map((row) => ({

@@ -54,7 +54,7 @@ export interface RunOptions {
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** If the run has several violations, one of this kind comes first. Saved failures and timelines show it. */
+  /** If the run has several violations, one of this kind comes first. An allowed exit of this kind counts as one. */
   readonly leadingKind?: string | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
   readonly compressesDeliveries?: boolean;

@@ -5,8 +5,9 @@ import { clientNumber, formatDuration, type Scenario } from '../scenario/index.t
 import type { EndReason, Simulator } from '../simulator/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
-import { type Histogram, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
+import { type Histogram, kindOfFinding, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
 import { SetupError } from './setup/layout.ts';
+import { judgeExits } from './verdict/allowed-exits.ts';
 import { auditOf } from './verdict/audit.ts';
 import { boundsOf } from './verdict/bounds.ts';
 import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
@@ -47,10 +48,11 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const stuck = phases.stuck?.reason;
   // The reason of a stuck run, and a violation of the contract, name an exit themselves.
   const isExplained = (limit ?? stuck) !== undefined || found.violations.some(({ kind }) => kind === undefined);
-  const fatalExit = isExplained ? undefined : execution.diagnosis.findFatalExit();
   // The reason of a stuck run says more than an overdue message.
   const violations = found.violations.filter(({ check }) => stuck === undefined || check !== 'overdue');
-  if (fatalExit !== undefined) violations.push(fatalExit);
+  const exits = judgeExits(execution);
+  if (!isExplained && exits.fatal !== undefined) violations.push(exits.fatal);
+  violations.push(...exits.allowed.filter((exit) => kindOfFinding(exit) === options.leadingKind));
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,

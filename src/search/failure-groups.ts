@@ -4,6 +4,7 @@
  */
 
 import { isFailure, kindOfFinding, type RunResult, signatureOf } from '../run/index.ts';
+import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import type { RecordedFailure, TestCase } from './results.ts';
 import { cellOf, resultsByFinding } from './survival.ts';
 
@@ -22,7 +23,7 @@ export function unexpectedResults(result: RunResult, { isRegression, expect }: T
 export function groupOf(failed: RunResult, testCase: TestCase): FailureGroup {
   return {
     kind: failed.verdict === 'cut-short' ? failed.verdict : kindOfFinding(failed.violations[0]),
-    cell: cellOf(failed, testCase),
+    cell: failed.violations.some(isAllowedExit) ? undefined : cellOf(failed, testCase),
   };
 }
 
@@ -37,7 +38,8 @@ export function savedFailures(found: readonly RecordedFailure[]): readonly Recor
 }
 
 export function shownFailures(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
-  return firstOfEach(found, ({ kind }) => kind);
+  const failures = found.filter(({ failure }) => !isAllowedExit(failure.violation));
+  return firstOfEach(failures, ({ kind }) => kind);
 }
 
 function firstOfEach(found: readonly RecordedFailure[], keyOf: (failure: RecordedFailure) => string) {

@@ -35,6 +35,7 @@ export function joinSummaries(
     results,
     batches: summaries.flatMap(({ batches }) => batches),
     failures: summaries.flatMap(({ failures }) => failures),
+    allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),
     survival: [],
   };

@@ -7,6 +7,7 @@ import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { type Batch, evaluateBatch, type FailureReport } from '../run/index.ts';
+import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import { groupOf, shownFailures, unexpectedResults } from './failure-groups.ts';
 import {
   type Cell,
@@ -42,6 +43,8 @@ export interface ExplorationSummary {
    */
   readonly batches: readonly { readonly testCase: TestCase; readonly batch: Batch }[];
   readonly failures: readonly FoundFailure[];
+  /** They have files like failures, but fail no run. */
+  readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
   /** One for each batch of programs under `chaos`, unless it was aborted. */
   readonly survival: readonly Survival[];
@@ -65,7 +68,9 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       ? []
       : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
   });
-  const failures = failuresOf(results, save);
+  const saved = failuresOf(results, save);
+  const allowedExits = saved.filter(({ file }) => isAllowedExit(file.recorded.failure.violation));
+  const failures = saved.filter((each) => !allowedExits.includes(each));
   const survival = batches.flatMap(({ testCase, batch }) => {
     if (testCasesEndedByError.includes(testCases.indexOf(testCase))) return [];
     const own = failures.filter((failure) => failure.testCase === testCase);
@@ -75,7 +80,7 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
       ? []
       : survivalOf(testCase, batch.runs, fileOf, seedsWithoutResult(testCase));
   });
-  return { results, batches, failures, coverage: coverageOf(results), survival };
+  return { results, batches, failures, allowedExits, coverage: coverageOf(results), survival };
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
@@ -94,6 +99,10 @@ function withUnfinished(batch: Batch, seeds: readonly string[]): Batch {
   if (seeds.length === 0) return batch;
   const description = `no result for ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}`;
   return { ...batch, asExpected: false, problems: [...batch.problems, { kind: 'unfinished', description }] };
+}
+
+export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
+  return [...failures, ...allowedExits].map(({ file }) => file.name);
 }
 
 /** The name of the failure file. */

@@ -40,10 +40,19 @@ export interface Diagnosis {
   explainMisuse(node: NodeId, description: string, isListedSender: boolean): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): Mistake | undefined;
-  /** An exit that fails the run although every message arrived. */
-  findFatalExit(): Violation | undefined;
+  /** `followsFault`: whether a recent fault has hit the node, or anything that it talks to. */
+  judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits;
   remarks(): Remarks;
   usage(): readonly ProgramUsage[];
+}
+
+export const allowedExitProperty = 'allowed-exit';
+
+export interface JudgedExits {
+  /** The first exit that fails the run, even if every message has arrived. */
+  readonly fatal: Violation | undefined;
+  /** Of each program, the first allowed exit before the workload, and the first after a fault. */
+  readonly allowed: readonly Violation[];
 }
 
 /** What all copies of a program have cost so far. Each `wallMs` is real time, which differs between executions. */
@@ -74,7 +83,7 @@ export const noDiagnosis: Diagnosis = {
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
-  findFatalExit: () => undefined,
+  judgeExits: () => ({ fatal: undefined, allowed: [] }),
   usage: () => [],
   remarks: () => ({ warnings: [], crashes: [] }),
 };

@@ -110,8 +110,11 @@ export function causeLines(story: Story): readonly Line[] {
     if (isPacketEntry(entry) && isTcpPacket(entry.detail)) break;
     if (entry.what !== 'timer' || chain.length === 0) chain.push(index);
   }
-  const isViolation = ({ what, event }: TraceEntry) => what === 'violation' && event === finding.event;
-  return [...indicesOf(story, isViolation).slice(0, 1), ...chain].map((index, nth) => ({
+  const inLastEvent = (kind: TraceEntry['what']) =>
+    indicesOf(story, ({ what, event }) => what === kind && event === finding.event);
+  // An exit under a supervisor is judged after the run, so the trace has no violation for it.
+  const endings = [...inLastEvent('violation'), ...inLastEvent('exit-reason')];
+  return [...endings.slice(0, 1), ...chain].map((index, nth) => ({
     index,
     rank: nth < 2 ? Rank.essential : Rank.important,
     text: describeEvent(itemAt(entries, index), nameOf),

@@ -8,6 +8,7 @@ import { defined } from '../../base/assert.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { runOptionsOf } from '../../harness/prepare.ts';
+import { allowedExitsSection } from '../../report/explore-text.ts';
 import {
   batchesSummary,
   batchText,
@@ -24,7 +25,7 @@ import { formatError, type ScenarioError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
 import { joinSummaries } from '../../search/join-summaries.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
-import { type ExplorationSummary, type FoundFailure, summarize } from '../../search/summary.ts';
+import { type ExplorationSummary, type FoundFailure, savedFileNames, summarize } from '../../search/summary.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { errorJson, fileProblem } from '../errors.ts';
@@ -164,11 +165,10 @@ export async function runScenarios(
       const summary = summarize(results, (name, failure) => saveFailure(output, name, failure));
       if (!json) for (const error of results.errors) terminal.log(formatError(error));
       outcome.summaries.push(summary);
-      const failures = outcome.summaries.flatMap((each) => each.failures);
-      output.removeCreatedExcept(new Set(failures.map(({ file }) => file.name)));
+      output.removeCreatedExcept(new Set(outcome.summaries.flatMap(savedFileNames)));
       for (const { batch } of summary.batches) {
         if (isDrawing) outcome.toDraw.push(...runsToDraw(planned, batch, runs === 1, options));
-        print?.(batch, planned, summary.failures);
+        print?.(batch, planned, summary);
       }
       if (deadline.isInterrupted || results.bug !== undefined) break;
     }
@@ -315,12 +315,13 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
     }),
   );
   const detail = verbose === true ? 'everything' : planned.length === 1 ? 'full' : 'line';
-  return (batch: Batch, one: ScenarioRuns, failures: readonly FoundFailure[]) => {
+  return (batch: Batch, one: ScenarioRuns, { failures, allowedExits }: ExplorationSummary) => {
     const rerun = (result: RunResult) => rerunOf(one, result, options);
     const shown = failures.filter(({ isShown }) => isShown);
     const shrink = writtenFiles(shown, output).map((file) => commandLine({ command: 'shrink', file }));
     const text = [
       batchText(batch, { colors, widths, detail, rerun, hasShownFailures: failures.length > 0 }),
+      ...allowedExitsSection(allowedExits, { colors, out: output.path, unwritten: output.failedFiles }),
       ...section('shrink', shrink, colors.strong),
     ].join('\n');
     terminal.print(text.includes('\n\n') && planned.length > 1 ? `${text}\n` : text);

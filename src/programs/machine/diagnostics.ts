@@ -9,9 +9,6 @@ import { Usage } from './usage.ts';
 
 const maxCrashReasons = 10;
 
-/** An older I/O error does not explain a crash. */
-const maxIoErrorAgeUs = 5_000_000;
-
 const minTimerUs = 5_000;
 /** A bound is needed, because timers with jitter have a new duration each time. */
 const maxTimers = 200;
@@ -25,6 +22,12 @@ export interface OpenConnection {
 
 export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
   readonly error: string;
+}
+
+interface RestartedCrash extends Crash {
+  readonly isSegfault: boolean;
+  /** Whether an injected signal had asked the process to end. */
+  readonly isRequested: boolean;
 }
 
 export class Diagnostics implements ProgramStatus {
@@ -53,8 +56,8 @@ export class Diagnostics implements ProgramStatus {
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
-  /** The first crash with an uncaught exception or a fatal signal that no I/O error explains. */
-  uncaught: Crash | undefined;
+  /** The failing exits after which it is started again. */
+  readonly crashes: RestartedCrash[] = [];
   /** The exit after which no supervisor starts it again. */
   finalExit: Crash | undefined;
   hasUsedNetwork = false;
@@ -74,7 +77,6 @@ export class Diagnostics implements ProgramStatus {
   connections: () => readonly OpenConnection[] = () => [];
   readonly #isListening: (port?: number) => boolean;
   #checkFailure: string | undefined;
-  #ioErrorUs: number | undefined;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
   #lastWordsOfProcess = new LastWords();
@@ -122,7 +124,6 @@ export class Diagnostics implements ProgramStatus {
   started(): void {
     this.usage.started();
     this.isRunning = true;
-    this.#ioErrorUs = undefined;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();
     this.hasSucceeded = false;
@@ -147,11 +148,6 @@ export class Diagnostics implements ProgramStatus {
   printed(text: string, atUs: number): void {
     this.#lastWords.add(text, atUs);
     this.#lastWordsOfProcess.add(text, atUs);
-  }
-
-  /** The process gets an error of its disk, or loses a connection that it has opened. */
-  ioFailed(atUs: number): void {
-    this.#ioErrorUs = atUs;
   }
 
   childCrashed(signal: string, isLoop: boolean, atUs: number): void {
@@ -179,11 +175,8 @@ export class Diagnostics implements ProgramStatus {
     this.exitDescription = addsNothing ? this.exitReason : `${this.exitReason} after it printed "${last}"`;
   }
 
-  /** The latest exit was a failure that no signal of the scenario had asked for. */
-  crashed({ error, signal }: Exit, crash: Crash, reportsExceptions: boolean): void {
-    const hasPrintedStack = !reportsExceptions && this.#lastWordsOfProcess.hasStackBefore(crash.atUs);
-    const followsIoError = this.#ioErrorUs !== undefined && crash.atUs - this.#ioErrorUs <= maxIoErrorAgeUs;
-    if ((error !== undefined || signal !== undefined || hasPrintedStack) && !followsIoError) this.uncaught ??= crash;
-    if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(`${this.exitDescription}`);
+  crashed(crash: RestartedCrash): void {
+    this.crashes.push(crash);
+    if (this.crashReasons.size < maxCrashReasons) this.crashReasons.add(crash.error);
   }
 }

@@ -48,7 +48,7 @@ export class LastWords {
   #latestUs = Number.NEGATIVE_INFINITY;
   #lastLines: readonly Line[] = [];
   #firstOfBurst: Line | undefined;
-  #error: { readonly text: string; readonly lines: Line[]; hasStack: boolean } | undefined;
+  #error: { readonly text: string; readonly lines: Line[] } | undefined;
   #isInTraceback = false;
 
   add(output: string, atUs: number): void {
@@ -79,11 +79,6 @@ export class LastWords {
       : undefined;
   }
 
-  /** Whether that error came with a stack, as an uncaught exception does. */
-  hasStackBefore(atUs: number): boolean {
-    return this.#error?.hasStack === true && this.errorBefore(atUs) !== undefined;
-  }
-
   /** The line that was printed just before this time. */
   lineBefore(atUs: number): string | undefined {
     const line = this.#lastLines.at(-1);
@@ -98,12 +93,9 @@ export class LastWords {
     const endsTraceback = this.#isInTraceback && !isIndented;
     const errorAt = endsTraceback ? 0 : text.search(errorStart);
     if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
-    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], hasStack: endsTraceback };
+    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line] };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
-    if (errorAt < 0 && stackFrame.test(text)) {
-      if (this.#error !== undefined) this.#error.hasStack = true;
-      return;
-    }
+    if (errorAt < 0 && stackFrame.test(text)) return;
     this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
   }
 }

@@ -2,6 +2,7 @@
  * A machine from its boot to the next power loss: a network stack, a file system, and one process at a time. It also
  * decides what the exit of a process means: a restart, a finished job, or a failure of the run.
  */
+import { constants } from 'node:os';
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { ProgramPlan } from '../../scenario/types.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
@@ -9,7 +10,6 @@ import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
-import { isFailure } from './failure.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
 import type {
@@ -45,8 +45,6 @@ export interface MachineOptions {
   readonly stopSignal?: string | undefined;
   readonly commands?: ProgramPlan['commands'];
   readonly mayExit: boolean;
-  /** Whether an exit has the guest's uncaught exception. Otherwise only its output can show one. */
-  readonly reportsExceptions: boolean;
   createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
 }
 
@@ -83,23 +81,10 @@ export class ProgramMachine implements Machine<Packet> {
       ...options.diskImage,
       disk: host.device,
       wallClockUs: host.wallClockUs,
-      notify: (event) => {
-        if (event.type === 'file-answer' && isDiskError(event.result)) diagnostics.ioFailed(host.nowUs());
-        notify(event);
-      },
+      notify,
     });
     const { socketFiles } = this.#files;
-    this.#network = new NetworkStack({
-      host,
-      hosts,
-      diagnostics,
-      notify,
-      socketFiles,
-      // Without a fault, a peer that closes a connection is routine.
-      onConnectionEnd: (isError) => {
-        if (isError || host.hasFaultHappened()) diagnostics.ioFailed(host.nowUs());
-      },
-    });
+    this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles });
     diagnostics.connections = () => this.#network.connections();
   }
 
@@ -282,7 +267,9 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     host.reportExitReason(`${diagnostics.exitReason}`);
     if (mayExit) return;
-    const hasFailed = exit.error !== undefined || (signal === undefined && exit.code !== 0);
+    const isRequested = signal !== undefined;
+    const isClean = exit.code === 0 || (isRequested && isEndedBy(exit, signal[0]));
+    const hasFailed = exit.error !== undefined || !isClean;
     const where = exit.error && callSite(this.#withRealPaths(exit.error));
     const crash = {
       error: `${diagnostics.exitDescription}`,
@@ -295,8 +282,8 @@ export class ProgramMachine implements Machine<Packet> {
       this.#reportFailure(exit);
       return;
     }
-    if (hasFailed) diagnostics.crashed(exit, crash, this.#options.reportsExceptions);
-    host.exit({ restartUs, hasFailed, isRequested: signal !== undefined });
+    if (hasFailed) diagnostics.crashed({ ...crash, isRequested, isSegfault: isEndedBy(exit, 'SIGSEGV') });
+    host.exit({ restartUs, hasFailed, isRequested });
   }
 
   /** Without a supervisor, an uncaught error or a nonzero exit code fails the run, like a failed assertion. */
@@ -328,6 +315,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 }
 
-function isDiskError(result: unknown): boolean {
-  return isFailure(result) && (result.errno === 'EIO' || result.errno === 'ENOSPC');
+/** A shell or a JVM reports a fatal signal as the exit code 128 + its number. */
+function isEndedBy({ code, signal }: Exit, name: string): boolean {
+  return signal === name || code === 128 + constants.signals[name as NodeJS.Signals];
 }

@@ -115,7 +115,6 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     restartUs: undefined,
     // The caller checks the exit code.
     mayExit: true,
-    reportsExceptions: false,
     createGuest(_, calls) {
       machineCalls = calls;
       // The replicas of a program must not generate the same ids.

@@ -24,6 +24,7 @@ import {
   type Stuck,
 } from '../../run/index.ts';
 import type { CheckedResult } from '../../run/self-check.ts';
+import { resultsOfAllowedExits } from '../../run/verdict/allowed-exits.ts';
 import { withVerdictOfRecordedRun } from '../../run/verdict/verdict.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
@@ -130,10 +131,11 @@ function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestC
     const asExpected = judged.verdict === 'held';
     return { kind: 'ran', result: { ...judged, scenario: regression.name, asExpected }, failures: [] };
   }
-  if (recording === undefined || result.asExpected) return { kind: 'ran', result, failures: [] };
-  const explored = testCaseOf(testCase.prepared);
-  const failures = unexpectedResults(result, explored).flatMap((failed) => {
-    const group = groupOf(failed, explored);
+  if (recording === undefined) return { kind: 'ran', result, failures: [] };
+  const unexpected = result.asExpected ? [] : unexpectedResults(result, testCaseOf(testCase.prepared));
+  const toRecord = unexpected.length > 0 ? unexpected : resultsOfAllowedExits(result, ran.execution);
+  const failures = toRecord.flatMap((failed) => {
+    const group = groupOf(failed, testCaseOf(testCase.prepared));
     if (recording.knownGroups.includes(groupKeyOf(group))) return [];
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'an unexpected result has a failure');

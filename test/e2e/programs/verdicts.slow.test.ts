@@ -179,7 +179,7 @@ describe('a work queue', () => {
 });
 
 describe('a program that exits by itself', () => {
-  it('is a finding if it throws without an I/O error, although `restart` hides that from clients', () => {
+  it('is a finding if it throws without a fault, although `restart` hides that from clients', () => {
     const run = runChat('throw-once', oneSender);
     expect(run.violations).toMatchObject([
       { check: 'threw', description: expect.stringMatching(/^server crashes with TypeError/) },
@@ -187,9 +187,10 @@ describe('a program that exits by itself', () => {
     expect(run.violations[0]?.where).toMatch(/server.cjs:\d+/);
   });
 
-  it('is a finding if it throws while it shuts down, also beside another finding', () => {
+  it('is counted if it throws while it shuts down, also beside another finding', () => {
     const run = runChat('throw-at-exit skip', { faults: [{ at: '2s', signal: 'server', restart: '100ms' }] });
-    expect(outcomeOf(run)).toMatch(/^out-of-order, server crashes with TypeError/);
+    expect(outcomeOf(run)).toBe('out-of-order');
+    expect(run.crashes).toEqual([{ program: 'server', reason: expect.stringMatching(/^TypeError/) }]);
   });
 
   it('is only counted if it throws after it has lost its server', () => {

@@ -25,8 +25,6 @@ interface NetworkOptions {
   readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };
   /** Queues an event for the process. */
   notify(event: SocketEvent): void;
-  /** A connection that the process has opened fails, or its peer closes it. */
-  onConnectionEnd?(isError: boolean): void;
 }
 
 const unbound: Readonly<Record<Family, SocketAddress>> = {
@@ -223,18 +221,12 @@ export class NetworkStack {
     if (socket.connection?.state === 'syn-sent') return { errno: 'EALREADY' };
     if (socket.connection !== undefined || socket.isListening) return { errno: 'EISCONN' };
     const connection = 'path' in to ? this.#connectToPath(socket, to.path) : this.#connectToPort(socket, to);
-    const { diagnostics, onConnectionEnd } = this.#options;
-    if (isFailure(connection)) onConnectionEnd?.(true);
     if (isFailure(connection)) return connection;
-    diagnostics.hasUsedNetwork = true;
+    this.#options.diagnostics.hasUsedNetwork = true;
     connection.setOptions(socket.options);
     socket.connection = connection;
     socket.notifyWhen.writable = true;
-    this.#table.watch(connection, () => {
-      const { isAtEof, hasError } = connection.status;
-      if (isAtEof && this.#sockets.has(socket.id)) onConnectionEnd?.(hasError);
-      this.#notify(socket);
-    });
+    this.#table.watch(connection, () => this.#notify(socket));
     return undefined;
   }
 

@@ -6,8 +6,7 @@ function afterCrash(writes: readonly string[], exit: Partial<Exit> = {}, exitUs 
   const diagnostics = new Diagnostics('server', () => false);
   for (const text of writes) diagnostics.printed(text, 0);
   diagnostics.exited({ type: 'exited', code: 1, ...exit }, true, exitUs);
-  diagnostics.crashed({ type: 'exited', code: 1 }, { error: '', event: 0, atUs: 0 }, false);
-  return { output: diagnostics.output, reason: [...diagnostics.crashReasons][0] };
+  return { output: diagnostics.output, reason: diagnostics.exitDescription };
 }
 
 const times = (count: number, lines: (nth: number) => string) =>

@@ -1,0 +1,25 @@
+/**
+ * An allowed exit fails no run, but gets a failure file. The replay and the shrinking of that file treat the exit as
+ * their finding.
+ */
+import type { Violation } from '../../contract/index.ts';
+import { allowedExitProperty, type JudgedExits } from '../../simulator/diagnosis.ts';
+import type { Execution } from '../execution.ts';
+import type { RunResult } from '../result.ts';
+
+export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
+  return diagnosis.judgeExits((node, atUs) => checker.messages.faults.near(node, atUs) !== undefined);
+}
+
+/** For each allowed exit, the result as the replay of its file has it. */
+export function resultsOfAllowedExits(result: RunResult, execution: Execution): readonly RunResult[] {
+  return judgeExits(execution).allowed.map((exit) => ({
+    ...result,
+    verdict: 'violated',
+    violations: [exit, ...result.violations],
+  }));
+}
+
+export function isAllowedExit({ property }: Pick<Violation, 'property'>): boolean {
+  return property === allowedExitProperty;
+}

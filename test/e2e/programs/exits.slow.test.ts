@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { tutti } from '../../support/command.ts';
+import { chaosChat, chatProgram, lateCrash, oneSender, outcomeOf, runChat } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+/** A chat, and a supervised job that talks to nobody. The first process of the job executes `ending`. */
+function runWithJob(ending: string, afterMs: number, faults: readonly object[]) {
+  const code = `const fs = require('fs');
+    const listen = () => require('net').createServer().listen(1);
+    if (fs.existsSync('started')) listen();
+    else {
+      fs.writeFileSync('started', '');
+      setTimeout(listen, 100);
+      setTimeout(() => { ${ending} }, ${afterMs});
+    }`;
+  const programs = {
+    job: { run: `${temporaryFolder({ 'job.cjs': code })}/job.cjs`, restart: '100ms', ready: 1 },
+    server: chatProgram('server', 'plain'),
+    client: { ...chatProgram('client', 'plain'), role: 'client', count: 2 },
+  };
+  const workload = { broadcasts: 4, every: '1s' };
+  return runChat('', { programs, faults, workload, heal: { within: '1s' } });
+}
+
+const pauseOf = (node: string) => [{ at: '100ms', pause: node, for: '10ms' }];
+const finding = /^job crashes with/;
+
+it.each([
+  ['without a fault', 'process.exit(1)', 500, [], finding],
+  ['after a fault elsewhere', 'process.exit(1)', 500, pauseOf('server'), finding],
+  ['long after a fault', 'process.exit(1)', 2000, pauseOf('job'), finding],
+  ['by SIGSEGV after a fault', 'process.kill(process.pid, "SIGSEGV")', 500, pauseOf('job'), finding],
+  ['by SIGABRT after a fault', 'process.abort()', 500, pauseOf('job'), /^held$/],
+  ['before the workload', 'throw new Error("too early")', 10, [], /^held$/],
+])('judges and counts an exit %s', (_, ending, afterMs, faults, outcome) => {
+  const run = runWithJob(ending, afterMs, faults);
+  expect(outcomeOf(run)).toMatch(outcome);
+  expect(run.crashes).toMatchObject([{ program: 'job' }]);
+});
+
+it.each([['run'], ['explore', '--seeds', '1', '--workers', '1']])(
+  '%s saves an allowed exit, and replay shows its timeline',
+  async (command, ...options) => {
+    const folder = chaosChat('throw-offline', {
+      chaos: undefined,
+      topology: { rooms: ['general'] },
+      ...oneSender,
+      ...lateCrash,
+    });
+    const { code, out } = await tutti(folder, [command, 'chat.yaml', ...options]);
+    expect(code).toBe(0);
+    const replay = await tutti(folder, ['replay', /replay (\S+)/.exec(out)![1]!]);
+    expect(replay.out).toMatch(/reproduced.*allowed-exit\/client.*server crashes.*lost the server/s);
+  },
+);
