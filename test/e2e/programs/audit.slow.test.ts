@@ -74,7 +74,8 @@ function runPollers(count: number, onText: string, keys: object) {
 }
 
 it('gives a slow worker the time for its probe', () => {
-  const keys = { guarantees: { to: 'one' }, workload: { broadcasts: 1 } };
+  const faults = [{ at: '3s', pause: 'c1', for: '10ms' }];
+  const keys = { guarantees: { to: 'one' }, workload: { broadcasts: 1 }, faults };
   expect(outcomeOf(runPollers(1, 'if (seen > 1) yield await sleep(12000, { text });', keys))).toBe('lost');
 });
 
