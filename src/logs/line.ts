@@ -124,6 +124,11 @@ export function timeUsOf({ time }: HistoryLine): number | undefined {
   return Number.isSafeInteger(us) ? us : undefined;
 }
 
+/** The years 2020 to 2096. Read as milliseconds, such times would make each wait a thousand times too short. */
+export function looksLikeEpochSeconds({ time }: HistoryLine): boolean {
+  return typeof time === 'number' && time >= 1.6e9 && time < 4e9;
+}
+
 export const timeForms =
   'a time is a number of milliseconds, such as 1767261600000, or ISO 8601, such as "2026-01-01T10:00:00.000Z"';
 

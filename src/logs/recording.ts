@@ -17,6 +17,7 @@ import {
   type HistoryLine,
   type LineMistake,
   type LineOf,
+  looksLikeEpochSeconds,
   parseLine,
   positionOf,
   timeForms,
@@ -243,6 +244,11 @@ export class Recording {
     const timeUs = timeUsOf(parsed);
     if (timeUs === undefined && parsed.time !== undefined && parsed.time !== null)
       return { message: `expected a time as "time", found ${quoteValue(parsed.time)}`, remedy: timeForms };
+    if (!this.hasTimes && looksLikeEpochSeconds(parsed))
+      return {
+        message: `expected milliseconds as "time", but ${parsed.time} looks like seconds since 1970`,
+        remedy: timeForms,
+      };
     const seq = this.length;
     const message = 'message' in parsed ? this.messages.numberOf(parsed.message) : none;
     if (parsed.event === 'broadcast') {

@@ -171,11 +171,12 @@ export class RunPhases {
   }
 
   #scheduleFrom(first: number, workloadStartUs: number): void {
-    const { operations, simulator, requests } = this.#options;
+    const { operations, simulator, requests, nemesis } = this.#options;
     const timed = operations[first];
     if (timed === undefined) return;
     simulator.schedule(workloadStartUs + timed.atUs, () => {
-      requests.perform(timed.node, timed.operation);
+      // The last operation may come in the microsecond of the heal, and nothing would end a fault that begins then.
+      if (timed.operation.kind !== 'disconnect' || !nemesis.isFrozen) requests.perform(timed.node, timed.operation);
       this.#scheduleFrom(first + 1, workloadStartUs);
     });
   }

@@ -10,7 +10,7 @@ const minPollIntervalUs = 100_000;
 
 /** The quiet time may add a tenth to the run's events, or `minEvents` if that is more. */
 const eventsDivisor = 10;
-const minEvents = 300;
+const minEvents = 2_000;
 
 /** Waits for twice the longest timer of any program, and calls `done` with the time that has passed. */
 export function awaitQuietTime(simulator: Simulator, maxVirtualUs: number, done: (quietUs: number) => void): void {

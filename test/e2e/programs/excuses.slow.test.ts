@@ -43,3 +43,7 @@ it('a server that closes connections instead of delivering proves nothing', () =
     reason: expect.stringContaining('undecided'),
   });
 });
+
+it('a disconnect at the very end of the workload does not outlast the heal', () => {
+  expect(outcomeOf(runFeed({}, { operations: [{ at: '40s', client: 'c1', disconnect: true }] }))).toBe('held');
+});

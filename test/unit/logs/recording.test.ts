@@ -142,3 +142,9 @@ describe('a 64-bit integer', () => {
     expect(checkHistory(recording, {}).verdict).toBe(verdict);
   });
 });
+
+it('refuses seconds since 1970 as times', () => {
+  const recording = new Recording();
+  recording.read('chat.jsonl', ['{"event":"joined","node":"a","time":1767261600.25}']);
+  expect(recording.errors).toMatchObject([{ line: 1, message: expect.stringContaining('looks like seconds') }]);
+});
