@@ -111,12 +111,12 @@ export class LatencyCheck {
     return { us: atUs - dueUs, although: this.#afterRecovery };
   }
 
-  /** A long backlog needs no search for each of its messages: the delivery before this one has been checked. */
+  /** A long backlog needs no search for each of its messages: the first delivery of the one before has been checked. */
   #isOverdue(wait: Wait, fromUs: number, untilUs: number): boolean {
-    const { faults, recoveryLimitUs } = this.#facts;
-    const { last, lastDeliveryUs } = wait.receiver;
-    const isCatchingUp =
-      last !== undefined && faults.isBacklog(last, wait.message) && untilUs - lastDeliveryUs <= recoveryLimitUs;
+    const { faults, recoveryLimitUs, timeOf } = this.#facts;
+    const { last, deliveries } = wait.receiver;
+    const checkedSeq = last !== undefined && faults.isBacklog(last, wait.message) ? deliveries.get(last) : undefined;
+    const isCatchingUp = checkedSeq !== undefined && untilUs - (timeOf(checkedSeq) ?? 0) <= recoveryLimitUs;
     return !isCatchingUp && faults.isOverdue(this.#pathOf(wait), fromUs, untilUs);
   }
 

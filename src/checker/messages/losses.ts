@@ -173,7 +173,7 @@ export class LossCheck {
       ledger.add('notOwed', miss.message);
       return false;
     }
-    const excuse = excuseOf(miss, this.#facts);
+    const excuse = this.#timelyExcuseOf(miss);
     if (excuse === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
     else if (!this.#reportLongWait(miss, excuse, accounts)) {
@@ -185,20 +185,41 @@ export class LossCheck {
   }
 
   /**
+   * An excuse that begins after a long wait gives way to an earlier one:
+   *
+   * 1. m1 is confirmed to c1, under at-most-once.
+   * 2. A server crashes, and loses m1.
+   * 3. An hour later, c2 leaves. It has not waited for m1.
+   */
+  #timelyExcuseOf(miss: Miss): Excuse | undefined {
+    const excuse = excuseOf(miss, this.#facts);
+    const seq = excuse && this.#startOf(excuse, miss);
+    if (seq === undefined || seq >= miss.skippedSeq || isUnconfirmed(miss)) return excuse;
+    const waitUs = (this.#facts.timeOf(seq) ?? 0) - (miss.message.sentUs ?? never);
+    if (waitUs <= this.#latency.shortestLimitUs) return excuse;
+    return this.#timelyExcuseOf({ ...miss, skippedSeq: seq }) ?? excuse;
+  }
+
+  #startOf({ reason, fault }: Excuse, miss: Miss): number | undefined {
+    return reason === 'left' ? leaveOf(miss, this.#facts) : fault?.startSeq;
+  }
+
+  /**
    * An excuse does not cover the time before it:
    *
    * 1. m1 is confirmed to c1.
    * 2. c2 waits for an hour.
    * 3. c2 leaves, a server crashes, or the log ends. m1 is no longer owed, but it was late.
    */
-  #reportLongWait(miss: Miss, { reason, fault }: Excuse, { nowUs, anomalies }: Accounts): boolean {
+  #reportLongWait(miss: Miss, excuse: Excuse, { nowUs, anomalies }: Accounts): boolean {
     const { reachableSinceUs, checksLatency, timeOf } = this.#facts;
     // Clients that report their connections have a deadline of their own, which is checked as the run goes.
     if (reachableSinceUs !== undefined || isUnconfirmed(miss)) return false;
     const { message } = miss;
+    const { reason } = excuse;
     const receiver = itemAt(likelyReceivers(miss), 0);
     if (reason === 'not-subscribed') return this.#latency.checkSubscription(message, receiver, anomalies);
-    const seq = reason === 'left' ? leaveOf(miss, this.#facts) : fault?.startSeq;
+    const seq = this.#startOf(excuse, miss);
     if (seq === undefined && !(reason === 'unfinished' && checksLatency)) return false;
     const atUs = seq === undefined ? nowUs : timeOf(seq);
     return atUs !== undefined && this.#latency.check({ message, receiver, seq, atUs }, anomalies);

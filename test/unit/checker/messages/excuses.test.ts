@@ -112,6 +112,11 @@ describe('a message is overdue', () => {
     expect(outcome({}, missed, at(170, 'b left'))).toBe('stuck');
   });
 
+  it('even if a restarted client gets it behind a duplicate', () => {
+    const missed = [...confirmed(100), ...at(101, 'a delivered m')];
+    expect(outcome({}, missed, at(300, 'b restarted; b delivered first; b delivered m'))).toBe('stuck');
+  });
+
   it('unless the backlog before it shrinks', () => {
     const job = (sentSeconds: number) => [...confirmed(sentSeconds, 'job'), ...at(150, 'b delivered job')];
     expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('held');
@@ -128,6 +133,11 @@ describe('a stated latency', () => {
   ])('holds for a missing message until %s', (_, options, end) => {
     expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(101))).toContain('held');
     expect(outcome({ ...withinASecond, ...options }, confirmed(100), end(102))).toBe('late');
+  });
+
+  it('does not hold for a tolerated loss, even if the clients leave much later', () => {
+    const lost = [...fault(99, 101), ...confirmed(100)];
+    expect(outcome({ ...withinASecond, ...inMemory }, lost, at(300, 'a left; b left'))).toBe('held not-persisted');
   });
 
   it('holds again after a fault', () => {
