@@ -84,8 +84,7 @@ export const anomalies: Readonly<Record<string, Anomaly>> = {
   },
   ignore: {
     plant: (events, { message }) => without(events, 'outcome', message),
-    kind: (guarantees, events) =>
-      isReliable(guarantees) && !events.some(({ type }) => type === 'fault') ? 'stuck' : undefined,
+    kind: (guarantees) => (isReliable(guarantees) ? 'stuck' : undefined),
   },
 };
 

@@ -8,10 +8,7 @@ import {
 } from '../../../../src/contract/index.ts';
 import type { Choices } from '../choices.ts';
 import { anomalies, type Delivery, plant } from './anomalies.ts';
-import { latencyLimitUs } from './system.ts';
-
-/** Longer than any history here. The tests of the excuses cover this bound. */
-const recoveryLimitUs = 3_600_000_000;
+import { latencyLimitUs, recoveryLimitUs } from './system.ts';
 
 /** Every valid combination. A system that owes each message to each client keeps its whole history. */
 export const combinations: readonly Guarantees[] = guaranteeValues.delivery

@@ -1,8 +1,22 @@
 /** The rules of src/checker/README.md, stated over all pairs of messages and clients. */
 import type { FindingKind } from '../../../../src/contract/index.ts';
+import {
+  earlierOfSender,
+  faultsOn,
+  isOverdue,
+  lastingFaults,
+  mayLast,
+  passedBefore,
+  type Route,
+  recentFaults,
+} from './faults.ts';
 import { latencyLimitUs } from './system.ts';
 import { end, type Fault, type Message, type Session, type View } from './view.ts';
 
+/** `skippedSeq`: from this event on, the message can no longer come in order. Later faults explain nothing. */
+type Miss = Route & { readonly skippedSeq: number };
+
+type Moment = typeof end;
 type Relation = (a: Message, b: Message) => boolean;
 
 /**
@@ -26,12 +40,16 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
   const inverted = ids((a) => messages.some((b) => isInverted(a, b) || isInverted(b, a)));
   const hasAgreedOrder = guarantees.order === 'total' && inverted.length === 0;
   const precedes = closure(messages, (a, b) => mustPrecede(view, a, b) || (hasAgreedOrder && seenOrder(a, b)));
-  const missed = new Set(messages.filter((message) => isMissed(view, message, precedes, hasAgreedOrder)));
+  const misses = messages.flatMap((message) => missesOf(view, message, precedes, hasAgreedOrder));
+  const missed = new Set(misses.filter((miss) => !isExcused(view, miss)).map(({ message }) => message));
+  const isLate = (message: Message) =>
+    sessions.some((session) => isDeliveredLate(view, message, session)) ||
+    misses.some((miss) => miss.message === message && isExcusedLate(view, miss));
   const isGone = (message: Message) =>
     read?.includes(message.id) === false &&
     message.commit !== end &&
     !view.allowsMissedMessages &&
-    !isForgotten(view, message, end.seq);
+    !view.faults.some((fault) => mayErase(view, message, fault));
   const lost = ids((message) => isGone(message) || (missed.has(message) && !exists(view, message)), unexpected);
   const undelivered = ids((message) => missed.has(message), lost, unexpected);
   const findings = {
@@ -41,7 +59,7 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
     'out-of-order': inverted,
     duplicated: ids((message) => isDuplicated(view, message)),
     altered: ids(({ id }) => delivered.some(({ message, content }) => message === id && content !== 'as sent')),
-    late: ids((message) => sessions.some((session) => isLate(view, message, session)), lost, undelivered),
+    late: ids(isLate, lost, undelivered),
     stuck: ids((message) => isUnresolved(view, message), lost, undelivered, unexpected),
   };
   return Object.fromEntries(
@@ -54,22 +72,10 @@ export function expectedFindings(view: View): Partial<Record<FindingKind, readon
  * They are `undecided` if their sender got them.
  */
 export function expectedUncertain(view: View): { readonly undecided: number; readonly tolerated: number } {
-  const { guarantees, messages, sessions } = view;
-  const consumers = sessions.filter(({ stays }) => stays);
-  const isUncertainJob = (message: Message) =>
-    consumers.some((each) => isUncertain(view, message, each)) &&
-    !consumers.some((each) => isAllowed(view, message, each, end.seq));
-  const uncertain = messages.filter((message) =>
-    guarantees.to === 'one'
-      ? isUncertainJob(message)
-      : sessions.some((session) => {
-          if (session.got.some((each) => each.message === message.id) || message.seq < session.joinedSeq) return false;
-          const skip = session.got.find((each) =>
-            messages.some((other) => other.id === each.message && mustPrecede(view, message, other)),
-          );
-          if (message.seq > session.leftSeq && skip === undefined) return false;
-          return isUncertain(view, message, session) && !isAllowed(view, message, session, (skip ?? end).seq);
-        }),
+  const uncertain = view.messages.filter((message) =>
+    missesOf(view, message, (a, b) => mustPrecede(view, a, b), false).some(
+      (miss) => isUncertain(view, miss) && releasesOf(view, miss).length === 0,
+    ),
   );
   const undecided = uncertain.filter(({ isEchoed }) => isEchoed).length;
   return { undecided, tolerated: uncertain.length - undecided };
@@ -132,50 +138,84 @@ function closure(messages: readonly Message[], relation: Relation): Relation {
   return (a, b) => later.get(a)!.has(b);
 }
 
-/** Whether some client is owed the message and never gets it. */
-function isMissed(view: View, message: Message, precedes: Relation, hasAgreedOrder: boolean): boolean {
+/** The members that never get the message. */
+function missesOf(view: View, message: Message, precedes: Relation, hasAgreedOrder: boolean): readonly Miss[] {
   const { guarantees, sessions, messages } = view;
-  if (message.isRefused) return false;
+  if (message.isRefused) return [];
   if (guarantees.to === 'one') {
-    return (
-      message.arrivals.length === 0 &&
-      !sessions.some((session) => session.stays && isExempt(view, message, session, end.seq))
-    );
+    const receivers = sessions.filter(({ stays }) => stays);
+    return message.arrivals.length === 0 ? [{ message, receivers, skippedSeq: end.seq }] : [];
   }
-  return sessions.some((session) => {
-    if (session.got.some((each) => each.message === message.id)) return false;
+  return sessions.flatMap((session) => {
+    if (session.got.some((each) => each.message === message.id)) return [];
     const got = session.got.map((each) => messages.find(({ id }) => id === each.message)!);
     const skip = session.got.find((_, nth) => precedes(message, got[nth]!));
     const isAfterStart =
       message.seq > session.joinedSeq || (hasAgreedOrder && got.some((each) => precedes(each, message)));
-    return (
-      isAfterStart && (session.stays || skip !== undefined) && !isExempt(view, message, session, (skip ?? end).seq)
-    );
+    return isAfterStart ? [{ message, receivers: [session], skippedSeq: (skip ?? end).seq }] : [];
   });
 }
 
-/** `skippedSeq`: from this event on, the message can no longer come in order. Later faults explain nothing. */
-function isExempt(view: View, message: Message, session: Session, skippedSeq: number): boolean {
-  return isAllowed(view, message, session, skippedSeq) || isUncertain(view, message, session);
+function isExcused(view: View, miss: Miss): boolean {
+  return releasesOf(view, miss).length > 0 || isUncertain(view, miss) || isFirstAttempt(view, miss);
 }
 
 /** Nothing shows that the system has the message, and a fault may have hit it. */
-function isUncertain(view: View, message: Message, session: Session): boolean {
-  return message.commit === end && !message.isRefused && faultsOnPath(view, message, session).length > 0;
+function isUncertain(view: View, miss: Miss): boolean {
+  return miss.message.commit === end && lastingFaults(view, miss).length > 0;
 }
 
-function isAllowed(view: View, message: Message, session: Session, skippedSeq: number): boolean {
+/** The sender gave up the message, and no earlier attempt could have shown it an old fault. */
+function isFirstAttempt(view: View, miss: Miss): boolean {
+  const { message } = miss;
+  if (message.commit !== end || message.abandonedSeq === end.seq) return false;
+  const attempts = earlierOfSender(view, message).filter(({ outcomes }) =>
+    outcomes.every(({ atUs }) => atUs <= message.atUs - latencyLimitUs),
+  );
+  return faultsOn(view, miss)
+    .filter(({ until }) => until.seq < message.seq && attempts.every(({ seq }) => seq < until.seq))
+    .some((fault) => mayLast(view, miss, fault));
+}
+
+/** The events from which the guarantees no longer owe the message. */
+function releasesOf(view: View, miss: Miss): readonly Moment[] {
   const { delivery, to } = view.guarantees;
-  const earlier = faultsOnPath(view, message, session).filter(({ from }) => from.seq < skippedSeq);
-  const isSubscribed = isSubscriber(view, message, session, skippedSeq);
-  if (to === 'subscribed' && !isSubscribed) return true;
-  if (
-    to === 'connected'
-      ? !isConnected(view, message, session, earlier, skippedSeq)
-      : isForgotten(view, message, skippedSeq)
-  )
-    return true;
-  return delivery === 'at-most-once' && (earlier.length > 0 || (session.subscriptions.length > 0 && !isSubscribed));
+  const { message, receivers, skippedSeq } = miss;
+  const reporting = receivers.filter(({ subscriptions }) => subscriptions.length > 0);
+  const needsSubscription =
+    to === 'subscribed' || to === 'connected' || (delivery === 'at-most-once' && reporting.length > 0);
+  if (needsSubscription && !receivers.some((each) => isSubscriber(view, message, each, message.seq))) return [message];
+  const breaksConnection = ({ scope, from }: Fault) =>
+    to === 'connected' && from.atUs <= deadlineOf(message) && (reporting.length === 0 || scope === 'crash');
+  const faults = [
+    ...lastingFaults(view, miss).filter((fault) => delivery === 'at-most-once' || breaksConnection(fault)),
+    ...recentFaults(view, miss).filter((fault) => to !== 'connected' && mayErase(view, message, fault)),
+  ];
+  return [
+    ...receivers.map(({ left }) => left),
+    ...faults.map(({ from }) => from),
+    ...(needsSubscription ? subscriptionEnds(view, miss) : []),
+  ].filter(({ seq }) => seq < skippedSeq);
+}
+
+/** A durable subscription may end at any time. Another must end before the deadline, or a fault must hit it by then. */
+function subscriptionEnds(view: View, miss: Miss): readonly Moment[] {
+  const { message, receivers, skippedSeq } = miss;
+  const { to, delivery } = view.guarantees;
+  const faults = recentFaults(view, miss)
+    .filter(({ from }) => from.atUs <= deadlineOf(message) && (to === 'connected' || delivery === 'at-most-once'))
+    .filter(({ scope, node }) => scope !== 'client' || receivers.some((each) => each.node === node));
+  return receivers
+    .flatMap(({ subscriptions }) => subscriptions)
+    .filter(({ from, until }) => from.seq < message.seq && message.seq < until.seq && until.seq < skippedSeq)
+    .flatMap(({ from, until }) => [
+      ...(to === 'subscribed' || until.atUs <= deadlineOf(message) ? [until] : []),
+      ...faults.filter((fault) => fault.until.seq > from.seq).map((fault) => fault.from),
+    ]);
+}
+
+function deadlineOf(message: Message): number {
+  return (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
 }
 
 function isSubscriber(view: View, message: Message, session: Session, untilSeq: number): boolean {
@@ -183,64 +223,43 @@ function isSubscriber(view: View, message: Message, session: Session, untilSeq: 
   return session.subscriptions.some(({ from, until }) => from.seq < message.seq && until.seq >= untilSeq);
 }
 
-function isForgotten({ guarantees, faults }: View, message: Message, skippedSeq: number): boolean {
-  return (
-    !guarantees.persisted &&
-    faults.some(({ scope, from, until }) => scope === 'crash' && until.seq > message.seq && from.seq < skippedSeq)
-  );
+function mayErase({ guarantees }: View, message: Message, { scope, until }: Fault): boolean {
+  return !guarantees.persisted && scope === 'crash' && until.seq > message.seq;
 }
 
-function isConnected(
-  view: View,
-  message: Message,
-  session: Session,
-  faults: readonly Fault[],
-  skippedSeq: number,
-): boolean {
-  const deadlineUs = (message.commit === end ? message : message.commit).atUs + latencyLimitUs;
-  const inTime = faults.filter(({ from }) => from.atUs <= deadlineUs);
-  if (session.subscriptions.length === 0) return inTime.length === 0 && passedBefore(view, message, session).length > 0;
-  if (inTime.some(({ scope }) => scope === 'crash' || scope === 'server')) return false;
-  return session.subscriptions.some(({ from, until }) => {
-    const mayBeBroken = inTime.some(
-      (fault) => fault.until.seq > from.seq && (fault.scope === 'network' || fault.node === session.node),
-    );
-    return from.seq < message.seq && (until.seq >= skippedSeq || (until.atUs >= deadlineUs && !mayBeBroken));
-  });
-}
-
-/** The messages that reached the client through the system before this one was sent. */
-function passedBefore({ messages }: View, message: Message, { got }: Session): readonly Message[] {
-  return messages.filter(({ id, arrivals }) =>
-    arrivals.some((each) => each.seq < message.seq && each === got.find((first) => first.message === id)),
-  );
-}
-
-/** A fault lasts until a message that was sent after its end has passed the same way. */
-function faultsOnPath(view: View, message: Message, session: Session): readonly Fault[] {
-  const passed = passedBefore(view, message, session);
-  return view.faults.filter(({ scope, node, until }) => {
-    const since = passed.filter(({ seq }) => seq > until.seq);
-    if (scope === 'client' && node !== message.sender) return node === session.node && since.length === 0;
-    if (scope !== 'client' && message.atUs < until.atUs + latencyLimitUs) return true;
-    return !since.some(({ process }) => process === message.process);
-  });
-}
-
-function isLate(view: View, message: Message, session: Session): boolean {
+function isDeliveredLate(view: View, message: Message, session: Session): boolean {
   const first = session.got.find((each) => each.message === message.id);
-  if (first === undefined || !message.arrivals.includes(first) || message.seq < session.joinedSeq) return false;
   return (
-    first.atUs - message.atUs > latencyLimitUs &&
-    !faultsOnPath(view, message, session).some(({ from }) => from.seq < first.seq)
+    first !== undefined && message.arrivals.includes(first) && isLateAt(view, { message, receivers: [session] }, first)
   );
 }
 
-function isUnresolved({ allowsMissedMessages, sessions, messages, faults }: View, message: Message): boolean {
+/** An excuse does not cover the time before it. */
+function isExcusedLate(view: View, miss: Miss): boolean {
+  const [first] = releasesOf(view, miss).toSorted((a, b) => a.seq - b.seq);
+  return first !== undefined && miss.message.commit !== end && isLateAt(view, miss, first);
+}
+
+/** A fault excuses a delay if it began within the latency limit. In a queue, it may have hit any consumer. */
+function isLateAt(view: View, route: Route, { seq, atUs }: Moment): boolean {
+  const { message, receivers } = route;
+  const limitUs = message.atUs + latencyLimitUs;
+  if (atUs <= limitUs || receivers.every(({ joinedSeq }) => message.seq < joinedSeq)) return false;
+  const consumers = view.sessions.filter(({ joinedSeq }) => joinedSeq < seq);
+  const whole = view.guarantees.to === 'one' ? { message, receivers: consumers } : route;
+  const isDelayed = recentFaults(view, whole).some((fault) => {
+    const isOfConsumer = fault.scope === 'client' && fault.node !== message.sender;
+    return fault.from.atUs <= limitUs && mayLast(view, isOfConsumer ? whole : route, fault);
+  });
+  return !isDelayed || isOverdue(view, whole, atUs - latencyLimitUs);
+}
+
+function isUnresolved(view: View, message: Message): boolean {
+  const { allowsMissedMessages, sessions, messages } = view;
   const isWaiting = message.hasLivingSender && sessions.some(({ node, stays }) => stays && node === message.sender);
   if (allowsMissedMessages || !isWaiting || message.outcomes.length > 0) return false;
   const getsConfirmations = messages.some(
     ({ process, outcomes }) => process === message.process && outcomes.some(({ outcome }) => outcome === 'accepted'),
   );
-  return message.commit === end || (faults.length === 0 && getsConfirmations);
+  return message.commit === end || (recentFaults(view, { message, receivers: [] }).length === 0 && getsConfirmations);
 }

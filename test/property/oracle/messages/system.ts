@@ -5,6 +5,8 @@ import type { Choices } from '../choices.ts';
 
 export const room = 'general';
 export const latencyLimitUs = 1_000_000;
+/** `heal.within`: longer than one idle time of the system, and shorter than two. */
+export const recoveryLimitUs = 3_500_000;
 
 /** Each history ends with these messages of client 1, long after the last fault. */
 export const calmMessages = ['before', 'calm', 'after'] as const;
@@ -189,6 +191,8 @@ export class System {
     const isDurable = this.#choices.once(2);
     this.#disconnect(client);
     this.#add({ type: 'restarted', node: client.node, isDurable });
+    // A duplicate is new to a client that has lost its memory, so it must come in order.
+    if (!isDurable) client.queue.sort((a, b) => this.#log.indexOf(a) - this.#log.indexOf(b));
     const replays = this.#guarantees.to === 'members' || this.#guarantees.to === 'connected';
     if (!isDurable && client.isMember && !this.#hasEcho && replays) client.queue = [...this.#log];
   }

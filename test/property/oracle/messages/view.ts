@@ -22,7 +22,8 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
 
   const isDurable = guarantees.to === 'subscribed';
   const sessions = all('joined').map((join) => {
-    const leftSeq = next(join, 'left').seq;
+    const left = next(join, 'left');
+    const leftSeq = left.seq;
     const isInside = ({ node, seq }: { node: number; seq: number }) =>
       node === join.node && join.seq < seq && seq < leftSeq;
     const got = delivered.filter((each) => isInside(each) && sent.some(({ message }) => message === each.message));
@@ -39,7 +40,7 @@ export function viewOf(events: readonly HistoryEvent[], guarantees: Guarantees) 
     return {
       node: join.node,
       joinedSeq: join.seq,
-      leftSeq,
+      left,
       stays: leftSeq === end.seq,
       got,
       incarnations,
