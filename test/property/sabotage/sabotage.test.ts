@@ -1,0 +1,52 @@
+/**
+ * Sabotage: an oracle that shares no rule with the checker. Far from any fault, each damage that the guarantees forbid
+ * is a finding. Anywhere, dropping a receiver's only delivery of a message changes the ledger.
+ */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { isThorough, runs } from '../runs.ts';
+import { type Damage, damagesOf } from './damages.ts';
+import { examples, judge, type Recording, record } from './recordings.ts';
+
+/** For each of the 220 combinations of a recording, a kind of damage, and far or near. */
+const numRuns = runs(50, 8);
+
+const ofDeliveries = ['drop', 'repeat', 'swap', 'alter', 'silence'];
+const ofFinalRead = ['drop', 'repeat', 'swap', 'alter'].map((kind) => `${kind} in the final read`);
+
+function isForbidden(kind: string, { scenario: { guarantees } }: Recording): boolean {
+  if (kind.startsWith('repeat')) return guarantees.delivery !== 'at-least-once';
+  return !kind.startsWith('swap') || guarantees.order !== 'none';
+}
+
+function sabotage(recording: Recording, damages: readonly Damage[]): void {
+  const sound = judge(recording);
+  expect(sound.findings).toEqual([]);
+  const isNoticed = fc.property(fc.constantFrom(...damages), (damage) => {
+    const { findings, counts } = judge({ ...recording, events: damage.apply() });
+    if (damage.mustBeFound) expect(findings).not.toEqual([]);
+    if (damage.mustChangeLedger) expect(counts.ledger.delivered).toBeLessThan(sound.counts.ledger.delivered);
+  });
+  fc.assert(isNoticed, { numRuns, unbiased: true });
+}
+
+describe.each(examples.map((example) => [example.name, example] as const))('a damaged history of %s', (_, example) => {
+  // Recording programs takes most of the time.
+  const modes = isThorough || 'protocol' in example.keys ? ['without', 'with'] : ['with'];
+  it.each(modes)('does not pass, %s faults', (mode) => {
+    const hasFaults = mode === 'with';
+    const recording = record(hasFaults ? example : { ...example, faults: [] });
+    const damages = damagesOf(recording);
+    const hasFinalRead = recording.scenario.guarantees.history === 'all' && hasFaults;
+    for (const kind of hasFinalRead ? [...ofDeliveries, ...ofFinalRead] : ofDeliveries) {
+      const ofKind = damages.filter((damage) => damage.kind === kind);
+      const far = ofKind.filter(({ isFar, mustBeFound }) => isFar && mustBeFound === isForbidden(kind, recording));
+      expect(far.length, `${kind}, far from faults`).toBeGreaterThan(5);
+      sabotage(recording, far);
+      if (!hasFaults) continue;
+      const near = ofKind.filter(({ isFar }) => !isFar);
+      expect(near.length, `${kind}, near a fault`).toBeGreaterThan(5);
+      sabotage(recording, near);
+    }
+  });
+});
