@@ -314,6 +314,8 @@ export class MessageChecker {
     else {
       receiver.mayEcho = true;
       message.hasLateEcho ||= event.atUs === undefined || event.atUs !== message.sentUs;
+      // Once the system has the message, it is due at its sender too.
+      if (isFirst && message.committedSeq !== never) this.#checkWait(message, receiver, event);
     }
     receiver.hasDeliveredSinceBoot = true;
     const current = receiver.leftSeq === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');

@@ -230,7 +230,7 @@ function mayErase({ guarantees }: View, message: Message, { scope, until }: Faul
 function isDeliveredLate(view: View, message: Message, session: Session): boolean {
   const first = session.got.find((each) => each.message === message.id);
   return (
-    first !== undefined && message.arrivals.includes(first) && isLateAt(view, { message, receivers: [session] }, first)
+    first !== undefined && message.commit.seq <= first.seq && isLateAt(view, { message, receivers: [session] }, first)
   );
 }
 

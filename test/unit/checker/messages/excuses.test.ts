@@ -117,6 +117,11 @@ describe('a message is overdue', () => {
     expect(outcome({}, missed, at(300, 'b restarted; b delivered first; b delivered m'))).toBe('stuck');
   });
 
+  it('even at its sender, where it may be a local echo', () => {
+    const deliveries = [...at(101, 'b delivered m'), ...at(300, 'a delivered m')];
+    expect(outcome({ guarantees: { order: 'none' } }, confirmed(100), deliveries)).toBe('stuck');
+  });
+
   it('unless the backlog before it shrinks', () => {
     const job = (sentSeconds: number) => [...confirmed(sentSeconds, 'job'), ...at(150, 'b delivered job')];
     expect(outcome(queue, job(99), confirmed(100), fault(200, 201))).toContain('held');
