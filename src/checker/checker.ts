@@ -26,7 +26,7 @@ import type { RunFacts } from './run-facts.ts';
 import { RunFaults } from './run-faults.ts';
 import { RunHistory, type RunHistoryOptions } from './run-history.ts';
 
-export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isBeyondBudget'> {
+export interface CheckerOptions extends Omit<RunHistoryOptions, 'cluster' | 'isBeyondBudget' | 'lastTrafficUs'> {
   /** The protocol's own. */
   readonly properties: readonly PropertyFactory[];
 }
@@ -61,7 +61,8 @@ export class Checker implements Events {
     const isBeyondBudget = (node: NodeId, room: RoomId) => this.isBeyondBudget({ nodes: [node], room });
     this.#facts = facts;
     this.cluster = cluster;
-    this.history = new RunHistory({ ...options, cluster, isBeyondBudget });
+    const lastTrafficUs = (node: NodeId) => this.faults.lastTrafficUsOf(node);
+    this.history = new RunHistory({ ...options, cluster, isBeyondBudget, lastTrafficUs });
     this.faults = new RunFaults(facts, (fact) => this.history.add(fact));
     this.messages = this.history.checker;
     if (cluster === undefined) {

@@ -13,6 +13,9 @@ export type PacketFault = 'drop' | 'retransmission' | 'broken-connection';
 const instantFaultUs = 100_000;
 
 export class RunFaults implements Property {
+  /** By server, the time of its latest packet in either direction. */
+  readonly #lastTrafficUs: Float64Array;
+  readonly #lastServer: NodeId;
   readonly #facts: RunFacts;
   readonly #add: (fact: HistoryFact) => void;
   readonly #paused = new Set<NodeId>();
@@ -25,6 +28,8 @@ export class RunFaults implements Property {
   constructor(facts: RunFacts, add: (fact: HistoryFact) => void) {
     this.#facts = facts;
     this.#add = add;
+    this.#lastServer = facts.nodes.findLastIndex((node) => node?.role !== 'client');
+    this.#lastTrafficUs = new Float64Array(this.#lastServer + 1);
     this.#latestPeers = new Int32Array(facts.nodes.length);
   }
 
@@ -32,12 +37,19 @@ export class RunFaults implements Property {
   packetSent(from: NodeId, to: NodeId): void {
     const high = Math.max(from, to);
     const low = Math.min(from, to);
+    if (low <= this.#lastServer) this.#lastTrafficUs[low] = this.#facts.nowUs();
+    if (high <= this.#lastServer) this.#lastTrafficUs[high] = this.#facts.nowUs();
     if (this.#latestPeers[high] === low || from === to) return;
     this.#latestPeers[high] = low;
     const pair = low * this.#latestPeers.length + high;
     if (this.#contacts.has(pair)) return;
     this.#contacts.add(pair);
     for (const end of this.#endsOf(from, to)) this.#add({ type: 'contact', ...end });
+  }
+
+  /** Undefined until any two nodes have talked. */
+  lastTrafficUsOf(server: NodeId): number | undefined {
+    return this.#contacts.size === 0 ? undefined : this.#lastTrafficUs[server];
   }
 
   packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {

@@ -17,7 +17,10 @@ import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
 
 export interface RunHistoryOptions
-  extends Pick<MessageCheckerOptions, 'recoveryLimitUs' | 'isBeyondBudget' | 'onLatency' | 'isCompressed'> {
+  extends Pick<
+    MessageCheckerOptions,
+    'recoveryLimitUs' | 'isBeyondBudget' | 'lastTrafficUs' | 'onLatency' | 'isCompressed'
+  > {
   readonly facts: RunFacts;
   readonly cluster: Cluster | undefined;
   /** Whether the scenario states a latency limit. If not, latency is checked only if clients report connections. */

@@ -256,7 +256,9 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
       if (kind === 'unfinished') continue;
       const title = { verdict: batch.verdict, vacuous: 'vacuous', diverged: 'self-check' }[kind];
       const replayLines = testCase.isRegression ? [replayLine(testCase.file)] : [];
-      problems.push({ testCase, kind: 'failure', title, description, details: replayLines });
+      // The description of a batch has its reasons, but that of a single run has only the verdict.
+      const reasons = batch.runs.length === 1 ? batch.runs.flatMap(({ reason }) => reason ?? []) : [];
+      problems.push({ testCase, kind: 'failure', title, description, details: [...reasons, ...replayLines] });
     }
   }
   for (const { testCase: index, seed, why } of results.runsWithoutResult) {

@@ -1,7 +1,7 @@
 /** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
 
 import { getOrCreate } from '../base/maps.ts';
-import { isAtomicBroadcast } from '../contract/index.ts';
+import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
 import type { Percentiles, RunResult } from '../run/index.ts';
@@ -134,7 +134,7 @@ export function wrapItems(items: readonly string[], separator = ',', columns = m
 export function checkedLines(runs: readonly RunResult[]): string[] {
   const isPass = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   return [
-    ...uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees))),
+    ...guaranteesLines(runs),
     deadlineText(runs.flatMap(({ deliveryDeadlineUs }) => deliveryDeadlineUs ?? [])),
     // The report of a single failure has its own counts.
     ...(isPass || runs.length > 1
@@ -145,6 +145,16 @@ export function checkedLines(runs: readonly RunResult[]): string[] {
       : []),
     ...(isPass ? auditLines(runs) : []),
   ].filter(Boolean);
+}
+
+/** Under `chaos`, each seed of a protocol may have its own retention. */
+function guaranteesLines(runs: readonly RunResult[]): string[] {
+  const texts = uniqueTexts(runs.map(({ guarantees }) => guaranteesText(guarantees)));
+  if (texts.length === 1) return texts;
+  const withoutHistory = runs.map(({ guarantees }) => completeGuarantees({ ...guarantees, history: undefined }));
+  return uniqueTexts(
+    withoutHistory.map((guarantees) => `${guaranteesText(guarantees)}, the history that each seed retains`),
+  );
 }
 
 function auditLines(runs: readonly RunResult[]): string[] {

@@ -1,8 +1,8 @@
 /** Runs a scenario with a system, and makes its result. */
 
 import { nameOfReceiver } from '../contract/guarantees.ts';
-import { clientNumber, formatDuration, type Scenario } from '../scenario/index.ts';
-import type { EndReason, Simulator } from '../simulator/index.ts';
+import type { Violation } from '../contract/index.ts';
+import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
 import { type Histogram, kindOfFinding, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
@@ -44,15 +44,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const audit = auditOf(execution);
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
-  const limit = limitReached(end, scenario, simulator);
+  const limit = limitReached(execution);
   const stuck = phases.stuck?.reason;
-  // The reason of a stuck run, and a violation of the contract, name an exit themselves.
-  const isExplained = (limit ?? stuck) !== undefined || found.violations.some(({ kind }) => kind === undefined);
-  // The reason of a stuck run says more than an overdue message.
-  const violations = found.violations.filter(({ check }) => stuck === undefined || check !== 'overdue');
-  const exits = judgeExits(execution);
-  if (!isExplained && exits.fatal !== undefined) violations.push(exits.fatal);
-  violations.push(...exits.allowed.filter((exit) => kindOfFinding(exit) === options.leadingKind));
+  const violations = completeViolations(found.violations, execution, options);
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
@@ -119,6 +113,25 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   };
 }
 
+/** Adds the exits of programs to the checker's findings. */
+function completeViolations(
+  found: readonly Violation[],
+  execution: Execution,
+  { leadingKind }: RunOptions,
+): readonly Violation[] {
+  const isCutShort = limitReached(execution) !== undefined;
+  const isStuck = execution.phases.stuck !== undefined;
+  const { fatal, allowed } = judgeExits(execution);
+  // The reason of a stuck run, and a violation of the contract, name an exit themselves.
+  const isExplained = isCutShort || isStuck || found.some(({ kind }) => kind === undefined);
+  return [
+    // That reason also says more than an overdue message.
+    ...found.filter(({ check }) => !isStuck || check !== 'overdue'),
+    ...(isExplained || fatal === undefined ? [] : [fatal]),
+    ...allowed.filter((exit) => kindOfFinding(exit) === leadingKind),
+  ];
+}
+
 /**
  * @throws SetupError if a misuse of tutti's API is a mistake in the scenario. After a fault or another violation it
  * stays a violation: it may follow from a bug in the system.
@@ -156,7 +169,7 @@ function quantilesOf(durations: Histogram): Percentiles {
   return { p50: durations.quantile(500_000), p99: durations.quantile(990_000), max: durations.max };
 }
 
-function limitReached(end: EndReason, { limits }: Scenario, simulator: Simulator): string | undefined {
+function limitReached({ end, simulator, scenario: { limits } }: Execution): string | undefined {
   const { events, nowUs } = simulator;
   if (end === 'resources') return simulator.exhaustedResource;
   if (end === 'event-timeout') {

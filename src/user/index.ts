@@ -160,7 +160,9 @@ export const user = {
    * });
    */
   returned(read: number, texts: readonly string[], length?: number): void {
-    simulation()?.report({ type: 'returned', read, texts, length });
+    if (typeof read !== 'number')
+      misused('calls user.returned without the id of the read; pass the field `read` of the request');
+    else simulation()?.report({ type: 'returned', read, texts, length });
   },
 };
 

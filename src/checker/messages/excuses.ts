@@ -48,11 +48,24 @@ const rows = {
     text: 'it may precede the subscription; write all lines to one file',
     applies: (miss, facts) => facts.happensBefore !== undefined && isUnsubscribed(miss, facts),
   },
+  // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything. In a run, it is stuck.
+  'never-subscribed': {
+    state: 'undecided',
+    text: 'the client has joined, but its subscription was never confirmed; log `subscribed` or `left`',
+    applies: (miss, facts) => !facts.clientsResubscribe && isUnsubscribed(miss, facts) && isSilent(miss),
+  },
   // 1. c2's connection ends. 2. c1 sends m1. 3. c2 subscribes again, within the recovery limit.
   'not-subscribed': {
     state: 'not owed',
     text: 'the client was not subscribed',
     applies: isUnsubscribed,
+  },
+  // 1. c2 joins. 2. m1 is confirmed to c1. 3. c2 joins again, and never gets m1.
+  rejoined: {
+    state: 'undecided',
+    text: 'the client has joined again without a leave; log `left`',
+    applies: (miss, facts) =>
+      miss.receivers.some(({ isReplaced, leftSeq }) => isReplaced && leftSeq === leaveOf(miss, facts)),
   },
   // 1. c1 sends m1. 2. c2 leaves, or ends its durable subscription, before m1 is late or overdue.
   left: {
@@ -196,14 +209,15 @@ export function excuseByFault(reason: ExcuseReason, fault: Fault, { sentSeq, sen
 
 /** Nothing shows that the system ever had the message. */
 export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
-  return message.committedSeq === never && message.appliedSeq === never;
+  return message.committedSeq === never && message.appliedSeq === never && !message.wasRead;
 }
 
 /** The event at which the client itself gave up the message. */
 export function leaveOf(miss: Miss, facts: Facts): number | undefined {
   const isDurable = facts.guarantees.to === 'subscribed';
-  const ended = brokenSubscriptions(miss, facts).find(
-    ({ isEndedByClient, endUs = 0 }) => isDurable || (isEndedByClient && endUs <= deadlineOf(miss, facts)),
+  // Only a user ends a durable subscription. A simulated one does so only on request.
+  const ended = brokenSubscriptions(miss, facts).find(({ isEndedByClient, endUs = 0 }) =>
+    isDurable ? isEndedByClient || !facts.clientsResubscribe : isEndedByClient && endUs <= deadlineOf(miss, facts),
   );
   const leaver = miss.receivers.find(({ state }) => state === 'leaving' || state === 'left');
   return ended?.endSeq ?? (miss.skippedSeq === never ? leaver?.leavingSeq : undefined);
@@ -240,6 +254,12 @@ function isUnsubscribed(miss: Miss, facts: Facts): boolean {
     return receiver.wasSubscribed(seq, seq);
   };
   return subscribers.length > 0 && !subscribers.some(wasSubscribed);
+}
+
+function isSilent({ message, receivers }: Miss): boolean {
+  return receivers.every(
+    (each) => each.state === 'member' && !each.hasListened && !message.room.senders.has(each.node),
+  );
 }
 
 /** The subscriptions that the message was sent in, and that ended before a later message came through them. */
@@ -279,12 +299,20 @@ function findBrokenConnection(miss: Miss, facts: Facts): Fault | undefined {
   return findLoss(miss, facts, isCause) ?? findSubscriptionFault(miss, facts);
 }
 
-/** Even a delay explains a timeout, if the sender was waiting then. */
+/**
+ * Even a delay explains a timeout, if the sender was waiting then. A server may still hold a message that its sender has
+ * given up, so a later fault counts too, until the latency limit after a newer message of that sender has arrived.
+ */
 function findFailedSend(miss: Miss, facts: Facts): Fault | undefined {
   const { sentSeq, wasUnknown, outcomeUs = never } = miss.message;
-  const loss = findLoss(miss, facts, () => true);
+  const loss = findLoss(miss, facts, ({ startUs = 0 }) => !isSuperseded(miss.message, startUs - facts.latencyLimitUs));
   if (loss !== undefined || !wasUnknown) return loss;
   return facts.faults.find(miss, ({ endSeq, startUs = 0 }) => endSeq > sentSeq && startUs <= outcomeUs);
+}
+
+function isSuperseded({ room, index, sender, outcomeUs = never }: MessageRecord, byUs: number): boolean {
+  const hasArrived = (newer: MessageRecord) => newer.sender === sender && (newer.arrivedUs ?? never) < byUs;
+  return outcomeUs < byUs && room.messages.slice(index + 1).some(hasArrived);
 }
 
 /** Whether the sender had no chance to notice some fault: it has sent nothing since, except just now. */

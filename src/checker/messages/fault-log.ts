@@ -8,7 +8,7 @@
 import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
-import type { NodeId } from '../../contract/index.ts';
+import type { NodeId, RoomId } from '../../contract/index.ts';
 import { Contacts } from './contacts.ts';
 import type { EventOf, FaultPlace, Moment } from './events.ts';
 import {
@@ -18,6 +18,7 @@ import {
   never,
   partitionPoint,
   type Receiver,
+  type Room,
 } from './records.ts';
 
 export interface Fault extends Interval, FaultPlace {
@@ -44,8 +45,10 @@ export class FaultLog {
   /** The faults of each client and of its links. */
   readonly #byClient = new Map<NodeId | undefined, Fault[]>();
   readonly #options: MessageCheckerOptions;
+  readonly #rooms: ReadonlyMap<RoomId, Room>;
 
-  constructor(options: MessageCheckerOptions) {
+  constructor(options: MessageCheckerOptions, rooms: ReadonlyMap<RoomId, Room>) {
+    this.#rooms = rooms;
     this.#options = options;
   }
 
@@ -125,7 +128,9 @@ export class FaultLog {
   /** All faults within the bounds of place, at any time. */
   on(path: Path): readonly Fault[] {
     const clients = clientsOf(path);
-    return this.#listsOf(clients).flatMap((faults) => faults.filter((fault) => this.#isReached(fault, clients)));
+    return this.#listsOf(clients).flatMap((faults) =>
+      faults.filter((fault) => this.#isOnPath(fault, path.message, clients)),
+    );
   }
 
   /** The fault within all bounds that passes the filter and is nearest to the sending. A spontaneous one comes last. */
@@ -157,7 +162,12 @@ export class FaultLog {
       }
       return false;
     };
-    return receivers.filter((receiver) => !isOfReceiver || receiver.node === node).every(hasGotOne);
+    // A queue may give all jobs to one consumer. Its producers, and those that are back after a crash, need no proof.
+    const needsNoProof = (receiver: Receiver) =>
+      (!receiver.hasListened && message.room.senders.has(receiver.node)) ||
+      (scope === 'crash' && (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq);
+    const affected = receivers.filter((receiver) => !isOfReceiver || receiver.node === node);
+    return affected.some(hasGotOne) && affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));
   }
 
   /** Progress through the backlog puts off the recovery too. It is costly to list, so faults are tried alone first. */
@@ -190,10 +200,13 @@ export class FaultLog {
     return (other.sentUs ?? 0) <= (message.sentUs ?? 0) + this.#options.latencyLimitUs;
   }
 
-  /** The deliveries of the messages ahead of this one, and the outcomes of those in its sender's outbox. */
+  /** The deliveries of the messages ahead of this one in any room, and the outcomes of those in its sender's outbox. */
   #backlogProgress({ message, receivers }: Path): readonly Span[] {
     const timesUs: (number | undefined)[] = [];
-    for (const { deliveries, incarnation } of receivers) {
+    const inAllRooms = [...this.#rooms.values()].flatMap((room) =>
+      receivers.flatMap(({ node }) => room.receiverOf(node) ?? []),
+    );
+    for (const { deliveries, incarnation } of new Set([...receivers, ...inAllRooms])) {
       for (const each of [deliveries, incarnation?.deliveries]) {
         each?.forEach((other, seq) => {
           if (this.isBacklog(other, message)) timesUs.push(this.#options.timeOf(seq));
@@ -210,7 +223,7 @@ export class FaultLog {
     const clients = clientsOf(path);
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
     const fits = (fault: Fault) =>
-      (fault.endUs ?? never) >= earliestEndUs && filter(fault) && this.#isReached(fault, clients);
+      (fault.endUs ?? never) >= earliestEndUs && filter(fault) && this.#isOnPath(fault, path.message, clients);
     const candidates = this.#listsOf(clients).flatMap((faults) => {
       const firstLater = partitionPoint(faults, ({ startSeq }) => startSeq < sentSeq);
       return [scan(faults, firstLater - 1, -1, fits), scan(faults, firstLater, 1, fits)];
@@ -227,6 +240,14 @@ export class FaultLog {
 
   #listsOf(clients: readonly NodeId[]): readonly (readonly Fault[])[] {
     return [this.#shared, ...clients.map((client) => this.ofClient(client))];
+  }
+
+  /** A server that works again is on no path if it has had no traffic since the sending, nor since the fault began. */
+  #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
+    const { scope, node, startUs = 0, endSeq } = fault;
+    const isOverForServer = scope !== 'client' && node !== undefined && endSeq !== never;
+    const isIdle = isOverForServer && (this.#options.lastTrafficUs?.(node) ?? never) < Math.min(sentUs, startUs);
+    return !isIdle && this.#isReached(fault, clients);
   }
 
   /** A fault that names no node may be anywhere. The caller has chosen the faults of clients. */

@@ -201,7 +201,7 @@ export class LossCheck {
   }
 
   #startOf({ reason, fault }: Excuse, miss: Miss): number | undefined {
-    return reason === 'left' ? leaveOf(miss, this.#facts) : fault?.startSeq;
+    return reason === 'left' || reason === 'rejoined' ? leaveOf(miss, this.#facts) : fault?.startSeq;
   }
 
   /**

@@ -32,7 +32,9 @@ export function changeMembership(
     if (type === 'joined') receiver.joinedSeq = seq;
     // An earlier leave may still be on its way.
     else receiver.unconfirmedJoinUs = current === undefined ? 0 : (atUs ?? never) + options.latencyLimitUs;
-    if (current !== undefined) leave(current, 'left', event);
+    if (current === undefined) return;
+    current.isReplaced = type === 'joined' && current.state === 'member';
+    leave(current, 'left', event);
     return;
   }
   if (current === undefined) return;

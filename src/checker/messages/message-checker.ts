@@ -59,7 +59,7 @@ export class MessageChecker {
 
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
-    this.faults = new FaultLog(options);
+    this.faults = new FaultLog(options, this.#rooms);
     this.#order = new OrderCheck(options, this.#anomalies, this.faults);
     const facts = { ...options, faults: this.faults };
     this.#losses = new LossCheck(facts);
@@ -245,6 +245,7 @@ export class MessageChecker {
     message.sentSeq = seq;
     message.sentUs = atUs;
     const previous = room.lastSent.get(node);
+    room.senders.add(node);
     room.lastSent.set(node, message);
     if (previous === undefined || this.#options.happensBefore?.(previous.sentSeq, seq) === false) return;
     message.previousOfSender = previous;
@@ -410,6 +411,7 @@ export class MessageChecker {
       items.push(message);
       if (message.outcome === 'refused') this.#reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
+      message.wasRead = !message.isProbe;
       // A later read must not go back behind an entry of the log that this one has shown.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, read.node);

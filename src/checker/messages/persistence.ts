@@ -10,6 +10,7 @@ export class PersistenceEvidence {
   readonly #guarantees: Guarantees;
   readonly #faults: FaultLog;
   #isTested = false;
+  #hasFinalRead = false;
 
   constructor(guarantees: Guarantees, faults: FaultLog) {
     this.#guarantees = guarantees;
@@ -22,7 +23,8 @@ export class PersistenceEvidence {
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
     if (this.#isTested) return 'tested';
     // Without a history, a message is kept only until it is delivered, so the crash may have found none.
-    return history === 'none' ? 'not-exercised' : 'untestable';
+    // A bounded history may have dropped all messages from before the crash.
+    return history === 'none' || this.#hasFinalRead ? 'not-exercised' : 'untestable';
   }
 
   /** Call this before the delivery is recorded. */
@@ -38,6 +40,7 @@ export class PersistenceEvidence {
 
   /** `checked` are the messages that a final read returned, or had to return. */
   read(checked: readonly MessageRecord[]): void {
+    this.#hasFinalRead = true;
     this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
   }
 

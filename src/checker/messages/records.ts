@@ -35,6 +35,8 @@ export interface MessageCheckerOptions {
   readonly listsAllFaults: boolean;
   /** For histories without a common clock: whether the first event surely happened before the second. */
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
+  /** The time of the latest packet from or to the node. A recorded history does not know. */
+  readonly lastTrafficUs?: ((node: NodeId) => number | undefined) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
   /** Called for the first delivery of a message to each member, except for probes. */
@@ -81,6 +83,8 @@ export class MessageRecord {
   lastAppliedSeq: number;
   appliedUs: number | undefined;
   firstReplica: NodeId | undefined;
+  /** A read has returned it, so the system has it, whatever its sender was told. */
+  wasRead = false;
   /** A local echo does not count. */
   firstReceiver: NodeId | undefined;
   arrivedUs: number | undefined;
@@ -162,6 +166,8 @@ export class Receiver extends Sequence {
   /** When the state ceased to be `member`, and when it became `left`. */
   leavingSeq: number;
   leftSeq: number;
+  /** The client has joined again, and the history shows no leave. */
+  isReplaced = false;
   /** The first delivery that was no local echo. */
   firstArrivalSeq: number;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
@@ -175,6 +181,11 @@ export class Receiver extends Sequence {
     this.leavingSeq = never;
     this.leftSeq = never;
     this.firstArrivalSeq = never;
+  }
+
+  /** False for a client that only sends. */
+  get hasListened(): boolean {
+    return this.deliveries.size > 0 || this.subscriptions.length > 0;
   }
 
   /** Whether one subscription spans both events. A client that reports none counts from its first delivery. */
@@ -207,6 +218,7 @@ export class Room {
   readonly receivers: Receiver[] = [];
   /** All that ever joined, in order of their first joins. */
   readonly clients: NodeId[] = [];
+  readonly senders = new Set<NodeId>();
   /** The latest message of each sender's current incarnation. */
   readonly lastSent = new Map<NodeId, MessageRecord>();
   maxRank = 0;

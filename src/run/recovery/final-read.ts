@@ -18,8 +18,9 @@ const pageSize = 100;
 /** Final reads are numbered from here, above all reads of a workload. */
 export const firstReadNumber = 1_000_000_000;
 
-/** The catch-up of a final reader counts as complete after this much silence. */
-const catchUpQuietUs = 30_000_000;
+/** A final reader waits this long for more: if it has all messages, and if it has none or lacks only older ones. */
+const duplicatesWaitUs = 2_000_000;
+const gapsWaitUs = 30_000_000;
 
 interface Reader {
   readonly node: NodeId;
@@ -96,8 +97,14 @@ export class FinalRead implements Property {
     const deliveredCount = expected.filter(({ room, id }) => deliveredIds.get(room)?.has(id)).length;
     if (deliveredCount > catchUp.deliveredCount)
       Object.assign(catchUp, { deliveredCount, advancedUs: simulator.nowUs });
-    const isQuiet = simulator.nowUs - catchUp.advancedUs >= Math.min(catchUpQuietUs, heal.withinUs);
-    if (deliveredCount < expected.length && !isQuiet) return true;
+    // A history that has begun, and has not reached its newest message, may only be slow.
+    const isUnderWay = readers.some(({ room }) => {
+      const newest = this.#awaitedHistory(room).at(-1);
+      return newest !== undefined && deliveredIds.get(room)?.has(newest) === false;
+    });
+    const waitUs = deliveredCount < expected.length ? gapsWaitUs : duplicatesWaitUs;
+    if (simulator.nowUs - catchUp.advancedUs < (isUnderWay ? heal.withinUs : Math.min(waitUs, heal.withinUs)))
+      return true;
     this.#catchUp = undefined;
     // Even a server that forgot everything has the probes. A reader that gets nothing cannot read the history.
     this.#read(readers.filter(({ room }) => deliveredIds.has(room) || answersReads));

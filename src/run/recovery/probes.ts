@@ -102,8 +102,7 @@ export class Probes {
     const members = room.clients
       .map((node) => defined(room.receiverOf(node), 'the receiver'))
       .filter((member) => member.state === 'member' && !mayBeOutside(member));
-    const senderIds = new Set(room.messages.map(({ sender }) => sender));
-    const senders = members.filter(({ node }) => senderIds.has(node));
+    const senders = members.filter(({ node }) => room.senders.has(node));
     const substitute = senders.length > 0 ? undefined : members.find((member) => this.#canSend(member));
     if (substitute !== undefined) senders.push(substitute);
     const probers = members.length > maxProbersPerRoom ? senders.slice(0, 1) : senders;
@@ -172,7 +171,7 @@ export class Probes {
   }
 
   #isReceiver(member: Receiver): boolean {
-    return member.deliveries.size > 0 || member.subscriptions.length > 0 || this.#isDeclaredReceiver(member);
+    return member.hasListened || this.#isDeclaredReceiver(member);
   }
 
   #isDeclaredReceiver({ node }: Receiver): boolean {

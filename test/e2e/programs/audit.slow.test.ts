@@ -30,6 +30,19 @@ it('reads the history without a restart', () => {
   expect(outcomeOf(runChat('window'))).toBe('lost');
 });
 
+it('lets a new reader wait for a slow history, and for duplicates in it', () => {
+  expect(outcomeOf(runChat('slow-history', threeMessages))).toBe('held');
+  expect(outcomeOf(runChat('history-twice no-dedupe', threeMessages))).toBe('duplicated');
+});
+
+it('holds if a bounded history has dropped all messages from before the restart', () => {
+  const faults = [{ at: '250ms', crash: 'server', restart: '10ms' }];
+  expect(runChat('window', { faults, guarantees: { history: 6 } })).toMatchObject({
+    verdict: 'held',
+    persistence: 'not-exercised',
+  });
+});
+
 it('reports a history that no client can read, which is no pass after a restart', () => {
   expect(checkedLines([runChat('live')]).join()).toMatch(/history not checked.*waited .* for late duplicates/);
   const keys = { faults: [...lateCrash.faults, { at: '4s', pause: 'c1', for: '1ms' }] };

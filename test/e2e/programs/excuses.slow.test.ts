@@ -7,7 +7,7 @@ function runFeed(env: object, keys: object = {}) {
   const program = (name: string) => ({ run: resolve(`test/fixtures/programs/feed/${name}.mjs`), restart: '200ms' });
   return runChat('', {
     programs: {
-      server: { ...program('server'), env },
+      server: { ...program('server'), env, after: ['unused'] },
       unused: program('server'),
       client: { ...program('client'), role: 'client', count: 2, after: ['server'] },
     },
@@ -37,6 +37,15 @@ it.each([
   expect(outcomeOf(runFeed({}, keys))).toBe('held');
 });
 
+it('a fault of a program that was called only at the start excuses nothing', () => {
+  const faults = [{ at: '5s', pause: 'unused', for: '25s' }];
+  expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 5 });
+});
+
+it('a server that ends a durable subscription instead of delivering does not pass', () => {
+  expect(runFeed({ MISTAKE: 'kicks' }, { guarantees: { to: 'subscribed' } }).verdict).not.toBe('held');
+});
+
 it('a server that closes connections instead of delivering proves nothing', () => {
   expect(runFeed({ MISTAKE: 'kicks' })).toMatchObject({
     verdict: 'vacuous',
@@ -45,5 +54,5 @@ it('a server that closes connections instead of delivering proves nothing', () =
 });
 
 it('a disconnect at the very end of the workload does not outlast the heal', () => {
-  expect(outcomeOf(runFeed({}, { operations: [{ at: '40s', client: 'c1', disconnect: true }] }))).toBe('held');
+  expect(outcomeOf(runFeed({}, { operations: [{ at: '40s', disconnect: 'c1' }] }))).toBe('held');
 });

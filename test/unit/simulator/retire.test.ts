@@ -35,7 +35,7 @@ describe('a retired node', () => {
       simulator.heal();
     });
     simulator.run();
-    expect(notes.lines.slice(2)).toEqual(['crashed 1', 'crashed 2', 'retired 1', 'booted 2 2']);
+    expect(notes.lines.slice(2)).toEqual(['crashed 1 false', 'crashed 2 false', 'retired 1', 'booted 2 2']);
     expect(Object.fromEntries(simulator.counters.all)).toEqual({ crash: 2, retire: 1, restart: 1 });
   });
 
@@ -56,6 +56,7 @@ describe('a retired node', () => {
     simulator.run();
     expect(notes.lines.filter((line) => line.endsWith('1'))).toEqual([]);
     expect(notes.lines.filter((line) => line.endsWith('2'))).toEqual([
+      'recovered 2',
       'recovered 2',
       'recovered 2',
       'recovered 2',

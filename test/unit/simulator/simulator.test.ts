@@ -104,7 +104,7 @@ describe('packets', () => {
     simulator.schedule(35, () => simulator.nodeControl.restart(2));
     simulator.run();
     expect(log).toEqual(['40 2<1 late']);
-    expect(notes.lines).toEqual(['booted 1 1', 'booted 2 1', 'crashed 2', 'booted 2 2']);
+    expect(notes.lines).toEqual(['booted 1 1', 'booted 2 1', 'crashed 2 false', 'booted 2 2']);
   });
 });
 

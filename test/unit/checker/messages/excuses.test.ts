@@ -163,7 +163,39 @@ describe('a subscription that ends instead of bringing the message', () => {
   });
 });
 
+describe('a complete log is no pass', () => {
+  it('if a member joins again instead of getting a message', () => {
+    expect(outcome({}, confirmed(100), at(101, 'a delivered m; b joined'))).toBe('vacuous rejoined');
+  });
+
+  it('if a member never subscribes', () => {
+    expect(outcome(connected, at(50, 'c joined'), works(100, 'm'))).toBe('vacuous never-subscribed');
+  });
+});
+
+it('counts a queue as recovered once a job has arrived, and its idle consumers are back', () => {
+  const options = { guarantees: { to: 'one', delivery: 'at-most-once' } } as const;
+  const history = [fault(70, 80), confirmed(90, 'job'), at(91, 'b delivered job'), confirmed(100)];
+  expect(check(options, ...history).counts.violated.lost).toBeUndefined();
+  expect(check(options, ...history, at(81, 'a subscribed')).counts.violated.lost).toBe(1);
+});
+
+it('counts the backlog of other rooms as progress', () => {
+  const older = at(99, 'a joined in side; b joined in side; a broadcast older in side');
+  expect(outcome({}, older, confirmed(100), arrives(150, 'older'), arrives(200))).toBe('held');
+});
+
 describe('a failed send', () => {
+  it('is owed to the members once a read returns it', () => {
+    const read = { event: 'read', node: 'a', messages: ['first', 'm'], time: 200_000 };
+    expect(outcome({}, fails(100), fault(100, 101), [read])).toBe('not-delivered');
+  });
+
+  it('is not excused by a fault long after the next message has arrived', () => {
+    expect(outcome({}, fails(100), fault(140, 141))).toBe('held unconfirmed');
+    expect(outcome({}, fails(100), works(102, 'next'), fault(140, 141))).toBe('lost');
+  });
+
   it('needs a fault, and a delay counts only while the sender waits', () => {
     const delay = (seconds: number) => fault(seconds, seconds, { scope: 'network', onlyDelays: true });
     expect(outcome({}, fails(100), delay(100.5))).toBe('held unconfirmed');

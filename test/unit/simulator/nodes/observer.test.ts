@@ -40,6 +40,6 @@ describe('the run observer', () => {
       simulator.heal();
     });
     simulator.run();
-    expect(notes.lines).toEqual(['booted 1 1', 'paused 1', 'unpaused 1', 'paused 1', 'crashed 1', 'booted 1 2']);
+    expect(notes.lines).toEqual(['booted 1 1', 'paused 1', 'unpaused 1', 'paused 1', 'crashed 1 false', 'booted 1 2']);
   });
 });
