@@ -36,7 +36,8 @@ export type {
   Verdict,
 } from '../run/result.ts';
 export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from '../run/self-check.ts';
-export type { Batch, BatchDimension, BatchProblem } from '../run/verdict/batch.ts';
+export type { Batch, BatchDimension } from '../run/verdict/batch.ts';
+export type { BatchProblem } from '../run/verdict/batch-problem.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
 export type { NodeOutput, ProgramUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {

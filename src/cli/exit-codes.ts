@@ -1,4 +1,5 @@
-import { type Batch, batchProvesNothing } from '../run/index.ts';
+import type { Batch } from '../run/index.ts';
+import { batchProvesNothing } from '../run/verdict/batch-problem.ts';
 
 /** `--help` of each command explains its exit codes. */
 export const ExitCode = {

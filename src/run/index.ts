@@ -30,9 +30,9 @@ export { describeAtNode, describeEvent, type NameOf } from './trace/describe.ts'
 export {
   type Batch,
   type BatchDimension,
-  batchProvesNothing,
   evaluateBatch,
   isFailure,
   violatedPropertiesOf,
 } from './verdict/batch.ts';
+export { batchProvesNothing } from './verdict/batch-problem.ts';
 export { isUndecided } from './verdict/verdict.ts';

@@ -94,7 +94,7 @@ describe('an exploration with worker threads', () => {
     // Slow, because a thread collects garbage for long before it gives up.
     const words = ['explore', 'a.yaml', '-n', '3', '-w', '1', '--json', '-p', './hoards.ts', '--memory', '64'];
     expect(reportOf(await tutti(folder, words))).toMatchObject({
-      exitCode: 1,
+      exitCode: 3,
       runs: [{ seed: '1' }, { seed: '3' }],
       runsWithoutResult: [{ seed: '2', why: 'out of memory, with 64 MB of heap' }],
     });

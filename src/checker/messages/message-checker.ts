@@ -443,7 +443,7 @@ export class MessageChecker {
       ({ startSeq, endSeq }) => newest.sentSeq < endSeq && items.every(({ confirmedSeq }) => confirmedSeq > startSeq),
     );
     if (beginsAtCrash) return '';
-    return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\``;
+    return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\`, or their age`;
   }
 
   /** A history in memory may lose a message at any later restart of a server on its path. */

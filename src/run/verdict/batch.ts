@@ -5,18 +5,9 @@
 import type { Expectation, Scenario } from '../../scenario/index.ts';
 import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { describeNonDeterminism, type SelfCheck } from '../self-check.ts';
+import type { BatchProblem } from './batch-problem.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expected-findings.ts';
 import { describeUnmet, isUndecided, provesNothing } from './verdict.ts';
-
-/**
- * Why a batch is not as expected. `vacuous`: too little happened, or a limit cut the run short. `diverged`: runs are not deterministic, so they prove
- * nothing. `unfinished`: a run has no result.
- */
-export interface BatchProblem {
-  readonly kind: 'verdict' | 'vacuous' | 'diverged' | 'unfinished';
-  /** Without the scenario's name and without a full stop. */
-  readonly description: string;
-}
 
 /** All runs of one scenario with one protocol. */
 export interface Batch {
@@ -78,11 +69,6 @@ export function evaluateBatch(
     unit,
     runs,
   };
-}
-
-/** Whether the batch has neither passed nor shown anything wrong. A busy machine can leave a run unfinished. */
-export function batchProvesNothing({ problems }: Pick<Batch, 'problems'>): boolean {
-  return problems.length > 0 && problems.every(({ kind }) => kind === 'vacuous' || kind === 'unfinished');
 }
 
 /** Whether the scenario forbids this result for every seed. */

@@ -35,7 +35,7 @@ function chat(keys: object) {
         for (const each of listeners) send(each, messages.at(-1));
         response.end();
       }).listen(3000);`,
-    'chat.yaml': JSON.stringify({ programs, topology: { rooms: ['general'] }, ...keys }),
+    'chat.yaml': JSON.stringify({ programs, topology: { rooms: ['general'] }, guarantees: { history: '2m' }, ...keys }),
   });
 }
 
