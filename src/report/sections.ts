@@ -73,14 +73,14 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
   return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
-/** The slowest delivery and the longest outage, each with its seed. Empty without a run. */
+/** The slowest delivery and the longest outage, each with its seed. Empty without a delivery. */
 export function slowestLines(runs: readonly RunResult[]): string[] {
   const hasSeveralScenarios = new Set(runs.map(({ scenario }) => scenario)).size > 1;
   const worst = (timeOf: (run: RunResult) => number) => {
     const run = runs.reduce((slowest, each) => (timeOf(each) > timeOf(slowest) ? each : slowest));
     return `${shortDuration(timeOf(run))} (${hasSeveralScenarios ? `${run.scenario}, ` : ''}seed ${run.seed})`;
   };
-  if (runs.length === 0) return [];
+  if (runs.every(({ deliveries }) => deliveries === 0)) return [];
   const delivery = worst(({ latencyUs }) => latencyUs.max);
   const outage = worst(({ counts }) => counts.longestOutageUs);
   return [`slowest delivery ${delivery}, longest outage ${outage}`];
