@@ -306,7 +306,10 @@ export class RunPhases {
   /** The longest wait without progress. Probes always get the whole limit: a healthy worker may be slow. */
   get #limitUs(): number {
     const { withinUs } = this.#options.heal;
-    return this.stuck === undefined || this.#awaitsMessages ? withinUs : Math.min(withinUs, diagnosisWaitUs);
+    if (this.stuck === undefined) return withinUs;
+    const phase = this.#phase;
+    const needsWholeLimit = phase.name === 'probing' ? phase.probes.waitingCount > 0 : this.#awaitsMessages;
+    return needsWholeLimit ? withinUs : Math.min(withinUs, diagnosisWaitUs);
   }
 
   #markProgress(timeUs: number): void {

@@ -22,6 +22,11 @@ it('tells a slow message from one that an early probe has released', () => {
   expect(stuck?.stranded?.atUs).toBeLessThan(10e6);
 });
 
+it('waits only once for a lost message that no probe can overtake', () => {
+  const keys = { ...threeMessages, guarantees: { order: 'none' }, limits: { virtual: '5m' } };
+  expect(outcomeOf(runChat('skip', keys))).toBe('not-delivered');
+});
+
 it('waits for a duplicate that a long timer sends', () => {
   expect(outcomeOf(runChat('redeliver no-dedupe', threeMessages))).toBe('duplicated');
 });
