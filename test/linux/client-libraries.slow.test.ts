@@ -57,7 +57,8 @@ function suite(command: object): void {
     const result = run(command, 'late-login late-answer');
     expect(outcomeOf(result)).toBe('held');
     expect(result.outcomes.unknown).toBe(1);
-    expect(Object.fromEntries(result.sometimes)).toEqual({ 'closed-late': 2, closed: 1 });
+    // The first login of the final reader hangs too.
+    expect(Object.fromEntries(result.sometimes)).toEqual({ 'closed-late': 3, closed: 1 });
   });
 
   it('resumes after crashes and logouts, follows joins and leaves, and serves the final read', () => {

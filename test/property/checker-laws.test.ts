@@ -116,7 +116,11 @@ describe.each(weakenings)('$guarantees removes only the checks that it names', (
         expect(mayBeHit ? [...kinds, 'late'] : kinds).toContain(finding.kind);
         // Systems that may miss messages need neither outcomes nor a history to read.
         const isUnchecked = finding.kind === 'stuck' || events[finding.seq ?? -1]?.type === 'read';
-        if (!isUnchecked) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
+        // A loss that a fault excuses only after the latency limit stays a finding.
+        const isLate = weak.findings.some(
+          ({ kind, affectedMessageIds }) => kind === 'late' && affectedMessageIds.includes(finding.messageId),
+        );
+        if (!isUnchecked && !isLate) expect(weak.counts.excused.map(({ kind }) => kind)).toContain(finding.kind);
       }
     });
     fc.assert(law, { numRuns: runs(1_000, 200), seed: 1 });
