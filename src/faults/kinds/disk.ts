@@ -1,4 +1,4 @@
-/** Faults of disks: stalls, full disks, bit rot, and rolled-back files. */
+/** Faults of disks: stalls, full disks, I/O errors, bit rot, and rolled-back files. */
 import type { NodeId } from '../../contract/index.ts';
 import { storesMessages } from '../../contract/values.ts';
 import { uniformBelow } from '../../simulator/random/index.ts';
@@ -48,6 +48,33 @@ export const diskFaults = [
         counters.count(verb);
         disks.setFull(node.id);
         context.runAfter(draw.ofNode(target, node).inRange('lasts', durationUs), () => disks.clearFull(node.id));
+      }
+      return nodes.length > 0;
+    },
+  }),
+
+  defineFault({
+    verb: 'disk-fail',
+    summary: 'The next sync, write or read of a disk fails, once.',
+    category: 'disk',
+    chaosClass: 'disk-errors',
+    scenario: 'failed-sync',
+    keys: {
+      operation: keyword(['sync', 'write', 'read'])
+        .prefault('sync')
+        .describe('The kind of operation. It fails as with disk.fail-sync, disk.fail-write or disk.fail-read.'),
+      for: durationKey('100ms..1s', 'If no such operation completes within this time, none fails.'),
+    },
+    decisions: ['mode', 'lasts'],
+    inject({ verb, target, operation, for: durationUs }, injection) {
+      const { context } = injection;
+      const { disks, counters } = context.simulator;
+      const nodes = drawDisks(target, () => true, injection);
+      for (const node of nodes) {
+        const draw = injection.draw.ofNode(target, node);
+        counters.count(verb);
+        const cancel = disks.failNext(node.id, { operation, mode: draw.below('mode', 2) === 0 ? 1 : 2 });
+        context.runAfter(draw.inRange('lasts', durationUs), cancel);
       }
       return nodes.length > 0;
     },

@@ -149,6 +149,8 @@ function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string
       return `the disk of ${node} is full`;
     case 'full-end':
       return `the disk of ${node} has room again`;
+    case 'fail-next':
+      return `the next ${detail} on the disk of ${node} will fail`;
     case 'rot':
       return `bits rot on ${node} in ${detail}`;
     case 'roll-back':

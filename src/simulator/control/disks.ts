@@ -1,5 +1,6 @@
 import type { NodeId } from '../../contract/index.ts';
 import type { RotTarget, SimDisk } from '../disk/disk.ts';
+import type { PlannedFailure } from '../disk/operations.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { DiskEvent } from '../engine/trace.ts';
 import { nodeWithId, type SimNodes } from '../nodes/node.ts';
@@ -49,6 +50,12 @@ export class DiskControl {
     this.#log.observer.recovered(id);
   }
 
+  /** The next operation of a class fails, as a random disk error does. Returns a function that cancels this. */
+  failNext(id: NodeId, failure: PlannedFailure): () => void {
+    this.#recordFault(id, 'fail-next', failure.operation);
+    return this.#disk(id).failNext(failure);
+  }
+
   isStalled(id: NodeId): boolean {
     return this.#stalled.has(id);
   }
@@ -96,7 +103,7 @@ export class DiskControl {
     return nodeWithId(this.#nodes, id).disk;
   }
 
-  #recordFault(id: NodeId, name: DiskEvent, file?: string): void {
-    this.#log.recordEvent({ what: 'disk-fault', name, detail: file }, id, 0, hashText(`${name} ${file ?? ''}`));
+  #recordFault(id: NodeId, name: DiskEvent, detail?: string): void {
+    this.#log.recordEvent({ what: 'disk-fault', name, detail }, id, 0, hashText(`${name} ${detail ?? ''}`));
   }
 }

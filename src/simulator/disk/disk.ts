@@ -12,7 +12,14 @@ import { type DiskDecision, mix32, type OperationId, uniformBelow } from '../ran
 import type { DiskContext, FileSystemModel, PowerLoss } from './context.ts';
 import { FlatVolume } from './flat-volume.ts';
 import { watchLosses } from './lost-data.ts';
-import { DiskFaultInjector, type DiskFaults, DiskOperations, type DiskOwner, noFaults } from './operations.ts';
+import {
+  DiskFaultInjector,
+  type DiskFaults,
+  DiskOperations,
+  type DiskOwner,
+  noFaults,
+  type PlannedFailure,
+} from './operations.ts';
 import { ProcessDisk } from './process-disk.ts';
 import type { Device, Volume } from './volume.ts';
 
@@ -191,6 +198,7 @@ export class SimDisk {
     this.#allowRandomFaults(false);
     if (this.#created === undefined) return;
     this.#created.isFull = false;
+    this.#created.faultInjector.plannedFailures.clear();
     this.#created.operations.resume();
   }
 
@@ -206,6 +214,13 @@ export class SimDisk {
   /** On a full disk no file grows, and none is created. */
   setFull(isFull: boolean): void {
     this.#device().isFull = isFull;
+  }
+
+  /** Returns a function that cancels the failure, if it has not happened yet. */
+  failNext(failure: PlannedFailure): () => void {
+    const { plannedFailures } = this.#device().faultInjector;
+    plannedFailures.add(failure);
+    return () => void plannedFailures.delete(failure);
   }
 
   /** Durable names, sorted. */

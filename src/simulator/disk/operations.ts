@@ -247,6 +247,12 @@ export const noFaults: DiskFaults = {
 
 type FaultClass = 'read' | 'write' | 'sync';
 
+/** The next operation of this class fails, in one of the two modes of `DiskOperation.fail`. */
+export interface PlannedFailure {
+  readonly operation: FaultClass;
+  readonly mode: 1 | 2;
+}
+
 const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
   list: 'read',
   size: 'read',
@@ -261,6 +267,8 @@ const faultClasses: Readonly<Record<OperationKind, FaultClass>> = {
 };
 
 export class DiskFaultInjector {
+  /** Each fails one operation, the oldest first. They do not count towards `maxErrors`. */
+  readonly plannedFailures = new Set<PlannedFailure>();
   readonly #node: DiskOwner;
   readonly #context: DiskContext;
   #faults: DiskFaults;
@@ -279,13 +287,26 @@ export class DiskFaultInjector {
   /** 0 for success, or one of the two modes of `DiskOperation.fail`. */
   drawFailure(operation: OperationKind, operationId: OperationId): 0 | 1 | 2 {
     const kind = faultClasses[operation];
+    const mode = this.#takePlannedFailure(kind) || this.#drawRandomFailure(kind, operationId);
+    if (mode !== 0) this.#context.counters.count(`failed-${kind}`, this.#node.id);
+    return mode;
+  }
+
+  #takePlannedFailure(kind: FaultClass): 0 | 1 | 2 {
+    for (const failure of this.plannedFailures) {
+      if (failure.operation !== kind) continue;
+      this.plannedFailures.delete(failure);
+      return failure.mode;
+    }
+    return 0;
+  }
+
+  #drawRandomFailure(kind: FaultClass, operationId: OperationId): 0 | 1 | 2 {
     const { failReadPpm, failWritePpm, failSyncPpm, maxErrors } = this.#faults;
     const ppm = kind === 'read' ? failReadPpm : kind === 'write' ? failWritePpm : failSyncPpm;
     if (ppm === 0 || this.#errors === maxErrors) return 0;
     const mode = this.#drawMode(diskDecision(operationId, 'failure'), ppm);
-    if (mode === 0) return 0;
-    this.#errors++;
-    this.#context.counters.count(`failed-${kind}`, this.#node.id);
+    if (mode !== 0) this.#errors++;
     return mode;
   }
 

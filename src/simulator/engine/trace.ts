@@ -112,7 +112,7 @@ export interface Links {
 }
 
 /** The `detail` of `rot` and `roll-back` is the file. */
-export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'rot' | 'roll-back';
+export type DiskEvent = 'stall' | 'stall-end' | 'full' | 'full-end' | 'fail-next' | 'rot' | 'roll-back';
 
 /** `drift` is in addition to that of the node's own clock. */
 export type ClockChange =
@@ -172,7 +172,8 @@ export function isCompletedSync({ what, name, detail }: TraceEntry): boolean {
 export function isFault({ what, name, detail }: TraceEntry): boolean {
   // `down`: the packet is lost only because its receiver is down.
   if (what === 'lost') return name !== 'down';
-  if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end';
+  // `fail-next`: the fault is the operation that fails later, if one does.
+  if (what === 'disk-fault') return name !== 'stall-end' && name !== 'full-end' && name !== 'fail-next';
   if (what === 'disk') return detail === 'io' || detail === 'full';
   if (what === 'clock') return !isClockRestored(detail);
   if (what === 'operation') return ['disconnect', 'command'].includes(detail.kind);

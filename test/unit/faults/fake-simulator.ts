@@ -122,6 +122,10 @@ export class FakeSimulator implements SimulatorControl {
     resume: (id) => void this.#disk('go on', id, this.stalled.delete(id)),
     setFull: (id) => void this.#disk('full', id, this.full.add(id)),
     clearFull: (id) => void this.#disk('room', id, this.full.delete(id)),
+    failNext: (id, { operation, mode }) => {
+      this.#disk(`fail ${operation} in mode ${mode} on`, id);
+      return () => this.#disk('cancel', id);
+    },
     isStalled: (id) => this.stalled.has(id),
     isFull: (id) => this.full.has(id),
     files: (id) => [...(this.files.get(id)?.keys() ?? [])],
