@@ -156,6 +156,9 @@ export function failureToDraw(failure: Failure, options: RunOptions, command: st
 
 /** The files that the user has written for a run, as far as the scenario names them. */
 export function inputFilesOf({ file, folder = '.', scenario, protocolSpecifier }: PreparedScenario) {
-  const paths = [...[scenario.compose].flat(), ...(scenario.programs ?? []).map(({ run }) => run)];
+  const paths = [
+    ...[scenario.compose].flat(),
+    ...(scenario.programs ?? []).flatMap(({ run, upgrade }) => [run, upgrade?.run]),
+  ];
   return [file, protocolSpecifier, ...paths.map((path) => path && resolve(folder, path))];
 }

@@ -6,6 +6,7 @@ import { kindOf } from '../files/read.ts';
 import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
+import { versionsOf } from '../scenario/programs.ts';
 
 /** 16 hex digits. The order of the sources makes no difference. */
 export function fingerprintOf(sources: readonly (readonly [name: string, text: string])[]): string {
@@ -41,7 +42,7 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
       if (file !== undefined) add(file);
     }
   };
-  for (const file of programs.flatMap((program) => entryFilesOf(program, folder))) add(file);
+  for (const file of programs.flatMap(versionsOf).flatMap((program) => entryFilesOf(program, folder))) add(file);
   for (const file of services?.composeFiles ?? []) add(file);
   return fingerprintOf([...sources].map(([file, text]) => [relative(folder, file), text]));
 }
@@ -51,12 +52,14 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
  * is a Node module (`run`). Libraries are left out.
  */
 export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
-  const binaries = new Map(programs.flatMap((program) => [...binariesOf(program, folder)]));
+  const binaries = new Map(programs.flatMap(versionsOf).flatMap((program) => [...binariesOf(program, folder)]));
   const hashOf = (path: string) => createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16);
   const builds = new Map([...binaries].map(([name, path]) => [name, hashOf(path)]));
   for (const program of programs) {
     const image = imageOfProgram(program, folder);
     if (image !== undefined) builds.set(`the image of ${program.name}`, image.digest);
+    const next = imageOfProgram({ ...program, image: program.upgrade?.image }, folder);
+    if (next !== undefined) builds.set(`the next image of ${program.name}`, next.digest);
   }
   if (programs.some(({ run }) => run !== undefined)) builds.set('Node.js', process.version);
   return builds;

@@ -28,6 +28,7 @@ import {
   parseScenario,
   type ScenarioError,
 } from '../scenario/index.ts';
+import { nextVersionOf } from '../scenario/programs.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { type Schedule, seedOf } from '../simulator/random/index.ts';
 import { type Trace, TraceRecorder, timelineOf } from '../timeline/causes.ts';
@@ -202,6 +203,9 @@ function programErrors(
   return programs.flatMap((program) => {
     const missing = missingPartOf(program, folder);
     if (missing) return errorAtPath(['programs', program.name, missing.key], missing.message, missing.remedy);
+    const next = nextVersionOf(program);
+    const ofNext = next && missingPartOf(next, folder);
+    if (ofNext) return errorAtPath(['programs', program.name, 'upgrade', ofNext.key], ofNext.message, ofNext.remedy);
     const refusal = isUntrusted && refusalOfProgram(program, folder);
     return refusal ? errorAtPath(['programs', program.name], refusal.message, refusal.remedy) : [];
   });

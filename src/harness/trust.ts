@@ -6,6 +6,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { binariesOf, identityOf, isInProjectOf, isInstalled, locate, mountsOf } from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
+import { versionsOf } from '../scenario/programs.ts';
 import { entryFilesOf } from './fingerprint.ts';
 import { scenariosIn } from './scenarios-in.ts';
 
@@ -31,14 +32,16 @@ const fileAccess = (file: string): Access => ({
 
 function accessesOf(program: ProgramPlan, folder: string): readonly Access[] {
   const { sourceRoot } = locate(program, folder);
-  const paths = [sourceRoot, realpathSync(folder), ...entryFilesOf(program, folder)];
+  const entryFiles = versionsOf(program).flatMap((version) => entryFilesOf(version, folder));
+  const paths = [sourceRoot, realpathSync(folder), ...entryFiles];
   return [...paths.map((name): Access => ({ kind: 'path', name })), ...namedBy(program, folder)];
 }
 
 /** The links and interpreters of binaries need no check: the user's files name these. */
 function namedBy(program: ProgramPlan, folder: string): readonly Access[] {
-  const binaries = [...binariesOf(program, realpathSync(folder)).values()];
-  const images = program.image === undefined ? [] : [identityOf(program.image, realpathSync(folder))];
+  const versions = versionsOf(program);
+  const binaries = versions.flatMap((version) => [...binariesOf(version, realpathSync(folder)).values()]);
+  const images = versions.flatMap(({ image }) => (image === undefined ? [] : identityOf(image, realpathSync(folder))));
   return [
     ...mountsOf(program, folder).map(([, name]): Access => ({ kind: 'path', name })),
     ...binaries.map((name): Access => ({ kind: 'binary', name })),
@@ -56,7 +59,7 @@ export function trustFile(file: string): void {
   granted.add(keyOf(fileAccess(file)));
 }
 
-/** Undefined if a failure file may run the program. Its `cwd` and `run` must exist. */
+/** Undefined if a failure file may run the program and its next version. Their `cwd` and `run` must exist. */
 export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
   const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
   return refused && refusalOf(refused);

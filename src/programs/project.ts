@@ -6,6 +6,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { defined } from '../base/assert.ts';
+import { versionsOf } from '../scenario/programs.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { basePythonOf, binariesOf, commandsOf, cwdOnRealMachine, withInterpreters } from './binaries.ts';
 import type { ProcessSpec } from './machine/guest.ts';
@@ -26,9 +27,10 @@ export interface ProgramPaths
   readonly searchPath: readonly string[];
 }
 
-export function locate(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
+/** The versions of a program share a disk. So they have one `cwd`, and each sees the project and binaries of both. */
+export function locate(program: ProgramPlan, scenarioFolder: string, version = program): ProgramPaths {
   const folder = realpathSync(scenarioFolder);
-  return program.run === undefined ? locateCommands(program, folder) : locateModule(program, program.run, folder);
+  return version.run === undefined ? locateCommands(program, version, folder) : locateModule(program, version, folder);
 }
 
 /** The paths in the machine, with their real paths. */
@@ -40,14 +42,18 @@ export function mountsOf({ mounts }: ProgramPlan, scenarioFolder: string): reado
 }
 
 /** For a program with `run`, a Node module. */
-function locateModule(program: ProgramPlan, run: string, scenarioFolder: string): ProgramPaths {
-  const file = realpathSync(resolve(scenarioFolder, run));
-  const folders = ancestorsOf(dirname(file));
-  const packageRoot = nearestWith('package.json', folders) ?? dirname(file);
+function locateModule(program: ProgramPlan, version: ProgramPlan, scenarioFolder: string): ProgramPaths {
+  const fileOf = ({ run }: ProgramPlan) => realpathSync(resolve(scenarioFolder, defined(run, 'the main module')));
+  const foldersOf = (plan: ProgramPlan) => ancestorsOf(dirname(fileOf(plan)));
+  const packageRoot = nearestWith('package.json', foldersOf(program)) ?? dirname(fileOf(program));
   const cwd = realpathSync(resolve(scenarioFolder, program.cwd ?? packageRoot));
-  const sourceRoot = defined(projectOf(folders, [cwd], scenarioFolder), 'the project');
+  const roots = versionsOf(program).map((each) => projectOf(foldersOf(each), [cwd], scenarioFolder));
+  const sourceRoot = defined(
+    ancestorsOf(cwd).findLast((folder) => roots.includes(folder)),
+    'the project',
+  );
   return {
-    file: mounted(file, sourceRoot),
+    file: mounted(fileOf(version), sourceRoot),
     cwd: mounted(cwd, sourceRoot),
     sourceRoot,
     mountPoint,
@@ -57,22 +63,25 @@ function locateModule(program: ProgramPlan, run: string, scenarioFolder: string)
 }
 
 /** For a Linux program. One with an image has no commands on the real machine, so only its project counts. */
-function locateCommands(program: ProgramPlan, scenarioFolder: string): ProgramPaths {
+function locateCommands(program: ProgramPlan, version: ProgramPlan, scenarioFolder: string): ProgramPaths {
   const cwd = realpathSync(cwdOnRealMachine(program, scenarioFolder));
-  const pathsAboveCwd = commandsOf(program)
+  const pathsAboveCwd = versionsOf(program)
+    .flatMap(commandsOf)
     .flat()
     .filter((word) => word.startsWith('../'))
     .map((word) => resolve(cwd, word));
   // A stray node_modules in the home folder must not expose that folder.
   const folders = ancestorsOf(cwd).filter((folder) => folder === cwd || !contains(folder, homedir()));
   const sourceRoot = defined(projectOf(folders, [cwd, ...pathsAboveCwd], scenarioFolder), 'the project');
-  const found = binariesOf(program, scenarioFolder);
+  const found = binariesOf(version, scenarioFolder);
   const fileOf = (name: string) => mounted(found.get(name) ?? resolve(cwd, name), sourceRoot);
-  const binaries = withInterpreters(found.values());
+  const binaries = withInterpreters(
+    versionsOf(program).flatMap((each) => [...binariesOf(each, scenarioFolder).values()]),
+  );
   const binaryFolders = [...found.keys()].map((name) => dirname(fileOf(name)));
   const ownFolders = binaryFolders.filter((folder) => !systemPath.includes(folder));
   return {
-    file: fileOf(program.exec?.[0] ?? ''),
+    file: fileOf(version.exec?.[0] ?? ''),
     setupFile: program.setup && fileOf(program.setup[0]),
     cwd: mounted(cwd, sourceRoot),
     sourceRoot,

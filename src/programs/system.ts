@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { defined } from '../base/assert.ts';
 import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
+import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan, ReadyCheck } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
@@ -25,7 +26,7 @@ import {
   type SystemLayer,
   sharedMemoryDirectory,
 } from './machine/files/source-tree.ts';
-import { type MachineOptions, ProgramMachine } from './machine/machine.ts';
+import { type MachineOptions, ProgramMachine, type Version } from './machine/machine.ts';
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
@@ -45,6 +46,8 @@ interface Program extends ProgramPlan {
   readonly mountTable: NonNullable<SystemLayer['volumes']>;
   /** Only for a program with `exec` and without an image. */
   readonly packages: PackageFiles | undefined;
+  /** The program after an upgrade. */
+  readonly next?: Program | undefined;
 }
 
 interface Copy {
@@ -54,6 +57,8 @@ interface Copy {
   readonly isFinalReader: boolean;
   /** The files that the `setup` command or the first start has left. */
   readonly saved?: DiskImage['saved'];
+  /** The same for the container of the next version. */
+  readonly savedOfNext?: DiskImage['saved'];
   readonly assignment?: ClientAssignment | undefined;
 }
 
@@ -66,12 +71,20 @@ export function programSystem(
   scenarioFolder: string,
   to: Guarantees['to'] = 'members',
 ): SystemUnderTest {
-  const programs = plans.map((plan) => programOf(plan, scenarioFolder));
-  const saved = new Map(copiesOf(programs, Infinity).map((copy) => [copy.name, filesAfterSetup(copy)]));
+  const programs: readonly Program[] = plans.map((plan) => ({
+    ...programOf(plan, scenarioFolder),
+    next: nextProgramOf(plan, scenarioFolder),
+  }));
+  const setups = new Map(
+    copiesOf(programs, Infinity).map((copy) => [
+      copy.name,
+      { saved: filesAfterSetup(copy), savedOfNext: filesOfNextContainer(copy) },
+    ]),
+  );
   const system: SystemUnderTest = {
     name: 'programs',
     cost,
-    sometimesInSource: sometimesNamesOf(plans, scenarioFolder),
+    sometimesInSource: sometimesNamesOf(plans.flatMap(versionsOf), scenarioFolder),
     topologyOptions: [],
     codec,
     observes: ['readReturned', 'subscribed', 'unsubscribed'],
@@ -98,7 +111,7 @@ export function programSystem(
       return {
         nodes: copies.map((copy, index) =>
           nodeOf(
-            { ...copy, saved: saved.get(copy.name), assignment: assignmentOf(copy, copies, rooms, to) },
+            { ...copy, ...setups.get(copy.name), assignment: assignmentOf(copy, copies, rooms, to) },
             defined(nodes[index], 'the node of a copy').status,
             copies,
             { hosts, preemptionBudget },
@@ -113,8 +126,23 @@ export function programSystem(
   return system;
 }
 
-function programOf(plan: ProgramPlan, scenarioFolder: string): Program {
-  const paths = locate(plan, scenarioFolder);
+function nextProgramOf(plan: ProgramPlan, scenarioFolder: string): Program | undefined {
+  const next = nextVersionOf(plan);
+  return next && blamingUpgrade(() => programOf(next, scenarioFolder, locate(plan, scenarioFolder, next)));
+}
+
+/** The first version has passed the same step, so an error comes from the key `upgrade`. */
+function blamingUpgrade<Value>(step: () => Value): Value {
+  try {
+    return step();
+  } catch (error) {
+    throw error instanceof ProgramError
+      ? new ProgramError(error.program, 'upgrade', error.message, error.remedy)
+      : error;
+  }
+}
+
+function programOf(plan: ProgramPlan, scenarioFolder: string, paths = locate(plan, scenarioFolder)): Program {
   const unpacked = imageOfProgram(plan, scenarioFolder);
   const packages = unpacked === undefined ? plan.exec && packageFilesOf(paths.binaries) : undefined;
   const tmpfs = [...plan.tmpfs, ...(unpacked ? [sharedMemoryDirectory] : [])].map(
@@ -278,6 +306,13 @@ function filesAfterSetup({ id, name, program }: Copy): DiskImage['saved'] {
   });
 }
 
+/** A new container has no first start: its volumes are those of the old one. */
+function filesOfNextContainer(copy: Copy): DiskImage['saved'] {
+  const { next } = copy.program;
+  if (next?.unpacked === undefined || next.setup === undefined) return undefined;
+  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }));
+}
+
 /** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */
 function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   const { setup, role, after, unpacked, nodes, aliases } = program;
@@ -290,25 +325,37 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   };
 }
 
+function versionOf({ id, name, program, saved }: Copy): Version {
+  const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
+  // `setup` is like a step of the image's build. A first start belongs to the first container.
+  const container = program.unpacked && { mounts: mountPathsOf(program), keepsSaved: program.setup !== undefined };
+  return {
+    processSpec,
+    diskImage: { ...diskImage, saved, container },
+    stopSignal: program['stop-signal'],
+    readyCheck: readyCheckOf(program, name),
+  };
+}
+
 function nodeOf(
-  { id, name, program, isFinalReader, saved, assignment }: Copy,
+  copy: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
   shared: Pick<MachineOptions, 'hosts' | 'preemptionBudget'>,
 ): ProgramNodeSpec<Packet> {
-  const { role, restartUs, after } = program;
-  const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
-  // `setup` is like a step of the image's build. A first start belongs to the first container.
-  const container = program.unpacked && { mounts: mountPathsOf(program), keepsSaved: program.setup !== undefined };
+  const { name, program, isFinalReader, assignment } = copy;
+  const { role, restartUs, after, next } = program;
+  const { processSpec, diskImage, stopSignal } = versionOf(copy);
   const options: MachineOptions = {
     processSpec,
-    diskImage: { ...diskImage, saved, container },
+    diskImage,
+    nextVersion: next && versionOf({ ...copy, program: next, saved: copy.savedOfNext }),
     ...shared,
     diagnostics,
     user: new UserAdapter(diagnostics, isFinalReader, assignment),
     restartUs,
     restartsOnlyOnFailure: program['restart-on'] === 'failure',
-    stopSignal: program['stop-signal'],
+    stopSignal,
     commands: program.commands.map((command) => ({
       ...command,
       words: command.words?.map((word) => withHostName(word, processSpec.hostName)),
@@ -316,7 +363,7 @@ function nodeOf(
     mayExit: isFinalReader,
     createGuest: guestOf(program),
   };
-  const idsOf = (other: string) => copies.filter((copy) => copy.program.name === other).map((copy) => copy.id);
+  const idsOf = (other: string) => copies.filter((each) => each.program.name === other).map(({ id }) => id);
   return {
     name,
     role,
@@ -324,7 +371,7 @@ function nodeOf(
     isReliable: program.isReliable,
     program: diagnostics,
     after: isFinalReader ? [] : after.map(({ name, condition }) => ({ copies: idsOf(name), condition })),
-    stop: { signal: program['stop-signal'], graceUs: program['stop-grace'] },
+    stop: { signal: stopSignal, signalAfterUpgrade: next?.['stop-signal'], graceUs: program['stop-grace'] },
     handles: (kind) => diagnostics.handledRequests.has(kind),
     powerOn: (host) => new ProgramMachine(host, options),
   };

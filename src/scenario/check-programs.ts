@@ -1,6 +1,7 @@
 /** Checks scenarios of programs: rejects keys that apply only to protocols, and faults whose target is no program. */
 
 import { joinShortened } from '../values/fields.ts';
+import type { Issue } from '../values/units.ts';
 import { didYouMean, nearest } from '../values/wording.ts';
 import type { UncheckedScenario } from './checks.ts';
 import { errorAt, type ScenarioError } from './errors.ts';
@@ -57,6 +58,8 @@ export function checkPrograms(
       const problem = targetProblem(target, programs);
       if (problem !== undefined) addError(['faults', index, ...keyPath], problem, targetRemedy(programs));
     }
+    const issue = rule?.verb === 'upgrade' ? upgradeIssue(rule.target, programs) : undefined;
+    if (issue !== undefined) addError(['faults', index, 'upgrade'], issue.problem, issue.remedy);
   }
   for (const [index, planned] of operations.entries()) {
     if (planned?.operation.kind !== 'command') continue;
@@ -104,6 +107,16 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
     if (chain !== undefined) return [from, ...chain];
   }
   return undefined;
+}
+
+function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
+  if (!('names' in target))
+    return { problem: 'upgrade takes a program or its copies', remedy: 'name a program that has the key upgrade' };
+  const isHit = ({ name, nodes }: ProgramPlan) => [name, ...nodes].some((each) => target.names.includes(each));
+  const name = programs.find((program) => isHit(program) && program.upgrade === undefined)?.name;
+  if (name === undefined) return undefined;
+  const remedy = `add programs.${name}.upgrade with its run, exec, image, args or env; or use deploy`;
+  return { problem: `${name} has no next version`, remedy };
 }
 
 /** Programs have no leaders, replicas and gateways. */

@@ -165,7 +165,7 @@ const nodeFaults = entriesOf('node', [
   {
     name: 'restart',
     summary: 'A new process boots on a node that was down.',
-    causes: ['crash', 'power-loss', 'roll-back', 'signal', 'deploy'],
+    causes: ['crash', 'power-loss', 'roll-back', 'signal', 'deploy', 'upgrade'],
     scenario: 'leader-crash',
   },
   {

@@ -22,7 +22,7 @@ import {
   textMatching,
 } from '../values/fields.ts';
 import type { Target } from '../values/targets.ts';
-import { duration } from '../values/units.ts';
+import { duration, type Issue } from '../values/units.ts';
 import { quoteValue } from '../values/wording.ts';
 import { command, commandNamePattern, mainCommand } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
@@ -79,6 +79,14 @@ const request = scalar<undefined>(() => ({ value: undefined }), { const: 'reques
 const lineOrRequest = oneOf<readonly string[] | undefined>([commandLine, request], (value) =>
   value === 'request' ? request : commandLine,
 );
+
+const upgradeSchema = mapping({
+  run: text().optional().describe("Replaces the program's run. The working directory stays."),
+  exec: mainCommand().optional().describe("Replaces the program's exec."),
+  image: imageSource.optional().describe("Replaces the program's image."),
+  args: list('texts', text()).optional().describe("Replaces the program's args."),
+  env: mapOf('texts', text()).optional().describe("Merged over the program's env."),
+});
 
 const programSchema = mapping({
   run: text()
@@ -165,6 +173,7 @@ const programSchema = mapping({
   'restart-on': keyword(['exit', 'failure'])
     .optional()
     .describe('With restart. failure: exit code 0 ends the program. Default: exit.'),
+  upgrade: upgradeSchema.optional().describe('The next version of the program, which the fault upgrade deploys.'),
   reliable: flag()
     .prefault(false)
     .describe('true: chaos draws no faults for this program, and its disk has no errors.'),
@@ -213,6 +222,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       const hostNames = [name, ...nodes, ...(finalReader === undefined ? [] : [finalReader])];
       const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program);
       if (problem !== undefined) addIssue(context, { problem }, [name], true);
+      else checkUpgrade(stated, (issue, key) => addIssue(context, issue, [name, 'upgrade', key], true));
       for (const hostName of hostNames) taken.add(hostName);
       return {
         ...program,
@@ -220,7 +230,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
         nodes,
         finalReader,
         role,
-        env: Object.fromEntries(sortedKeys(env).map((key) => [key, env[key] ?? ''])),
+        env: Object.fromEntries(sortedEntries(env)),
         files: sortedKeys(files).map((path) => [path, files[path] ?? ''] as const),
         commands: sortedKeys(program.commands).map((name) => ({ name, words: program.commands[name] })),
         restartUs: restart,
@@ -228,6 +238,32 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       };
     });
   });
+
+/** Both versions use one disk, whose initial files differ between Node modules, Linux commands and images. */
+function checkUpgrade({ run, image, upgrade }: StatedProgram, report: (issue: Issue, key: string) => void): void {
+  const kind = run !== undefined ? 'run' : image !== undefined ? 'image' : 'exec';
+  const allowed = kind === 'image' ? ['image', 'exec'] : [kind];
+  const key = (['run', 'exec', 'image'] as const).find(
+    (each) => upgrade?.[each] !== undefined && !allowed.includes(each),
+  );
+  if (key === undefined) return;
+  const problem = `the program has ${kind}, so its next version cannot have ${key}`;
+  report({ problem, remedy: `use ${kind} for both versions, or ${key} for both` }, key);
+}
+
+/** The program after an upgrade. Undefined if it has no next version. */
+export function nextVersionOf({ upgrade, ...program }: ProgramPlan): ProgramPlan | undefined {
+  if (upgrade === undefined) return undefined;
+  const { run = program.run, exec = program.exec, image = program.image, args = program.args } = upgrade;
+  const env = Object.fromEntries(sortedEntries({ ...program.env, ...upgrade.env }));
+  return { ...program, run, exec, image, args, env };
+}
+
+/** The program, and its next version if it has one. */
+export function versionsOf(program: ProgramPlan): readonly ProgramPlan[] {
+  const next = nextVersionOf(program);
+  return next === undefined ? [program] : [program, next];
+}
 
 function commandProblem(
   program: Omit<StatedProgram, 'count' | 'env' | 'files' | 'role' | 'reliable'>,

@@ -118,7 +118,11 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   /** The programs that must meet a condition before this one starts. */
   readonly after: readonly { readonly copies: readonly NodeId[]; readonly condition: StartCondition }[];
   /** The program's own choices for a deploy. */
-  readonly stop?: { readonly signal: string | undefined; readonly graceUs: number | undefined };
+  readonly stop?: {
+    readonly signal: string | undefined;
+    readonly signalAfterUpgrade?: string | undefined;
+    readonly graceUs: number | undefined;
+  };
   /** Whether the process listens for this kind of operation. Default: for all. */
   handles?(kind: OperationKind): boolean;
   powerOn(host: MachineHost<Packet>): Machine<Packet>;

@@ -26,6 +26,7 @@ export interface FaultLine extends Line {
 /** The ranks of the nearest faults of each kind. An outage ends a process or its connections. */
 const ranksByKind = {
   outage: [Rank.essential, Rank.essential, Rank.useful],
+  upgrade: [Rank.essential, Rank.useful],
   damage: [Rank.important, Rank.useful],
   other: [Rank.important, Rank.useful],
 };
@@ -144,7 +145,7 @@ export function faultLine(
       : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endIndex).atUs)}`;
   const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
   const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
-  const kind = isOutage ? 'outage' : isDamage ? 'damage' : 'other';
+  const kind = isOutage ? 'outage' : isDamage ? 'damage' : entry.what === 'upgrade' ? 'upgrade' : 'other';
   return { index, endIndex, kind, rank: unranked, text: start + end + describeLosses(story, index), isFault: true };
 }
 

@@ -17,9 +17,9 @@ function imageOf(root: string, config: object): string {
   return craftedImage([layer], { config }, (tar) => tar);
 }
 
-function busyboxImage(config: object = {}): string {
+function busyboxImage(config: object = {}, own = 'of the image'): string {
   const root = temporaryFolder({
-    'app/own': 'of the image\n',
+    'app/own': `${own}\n`,
     'etc/passwd': 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n',
     'etc/group': 'db:x:71:\nlog:x:4:db\n',
     'run/old': '',
@@ -191,6 +191,29 @@ describeLinux('a program with an image', ['busybox', 'musl-gcc', 'gcc'], () => {
     const faults = [{ at: '1s', deploy: 'main', restart: '1s' }];
     expect(runProgram({ image: busyboxImage({ StopSignal }), exec, ...keys }, undefined, { faults }).lines).toEqual([
       line,
+    ]);
+  });
+
+  it('gets the files, variables and stop signal of its next image at an upgrade, and keeps its volumes', () => {
+    const Volumes = { '/data': {} };
+    const exec = `echo $V /data/* /run/* $(cat /app/own /built); echo > /data/$V; echo > /run/$V; sync
+      for name in INT QUIT; do trap "echo $name; exit 0" $name; done; sleep 1000 & wait`;
+    const main = {
+      image: busyboxImage({ Volumes, Env: ['V=1'], StopSignal: 'SIGINT' }),
+      setup: 'echo built-$V > /built',
+      exec,
+      upgrade: { image: busyboxImage({ Volumes, Env: ['V=2'], StopSignal: 'SIGQUIT' }, 'newer') },
+    };
+    const faults = ['upgrade', 'power-loss', 'deploy'].map((verb, index) => ({ at: `${index + 1}s`, [verb]: 'main' }));
+    expect(
+      runProgram(main, undefined, { faults }).lines.map((line) => line.replace(/^ends with exit code 0/, '')),
+    ).toEqual([
+      '1 /data/* /run/old of the image built-1',
+      'INT',
+      '2 /data/1 /run/old newer built-2',
+      '2 /data/1 /data/2 /run/2 /run/old newer built-2',
+      'QUIT',
+      '2 /data/1 /data/2 /run/old newer built-2',
     ]);
   });
 

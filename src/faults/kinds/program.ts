@@ -1,11 +1,11 @@
-/** Faults that apply only to programs: signals, and rolling deploys. */
+/** Faults that apply only to programs: signals, rolling deploys, and upgrades. */
 import { keyword, quantityRange } from '../../values/fields.ts';
 import type { Target } from '../../values/targets.ts';
-import { duration } from '../../values/units.ts';
+import { duration, type Range } from '../../values/units.ts';
 import type { FaultContext } from '../context.ts';
 import { type FaultTarget, isRunning } from '../control.ts';
 import { perNode } from '../decisions.ts';
-import { defineFault, durationKey, type PlannedNode } from '../define.ts';
+import { defineFault, durationKey, type Injection, type PlannedNode } from '../define.ts';
 
 const readinessPollUs = 10_000;
 
@@ -13,6 +13,28 @@ const readinessPollUs = 10_000;
 const deployStartupUs = 2_000_000;
 
 const defaultGraceUs = 10_000_000;
+
+interface Deploy {
+  readonly verb: 'deploy' | 'upgrade';
+  readonly target: Target;
+  readonly grace: Range | undefined;
+  readonly restart: Range;
+}
+
+const rollingDeploy = {
+  category: 'node',
+  chaosClass: 'deploys',
+  keys: {
+    grace: quantityRange(duration)
+      .optional()
+      .describe("Time from the stop signal to SIGKILL. Default: the program's stop-grace."),
+    restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
+  },
+  decisions: ['grace', 'lasts'],
+  check: checkHasPrograms,
+  longestUs: longestDeployUs,
+  inject: injectDeploy,
+} as const;
 
 export const programFaults = [
   defineFault({
@@ -41,41 +63,46 @@ export const programFaults = [
   defineFault({
     verb: 'deploy',
     summary: 'Each copy of a program in turn is stopped and restarts. The next follows once it is ready.',
-    category: 'node',
-    chaosClass: 'deploys',
     scenario: 'deploy-drains',
-    keys: {
-      grace: quantityRange(duration)
-        .optional()
-        .describe("Time from the stop signal to SIGKILL. Default: the program's stop-grace."),
-      restart: durationKey('50ms..500ms', 'Time from the end of a process to the start of the new one.'),
-    },
-    decisions: ['grace', 'lasts'],
-    check: checkHasPrograms,
-    longestUs({ target, grace, restart }, nodes) {
-      const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
-      const targets = nodes.filter(({ name }) => !('names' in target) || target.names.includes(name));
-      return count * ((grace?.max ?? Math.max(0, ...targets.map(ownGraceUs))) + restart.max + deployStartupUs);
-    },
-    inject({ target, grace, restart }, { context, draw }) {
-      const deploying = context.affectedBy('deploy');
-      // For other faults, the name of a program means one random copy.
-      const allCopies: Target = target.kind === 'copy' ? { kind: 'named', names: target.names } : target;
-      const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
-      if (nodes.length === 0) return false;
-      context.simulator.counters.count('deploy');
-      const graceUs = grace && draw.inRange('grace', grace);
-      const restartUs = draw.inRange('lasts', restart);
-      for (const { id, incarnation } of nodes) deploying.set(id, incarnation);
-      const roll = ([next, ...rest]: readonly FaultTarget[]) => {
-        if (next === undefined) for (const { id } of nodes) deploying.delete(id);
-        else replaceProcess(next, graceUs ?? ownGraceUs(next.spec), restartUs, context, () => roll(rest));
-      };
-      roll(nodes);
-      return true;
-    },
+    ...rollingDeploy,
+  }),
+
+  defineFault({
+    verb: 'upgrade',
+    summary: "A deploy after which each copy runs the version in the program's key upgrade. Its disk stays.",
+    scenario: 'upgrade',
+    ...rollingDeploy,
   }),
 ];
+
+function longestDeployUs({ target, grace, restart }: Deploy, nodes: readonly PlannedNode[]): number {
+  const count = 'names' in target ? target.names.length : target.kind === 'all' ? nodes.length : 1;
+  const targets = nodes.filter(({ name }) => !('names' in target) || target.names.includes(name));
+  return count * ((grace?.max ?? Math.max(0, ...targets.map(ownGraceUs))) + restart.max + deployStartupUs);
+}
+
+function injectDeploy({ verb, target, grace, restart }: Deploy, { context, draw }: Injection): boolean {
+  const { counters, nodeControl } = context.simulator;
+  const deploying = context.affectedBy('deploy');
+  // For other faults, the name of a program means one random copy.
+  const allCopies: Target = target.kind === 'copy' ? { kind: 'named', names: target.names } : target;
+  const nodes = draw.nodes(allCopies, (node) => hasProcess(node) && !deploying.has(node.id));
+  if (nodes.length === 0) return false;
+  counters.count(verb);
+  const graceUs = grace && draw.inRange('grace', grace);
+  const restartUs = draw.inRange('lasts', restart);
+  for (const { id, incarnation } of nodes) deploying.set(id, incarnation);
+  const roll = ([next, ...rest]: readonly FaultTarget[]) => {
+    if (next === undefined) {
+      for (const { id } of nodes) deploying.delete(id);
+      return;
+    }
+    replaceProcess(next, graceUs ?? ownGraceUs(next.spec), restartUs, context, () => roll(rest));
+    if (verb === 'upgrade') nodeControl.upgrade(next.id);
+  };
+  roll(nodes);
+  return true;
+}
 
 function ownGraceUs({ stop }: Pick<PlannedNode, 'stop'>): number {
   return stop?.graceUs ?? defaultGraceUs;

@@ -34,7 +34,8 @@ export class Diagnostics implements ProgramStatus {
   readonly name: string;
   /** All copies of the program share it. */
   readonly usage: Usage;
-  readonly readyCheck: ReadyCheck | undefined;
+  /** An upgrade may change it, because an image brings its own. */
+  readyCheck: ReadyCheck | undefined;
   /** The kinds of requests that the program has added a listener for, such as `broadcast` or `join`. */
   readonly handledRequests = new Set<string>();
   /** The messages that the program has reported as delivered. */

@@ -3,8 +3,9 @@
  * decides what the exit of a process means: a restart, a finished job, or a failure of the run.
  */
 import { constants } from 'node:os';
+import { defined } from '../../base/assert.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
-import type { ProgramPlan } from '../../scenario/types.ts';
+import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
 import type { Machine, MachineHost } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
@@ -45,7 +46,13 @@ export interface MachineOptions {
   readonly stopSignal?: string | undefined;
   readonly commands?: ProgramPlan['commands'];
   readonly mayExit: boolean;
+  readonly nextVersion?: Version | undefined;
   createGuest(processSpec: ProcessSpec, calls: MachineCalls): Guest;
+}
+
+/** The parts of a machine that an upgrade replaces. Only a container gets the files of another `diskImage`. */
+export interface Version extends Pick<MachineOptions, 'processSpec' | 'diskImage' | 'stopSignal'> {
+  readonly readyCheck: ReadyCheck | undefined;
 }
 
 /** After one of these signals, any exit counts as a requested shutdown. */
@@ -53,7 +60,7 @@ const shutdownSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 
 export class ProgramMachine implements Machine<Packet> {
   readonly #host: MachineHost<Packet>;
-  readonly #options: MachineOptions;
+  #options: MachineOptions;
   readonly #network: NetworkStack;
   readonly #files: FileSystem;
   readonly #requests: RequestQueue;
@@ -88,8 +95,9 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.connections = () => this.#network.connections();
   }
 
-  startProcess(isDeploy: boolean): void {
-    if (isDeploy) this.#files.replaceContainer();
+  startProcess(isDeploy: boolean, isUpgraded: boolean): void {
+    if (isUpgraded) this.#useNextVersion();
+    if (isDeploy) this.#files.replaceContainer(this.#options.diskImage);
     const host = this.#host;
     const { processSpec, diagnostics, createGuest } = this.#options;
     // The node id keeps seeds distinct when shrinking sets `random` to 0, so clients still get different jitter.
@@ -113,6 +121,12 @@ export class ProgramMachine implements Machine<Packet> {
     this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
     this.#process.notify({ type: 'start' });
     this.#startReadyChecks(this.#process);
+  }
+
+  #useNextVersion(): void {
+    const { readyCheck, ...version } = defined(this.#options.nextVersion, 'the next version');
+    this.#options = { ...this.#options, ...version };
+    this.#options.diagnostics.readyCheck = readyCheck;
   }
 
   #startReadyChecks(process: GuestProcess): void {

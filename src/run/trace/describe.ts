@@ -53,6 +53,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return `${node}: ${printable(entry.detail)}`;
     case 'signal':
       return `${node} gets ${entry.name}`;
+    case 'upgrade':
+      return `${node} is upgraded`;
     case 'power-loss':
       return `${node} loses power${entry.name === 'posix' ? ' (file-system: posix, harsher than ext4)' : ''}`;
     case 'pause':

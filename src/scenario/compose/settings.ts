@@ -79,7 +79,11 @@ export function resolveReferences(
   const errors: ScenarioError[] = [];
   const paths = source
     .keysAt(['programs'])
-    .flatMap((name) => source.keysAt(['programs', name, 'env']).map((key) => ['programs', name, 'env', key]));
+    .flatMap((name) => [
+      ['programs', name, 'env'],
+      ['programs', name, 'upgrade', 'env'],
+    ])
+    .flatMap((env) => source.keysAt(env).map((key) => [...env, key]));
   for (const path of paths) {
     const node = source.nodeAt(path);
     if (!isScalar(node) || typeof node.value !== 'string') continue;

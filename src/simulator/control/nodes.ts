@@ -40,6 +40,8 @@ export class NodeControl {
   readonly #downByFault = new Set<NodeId>();
   /** The nodes whose next process is the new one of a deploy. */
   readonly #deploying = new Set<NodeId>();
+  /** The nodes whose new processes run the next version of their program. */
+  readonly #upgraded = new Set<NodeId>();
   #isHealed = false;
 
   constructor(
@@ -95,7 +97,8 @@ export class NodeControl {
     if (node.machine === undefined) this.#powerOn(node, spec);
     this.#backoff.started(node.id, this.#services.queue.nowUs);
     const isDeploy = this.#deploying.delete(node.id);
-    this.#runner.run(node, 'boot', '', () => node.machine?.kernel.startProcess(isDeploy));
+    const isUpgraded = this.#upgraded.has(node.id);
+    this.#runner.run(node, 'boot', '', () => node.machine?.kernel.startProcess(isDeploy, isUpgraded));
   }
 
   #powerOn(node: SimNode, spec: ProgramNodeSpec): void {
@@ -166,8 +169,19 @@ export class NodeControl {
     node.isTerminating = true;
     this.#deploying.add(id);
     this.#log.observer.degraded(id, 'shutdown');
-    this.signal(id, node.spec.stop?.signal ?? 'SIGTERM', restartUs);
+    const signal = this.#upgraded.has(id) ? node.spec.stop?.signalAfterUpgrade : node.spec.stop?.signal;
+    this.signal(id, signal ?? 'SIGTERM', restartUs);
     this.#stopAfter(node, graceUs, 'SIGKILL', { restartUs, isRequested: true });
+  }
+
+  /** All later processes of the node run the next version of its program. Call `terminate` first. */
+  upgrade(id: NodeId): void {
+    const node = this.#node(id);
+    if (node.retired || this.#upgraded.has(id)) return;
+    this.#log.recordEvent({ what: 'upgrade' }, id, node.incarnation, 0);
+    this.#upgraded.add(id);
+    // `terminate` ignores a node that is down, but that node needs a new container too.
+    this.#deploying.add(id);
   }
 
   /** Ends the processes of a group at once. Each disk may lose unsynced changes. */

@@ -66,6 +66,7 @@ export const eventKinds = byName({
   clock: event(19, 'clock', { fault: 'node' }),
   retire: event(20, 'retire', { fault: 'node' }),
   signal: event(21, 'signal', { fault: 'node' }),
+  upgrade: event(22, 'upgrade', { fault: 'node' }),
   send: duringEvent('send'),
   lost: duringEvent('lost', { fault: 'packet' }),
   duplicate: duringEvent('duplicate', { fault: 'packet' }),

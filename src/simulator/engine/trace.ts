@@ -35,7 +35,7 @@ export type Happening =
   | Named<'disk-damage', 'lying-sync' | 'misdirected-write'>
   | Named<'timer' | 'signal', string>
   | Named<'power-loss', 'ext4' | 'posix'>
-  | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'heal'>
+  | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'upgrade' | 'heal'>
   | Named<'crash', ProgramEnding | undefined>
   | Unnamed<'exit-reason' | 'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>

@@ -9,8 +9,8 @@ import type { SocketCall } from '../engine/trace.ts';
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
-  /** A deploy gives a program with an image a new container. */
-  startProcess(isDeploy: boolean): void;
+  /** A deploy gives a program with an image a new container. `isUpgraded`: the process runs the next version. */
+  startProcess(isDeploy: boolean, isUpgraded: boolean): void;
   /** SIGKILL. Also called after `MachineHost.exit`. */
   killProcess(): void;
   /** If the signal ends the process, the next one starts `restartUs` later. */

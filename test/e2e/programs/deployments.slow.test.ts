@@ -10,7 +10,17 @@ import { materialize } from '../../support/schedules.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { outputOf } from '../../support/trace.ts';
 
+const countsStarts = `const fs = require('fs');
+  fs.appendFileSync('starts', '.', { flush: true });
+  const version = require('path').basename(__dirname);
+  console.log('start', fs.statSync('starts').size, 'of', version, process.argv[2], process.env.A, process.env.B);
+  setInterval(() => {}, 1e6);`;
+
 const sources = {
+  'v1/package.json': '{}',
+  'v1/main.cjs': countsStarts,
+  'v2/package.json': '{}',
+  'v2/main.cjs': countsStarts,
   'late.cjs': `setTimeout(() => require('net').createServer().listen(80, () => console.log('listens')), 2000);
     if (process.env.HANDLES) process.on(process.env.HANDLES, (name) => console.log('handles', name));`,
   'idle.cjs': `console.log('starts'); setInterval(() => {}, 1e6);`,
@@ -227,7 +237,42 @@ it("a deploy uses the program's stop-signal and stop-grace", () => {
   expect(lines.slice(1, 3)).toEqual(['3s 1 handles SIGUSR2', '23s 1 SIGKILL']);
 });
 
+describe('an upgrade', () => {
+  const upgrade = { run: 'v2/main.cjs', args: ['new'], env: { B: 'new' } };
+  const a = { run: 'v1/main.cjs', args: ['old'], env: { A: 'old', B: 'old' }, upgrade };
+  const startsIn = (keys: object) => run(keys).lines.filter((line) => line.includes(' start '));
+
+  it('keeps the disk, and lasts through a crash, a power loss and a deploy', () => {
+    const verbs = ['deploy', 'upgrade', 'crash', 'power-loss', 'deploy'];
+    const faults = verbs.map((verb, index) => ({ at: `${index + 1}s`, [verb]: 'a', restart: '100ms' }));
+    expect(startsIn({ programs: { a }, faults })).toEqual([
+      '0s 1 start 1 of v1 old old old',
+      '1s 1 start 2 of v1 old old old',
+      ...[2, 3, 4, 5].map((second) => `${second}s 1 start ${second + 1} of v2 new old new`),
+    ]);
+  });
+
+  it.each([
+    ['a', ['2s 1', '3s 2']],
+    ['a2', ['2s 2']],
+  ])('of %s reaches these copies in turn', (target, starts) => {
+    const faults = [{ at: '1s', upgrade: target, restart: '1s' }];
+    const lines = startsIn({ programs: { a: { ...a, count: 2 } }, faults });
+    expect(lines.slice(2)).toEqual(starts.map((start) => `${start} start 2 of v2 new old new`));
+  });
+
+  it('counts in the fingerprint', () => {
+    expect(prepare({ programs: { a } }).fingerprint).not.toBe(
+      prepare({ programs: { a: { ...a, upgrade: undefined } } }).fingerprint,
+    );
+  });
+});
+
 it.each([
+  ['a has no next version', { programs: { a: late }, faults: [{ at: '1s', upgrade: 'a' }] }],
+  ['upgrade takes a program or its copies', { programs: { a: late }, faults: [{ at: '1s', upgrade: 'servers' }] }],
+  ['there is no file v3.cjs', { programs: { a: { ...late, upgrade: { run: 'v3.cjs' } } } }],
+  ['its next version cannot have exec', { programs: { a: { ...late, upgrade: { exec: 'true' } } } }],
   ['a command in ready needs exec', { programs: { a: { ...late, ready: 'true' } } }],
   ['give the port or a command', { programs: { a: { ...late, ready: 'redis://a' } } }],
   ['a can never start: a after b after a', { programs: { a: idleAfter('b'), b: idleAfter('a') } }],

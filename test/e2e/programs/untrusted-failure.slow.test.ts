@@ -45,6 +45,7 @@ describe('a failure file', () => {
     ['cwd', { run: 'main.cjs', cwd: '/' }, {}],
     ['run', { run: '../private/main.cjs' }, {}],
     ['a symbolic link', { run: 'link/main.cjs' }, {}],
+    ['upgrade', { run: 'main.cjs', upgrade: { run: '../private/main.cjs' } }, {}],
     ['folder', { run: 'main.cjs' }, { folder: '../private' }],
     ['addons', { run: 'main.cjs', addons: ['sharp'] }, {}],
     ['protocol', undefined, { protocol: '../private/main.cjs' }],
@@ -99,12 +100,21 @@ describe.skipIf(whyLinuxIsUnavailable() !== undefined)('a failure file with exec
     { exec: 'cat ../private/main.cjs' },
     { exec: 'true', setup: 'true; ../private/bin/tool' },
     { exec: 'true', mounts: { '/loot': 'link' } },
+    { exec: 'true', upgrade: { exec: '../private/bin/tool' } },
+    { exec: 'true', upgrade: { exec: 'cat ../private/main.cjs' } },
     { image: { build: '../private' } },
     { image: { build: '.' } },
     { image: 'registry.example/app' },
     { image: 'oci:../private' },
   ])('gains no access through %j', async (main) => {
     expect(await home().open(failureWith(main))).toMatchObject(refused);
+  });
+
+  it('gains no access to another image through upgrade', async () => {
+    const main = { image: 'registry.example/app' };
+    const { open } = home({ 'chat/tutti.yaml': JSON.stringify({ ...rest, programs: { main } }) });
+    const { err } = await open(failureWith({ ...main, upgrade: { image: 'registry.example/other' } }));
+    expect(err).toMatch(/may not use the image .*other/);
   });
 
   it('runs a binary outside the project only if the PATH or a scenario names it', async () => {

@@ -72,6 +72,7 @@ export class FakeSimulator implements SimulatorControl {
   readonly nodeControl: SimulatorControl['nodeControl'] = {
     signal: (id, name) => void this.#set(id, 'up', name),
     terminate: (id) => void this.#set(id, 'down', 'terminate'),
+    upgrade: (id) => this.#note('upgrade', [id]),
     crash: (id) => void this.#set(id, 'down', 'crash'),
     restart: (id) => {
       if (this.nodes[id]?.retired !== true) this.#set(id, 'up', 'restart').incarnation++;

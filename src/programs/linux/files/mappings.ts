@@ -93,7 +93,11 @@ export class PageCache implements Subsystem {
 export function sandboxPathOf({ processSpec }: Kernel, { source, content }: Inode): string | undefined {
   if (source === undefined || content !== undefined) return undefined;
   const isInProject = source.realPaths[0] === processSpec.sourceRoot + source.path.slice(processSpec.mountPoint.length);
-  return source.origin === 'system' || (source.origin === 'project' && isInProject) ? source.path : undefined;
+  // After an upgrade, a volume may still hold files of the old image.
+  const isInSystem = source.realPaths[0]?.startsWith(processSpec.imageRoot ?? '/') !== false;
+  return (source.origin === 'system' && isInSystem) || (source.origin === 'project' && isInProject)
+    ? source.path
+    : undefined;
 }
 
 /** mmap(2) */

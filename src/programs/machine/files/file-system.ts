@@ -125,8 +125,8 @@ export class FileSystem {
     find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
   };
 
-  replaceContainer(): void {
-    this.#overlay.replaceContainer();
+  replaceContainer(image: DiskImage): void {
+    this.#overlay.replaceContainer(image);
   }
 
   processEnded(): void {

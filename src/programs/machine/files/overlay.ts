@@ -26,7 +26,15 @@ import { applyEdit, type EntryEdit, Inode, type MountMode } from './inode.ts';
 import { Mappings } from './mappings.ts';
 import { find, locate } from './resolve-path.ts';
 import { restoreTree, type SavedNode } from './saved-tree.ts';
-import { blockBytes, childPath, orUndefined, type RealFiles, SourceTree, type SystemLayer } from './source-tree.ts';
+import {
+  blockBytes,
+  childPath,
+  orUndefined,
+  type RealFiles,
+  rootOwner,
+  SourceTree,
+  type SystemLayer,
+} from './source-tree.ts';
 import { WriteBack } from './write-back.ts';
 
 export interface DiskImage {
@@ -71,31 +79,38 @@ export class Overlay implements Volume {
   readonly mappings: Mappings;
   /** The paths that may differ from the lower layer. The set only grows. */
   readonly changedPaths = new Set<string>();
-  readonly #image: DiskImage;
-  readonly #source: SourceTree;
-  readonly #mountPoint: string;
-  readonly #owner: Owner;
+  #image: DiskImage;
+  #source: SourceTree;
   #lastInodeNumber = 1;
 
   constructor(device: Device, image: DiskImage) {
-    const { sourceRoot, mountPoint, system, saved, real = realFiles } = image;
     this.#image = image;
-    this.#owner = image.owner ?? { uid: 0, gid: 0 };
     this.device = device;
     this.ext4 = new Ext4Journal(device);
     this.writeBack = new WriteBack(device, this.journal, this.ext4);
     this.mappings = new Mappings(device, this.writeBack);
-    this.#source = new SourceTree(real, sourceRoot, mountPoint, system);
-    this.#mountPoint = mountPoint;
+    this.#source = sourceTreeOf(image);
     this.root = this.#newRoot();
-    this.#populate(saved);
+    this.#populate(image.saved);
   }
 
-  /** Discards all changes outside of a container's mounts. Unsynced changes inside them stay unsynced. */
-  replaceContainer(): void {
-    const { container, saved } = this.#image;
+  get #owner(): Owner {
+    return this.#image.owner ?? rootOwner;
+  }
+
+  /**
+   * Discards all changes outside of the mounts that the old and the new container share. Unsynced changes inside them
+   * stay unsynced.
+   */
+  replaceContainer(image: DiskImage): void {
+    const { container, saved } = image;
     if (container === undefined) return;
-    const mounts = container.mounts.map((path) => ({ path, node: find(this, path, true) }));
+    const oldMounts = this.#image.container?.mounts.map((path) => posix.resolve(path));
+    const mounts = container.mounts
+      .filter((path) => oldMounts?.includes(posix.resolve(path)))
+      .map((path) => ({ path, node: find(this, path, true) }));
+    if (image.system !== this.#image.system) this.#source = sourceTreeOf(image);
+    this.#image = image;
     this.root = this.#newRoot();
     this.#populate(container.keepsSaved ? saved : undefined);
     for (const { path, node } of mounts) {
@@ -243,7 +258,8 @@ export class Overlay implements Volume {
 
   /** The path for reports: relative to the project, if the file lies in it. */
   nameOf(path: string): string {
-    return path.startsWith(`${this.#mountPoint}/`) ? path.slice(this.#mountPoint.length + 1) : path;
+    const { mountPoint } = this.#image;
+    return path.startsWith(`${mountPoint}/`) ? path.slice(mountPoint.length + 1) : path;
   }
 
   cached(): ReadonlyMap<string, FileContent> {
@@ -296,6 +312,10 @@ export class Overlay implements Volume {
     if (text !== undefined) node.content = new FileContent(this.device.sectorBytes, new TextEncoder().encode(text));
     this.#linkDurably({ ...location, node });
   }
+}
+
+function sourceTreeOf({ real = realFiles, sourceRoot, mountPoint, system }: DiskImage): SourceTree {
+  return new SourceTree(real, sourceRoot, mountPoint, system);
 }
 
 /** Call this before the edits take effect in the cache. */

@@ -54,7 +54,7 @@ export const kindBits = {
 export const kindMask = 0o170000;
 const defaultModes = { file: 0o644, directory: 0o755, symlink: 0o777, device: 0o666, socket: 0o755, fifo: 0o644 };
 
-const rootOwner: Owner = { uid: 0, gid: 0 };
+export const rootOwner: Owner = { uid: 0, gid: 0 };
 
 export const blockBytes = 4_096;
 
