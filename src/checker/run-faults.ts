@@ -20,6 +20,8 @@ export class RunFaults implements Property {
   readonly #add: (fact: HistoryFact) => void;
   readonly #paused = new Set<NodeId>();
   readonly #disconnected = new Set<NodeId>();
+  /** The programs that are down for good. */
+  readonly #lostServers = new Set<NodeId>();
   readonly #instantFaultsUs = new Map<string, number>();
   readonly #contacts = new Set<number>();
   /** By the higher id of a pair, the lower one. Saves the lookup in `#contacts` for nearly each packet of a client. */
@@ -86,6 +88,15 @@ export class RunFaults implements Property {
       node,
       name: isExit ? 'exit' : 'crash',
     });
+  }
+
+  retired(node: NodeId): void {
+    if (this.#facts.nodes[node]?.role === 'server') this.#lostServers.add(node);
+  }
+
+  /** The other servers must take over within the recovery limit. A crash without an end would excuse everything. */
+  healed(): void {
+    for (const node of this.#lostServers) this.#add({ type: 'recovered', scope: 'crash', node });
   }
 
   paused(node: NodeId): void {

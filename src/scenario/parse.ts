@@ -9,6 +9,7 @@ import { addServices, type ComposeReader } from './compose/merge.ts';
 import type { Translation } from './compose/translate.ts';
 import { errorAt, type ScenarioError, sortErrors } from './errors.ts';
 import { withRetention } from './guarantees.ts';
+import { checkMayLose, resolveLossLimit } from './may-lose.ts';
 import { applyOverrides } from './overrides.ts';
 import { completePrograms, expandProgramsInRegions, programsProtocol, resolveTargets } from './programs.ts';
 import { fileSchema, sections } from './schema.ts';
@@ -71,13 +72,14 @@ export function parseScenario(
     ...(isMapping ? checkProgramsOrProtocol(source, fileSchema.keyof().options) : []),
     ...checkSections(parts, source),
     ...checkPrograms(parts, source),
+    ...checkMayLose(parts.mayLose, parts.programs, source),
     ...checked.errors,
   ];
   if (!whole.success || errors.length > 0) return { errors: sortErrors(errors) };
 
   const { protocol, mutant, settings, sometimes, ignored } = checked;
   const name = whole.data.name ?? nameFromFile(options.absolutePath ?? file);
-  const { 'at-least': atLeast, 'event-order': eventOrder, ...stated } = whole.data;
+  const { 'at-least': atLeast, 'event-order': eventOrder, 'may-lose': mayLose, ...stated } = whole.data;
   const { programs = [], summary = '' } = stated;
   const faults = parts.faults.filter((rule) => rule !== undefined);
   const network = expandProgramsInRegions(whole.data.network, programs);
@@ -90,6 +92,7 @@ export function parseScenario(
       ...stated,
       atLeast,
       eventOrder,
+      mayLose: mayLose.map((limit) => resolveLossLimit(limit, programs)),
       deadlines,
       guarantees: programs.length > 0 ? stated.guarantees : withRetention(stated.guarantees, topology.retention),
       network,
@@ -151,6 +154,7 @@ function readParts(data: unknown) {
     workload: read('workload', sections.workload),
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => rule && resolveTargets(rule, programs ?? [])),
+    mayLose: read('may-lose', sections['may-lose']) ?? [],
     heal: read('heal', sections.heal),
     limits: read('limits', sections.limits),
     network: read('network', sections.network),

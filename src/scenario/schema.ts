@@ -25,6 +25,7 @@ import { chaosSchema } from './chaos.ts';
 import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
+import { mayLoseSchema } from './may-lose.ts';
 import { programDefaults, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
 import { operationSchema, workloadSchema } from './workload.ts';
@@ -99,6 +100,11 @@ export const sections = {
     ),
   mutant: text().optional().describe('Known-bad variant of the protocol to run.'),
   guarantees: guaranteesSchema.prefault({}).describe('What the system claims. Default: atomic broadcast.'),
+  'may-lose': mayLoseSchema
+    .prefault([])
+    .describe(
+      'How many of which servers chaos may take away for good: { count: 1, of: [primary, standby] }, or a list of these.',
+    ),
   topology: topologySchema.prefault({}).describe('Nodes, rooms and members.'),
   settings: mapOf('settings', count(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER))
     .prefault({})

@@ -4,6 +4,7 @@
  */
 import type { z } from 'zod';
 import type { Deadlines } from '../contract/index.ts';
+import type { LossLimit } from './may-lose.ts';
 import type { fileSchema } from './schema.ts';
 import type { TopologyPlan } from './topology.ts';
 import type { WorkloadPlan } from './workload.ts';
@@ -22,12 +23,13 @@ export type { PlannedOperation, WorkloadPlan } from './workload.ts';
 type Sections = Readonly<z.output<typeof fileSchema>>;
 
 /** A scenario with every default filled in. Times are in microseconds, and fractions in parts per million. */
-export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'topology' | 'workload'> {
+export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'may-lose' | 'topology' | 'workload'> {
   readonly name: string;
   readonly summary: string;
   readonly protocol: string;
   readonly topology: TopologyPlan;
   readonly workload: WorkloadPlan;
+  readonly mayLose: readonly LossLimit[];
   readonly eventOrder: Sections['event-order'];
   /** For programs, `deliveryUs` is checked only if the file sets it. */
   readonly deadlines: Deadlines & { readonly hasDeliveryDeadline?: true };

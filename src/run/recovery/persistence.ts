@@ -24,8 +24,9 @@ function recordStored({ simulator, readBack: { searchFiles }, phases, messages }
   const sent = phases.performedOperations.flatMap(({ operation }) =>
     operation.kind === 'broadcast' ? [operation.message] : [],
   );
-  for (const { id: node, spec, disk } of simulator.participants) {
-    if (spec.role === 'client') continue;
+  for (const { id: node, spec, disk, retired } of simulator.participants) {
+    // A message that only a lost server has is lost.
+    if (spec.role === 'client' || retired) continue;
     for (const { id } of searchFiles(disk.durable().values(), sent))
       messages.add({ type: 'stored', node, message: id });
   }

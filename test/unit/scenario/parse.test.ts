@@ -68,6 +68,7 @@ describe('a scenario file', () => {
       faults: [],
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       eventOrder: 'fifo',
+      mayLose: [],
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: {
         events: 20_000_000,
