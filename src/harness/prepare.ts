@@ -229,6 +229,7 @@ export function scenarioForSchedule(
   prepared: PreparedScenario,
   schedule: Schedule,
   onProgress?: RunOptions['onProgress'],
+  onNotice?: RunOptions['onNotice'],
 ): PreparedScenario {
   const { scenario, system, data, file } = prepared;
   if (scenario.chaos === undefined) return prepared;
@@ -245,7 +246,8 @@ export function scenarioForSchedule(
   };
   // The heal of a profiling run is not the heal of the seed's run.
   const onProfiling: typeof onProgress = onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));
-  const drawn = read(drawScenario({ scenario, system, data, parse, onProgress: onProfiling }, seed));
+  const input = { scenario, system, data, parse, onProgress: onProfiling, onNotice };
+  const drawn = read(drawScenario(input, seed));
   if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
   return { ...prepared, scenario: { ...drawn.scenario, isDrawn: true }, data: drawn.data, isGenerated: true };
 }
@@ -325,7 +327,7 @@ export function asScenarioError(
   return errorAt({ file: sourceFile, line: Number(line), column: Number(column) }, message.replace(` (${where})`, ''));
 }
 
-export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress'> {
+export interface ExtraRunOptions extends Pick<RunOptions, 'tracer' | 'keepGoing' | 'onProgress' | 'onNotice'> {
   /** Whether the run keeps its trace. Default: as the cost of the system's runs suggests. */
   readonly keepsTrace?: boolean | undefined;
 }
@@ -342,17 +344,20 @@ export interface ExecutedRun {
 
 /** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
 export function executePrepared(given: PreparedScenario, schedule: Schedule, extra: ExtraRunOptions = {}): ExecutedRun {
-  const { keepsTrace = given.system.cost.keepsTrace, tracer, keepGoing, onProgress } = extra;
+  const { keepsTrace = given.system.cost.keepsTrace, tracer, keepGoing, onProgress, onNotice } = extra;
   // Generating a scenario takes a profiling run, which may be long.
-  const prepared = scenarioForSchedule(given, schedule, onProgress);
+  const prepared = scenarioForSchedule(given, schedule, onProgress, onNotice);
   const { ignored, system } = prepared;
   const options = { ...runOptionsOf(prepared, schedule), keepGoing, onProgress };
   const recorder = keepsTrace ? new TraceRecorder() : undefined;
   const startedMs = performance.now();
-  const { result, execution } = runWithDetails(options, {
-    tracer: joinTracers(recorder, tracer),
-    checkpoints: { every: 1 },
-  });
+  const { result, execution } = runWithDetails(
+    { ...options, onNotice },
+    {
+      tracer: joinTracers(recorder, tracer),
+      checkpoints: { every: 1 },
+    },
+  );
   rejectMisuse(result, execution);
   let trace = recorder?.traceOf(execution);
   return {

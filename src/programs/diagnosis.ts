@@ -4,7 +4,7 @@ import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type JudgedExits } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
-import { withoutRoutine } from './routine-output.ts';
+import { templateOf, withoutRoutine } from './routine-output.ts';
 
 export interface ProgramNode {
   readonly id: NodeId;
@@ -33,6 +33,8 @@ export class ProgramDiagnosis implements Diagnosis {
   /** Empty until the workload begins. */
   readonly #startupCrashCounts = new Map<NodeId, number>();
   readonly #startupOutput = new Map<NodeId, readonly string[]>();
+  /** The failures that `takeNotices` has returned, without their times and process ids. */
+  readonly #noticed = new Set<string>();
 
   /** `nodes` are in the order of their ids. */
   constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]) {
@@ -102,14 +104,37 @@ export class ProgramDiagnosis implements Diagnosis {
   /** A single failure proves nothing: the service may still be starting. */
   findBrokenClient() {
     for (const { name, status } of this.#programs) {
-      const copies = this.#nodes.filter((other) => other.status.name === status.name);
       for (const [step, { count, reason }] of status.stepFailures) {
-        if (count < 2 || copies.some((copy) => copy.status.hasEverSucceededIn(step))) continue;
+        if (count < 2 || this.#hasEverWorked(status.name, step)) continue;
         const message = `${step} has never worked in the program ${status.name}: it failed ${count} times in ${name}, last with "${reason}"`;
         return { message, path: ['programs', status.name] };
       }
     }
     return undefined;
+  }
+
+  #hasEverWorked(program: string, step: string): boolean {
+    return this.#nodes.some(({ status }) => status.name === program && status.hasEverSucceededIn(step));
+  }
+
+  takeNotices(beforeEvent: number): readonly string[] {
+    const notices: string[] = [];
+    const add = ({ name }: Diagnostics, { event, error }: Crash, what: string) => {
+      if (event >= beforeEvent) return;
+      const key = `${name} ${templateOf(error)}`;
+      if (!this.#noticed.has(key)) notices.push(`${name} ${what}: ${error}`);
+      this.#noticed.add(key);
+    };
+    for (const { id, status } of this.#programs) {
+      const { crashes, finalExit, hasSucceeded, hasUsedNetwork } = status;
+      const exits = finalExit === undefined || hasSucceeded ? crashes : [...crashes, finalExit];
+      const startupCount = this.#startupCrashCounts.get(id) ?? exits.length;
+      for (const [index, exit] of exits.entries())
+        add(status, exit, index < startupCount || !hasUsedNetwork ? 'failed at its start' : 'failed without a fault');
+      for (const [step, failure] of status.persistentFailures)
+        if (!this.#hasEverWorked(status.name, step)) add(status, failure, `keeps failing to ${step}`);
+    }
+    return notices;
   }
 
   /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */

@@ -54,6 +54,8 @@ export interface RunOptions {
   readonly tracer?: Tracer | undefined;
   /** Called periodically during the run. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Called at once if a program fails, or a client keeps failing, before any fault. Gets each text once. */
+  readonly onNotice?: ((text: string) => void) | undefined;
   /** If the run has several violations, one of this kind comes first. An allowed exit of this kind counts as one. */
   readonly leadingKind?: string | undefined;
   /** False makes the checker store each delivery by itself. The result is the same. */
@@ -143,6 +145,11 @@ export function joinTracers(one: Tracer | undefined, other: Tracer | undefined):
 export function execute(options: RunOptions, executionOptions: ExecutionOptions): Execution {
   const { tracer } = executionOptions;
   let traced = 0;
+  const noticed = new Set<string>();
+  const onNotice = (text: string) => {
+    if (!noticed.has(text)) options.onNotice?.(text);
+    noticed.add(text);
+  };
   return retryOnSpuriousTimeout(() => {
     let nth = 0;
     const record = (entry: TraceEntry) => {
@@ -150,10 +157,13 @@ export function execute(options: RunOptions, executionOptions: ExecutionOptions)
       traced++;
       tracer?.record(entry);
     };
-    return executeWithControl(options, {
-      ...executionOptions,
-      tracer: tracer && { record, lastEvent: tracer.lastEvent },
-    });
+    return executeWithControl(
+      { ...options, onNotice: options.onNotice && onNotice },
+      {
+        ...executionOptions,
+        tracer: tracer && { record, lastEvent: tracer.lastEvent },
+      },
+    );
   });
 }
 
@@ -171,7 +181,7 @@ function executeWithControl(options: RunOptions, executionOptions: ExecutionOpti
   if (!execution.phases.needsControlRun) return execution;
   const repeat = (id: string, _series: string, nowUs: number) => translations.get(`${nowUs} ${id}`) ?? id;
   const controlOptions = { isolateProcesses, recordDecisions, translateAt: translateAt && repeat };
-  const control = executeOnce(options, controlOptions, { isControl: true });
+  const control = executeOnce({ ...options, onNotice: undefined }, controlOptions, { isControl: true });
   execution.phases.adoptControlRun(control.phases);
   // A control run that reaches a limit has decided nothing, so the run is no pass.
   return control.end === 'events' || control.end === 'virtual-time' ? { ...execution, end: control.end } : execution;
@@ -204,7 +214,12 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
     setup,
     checking,
     tracer: isTraced ? tracers : undefined,
-    onProgress: () => ({ ...progressOf(simulator, checker, diagnosis), isHealed: nemesis.isFrozen }),
+    betweenEventBatches: () => {
+      const { onNotice, onProgress } = options;
+      if (onNotice)
+        for (const text of diagnosis.takeNotices(simulator.counters.firstInjectedFaultEvent)) onNotice(text);
+      onProgress?.({ ...progressOf(simulator, checker, diagnosis), isHealed: nemesis.isFrozen });
+    },
     keepGoing,
   });
   clock.follow(simulator);
@@ -273,14 +288,13 @@ function createSimulator(
     readonly setup: RunSetup;
     readonly checking: CheckerWithReaders;
     readonly tracer: Tracer | undefined;
-    readonly onProgress: () => Progress;
+    readonly betweenEventBatches: () => void;
     readonly keepGoing: boolean;
   },
 ): Simulator {
   const { setup, checking, tracer, keepGoing } = parts;
   const { system, scenario, layout } = setup;
   const { checker, diskReaders, replicas } = checking;
-  const { onProgress } = options;
   const create = () =>
     new Simulator({
       layout: layout.nodes,
@@ -304,7 +318,7 @@ function createSimulator(
         synced: (node) => checker.synced(node),
       },
       onDiskDamage: (node, fault, file) => replicas?.budget.recordDamage(node, fault, file),
-      betweenEventBatches: onProgress && (() => onProgress(parts.onProgress())),
+      betweenEventBatches: parts.betweenEventBatches,
       tracer,
       checkpoints,
       hashesStates,

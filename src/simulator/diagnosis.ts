@@ -40,6 +40,8 @@ export interface Diagnosis {
   explainMisuse(node: NodeId, description: string, isListedSender: boolean): Mistake | undefined;
   /** A client program with a step, such as `send`, that keeps failing and has never succeeded. */
   findBrokenClient(): Mistake | undefined;
+  /** The failures before this event that a user should see at once. Each is returned only once. */
+  takeNotices(beforeEvent: number): readonly string[];
   /** `followsFault`: whether a recent fault has hit the node, or anything that it talks to. */
   judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits;
   remarks(): Remarks;
@@ -83,6 +85,7 @@ export const noDiagnosis: Diagnosis = {
   lastExitOf: () => undefined,
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
+  takeNotices: () => [],
   judgeExits: () => ({ fatal: undefined, allowed: [] }),
   usage: () => [],
   remarks: () => ({ warnings: [], crashes: [] }),

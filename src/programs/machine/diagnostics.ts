@@ -1,4 +1,5 @@
 /** Records how a program behaves across all its restarts, so that a stuck run can name its cause. */
+import { getOrCreate } from '../../base/maps.ts';
 import type { MessageId, NodeId, RoomId, Violation } from '../../contract/index.ts';
 import { commandNameOf } from '../../scenario/command.ts';
 import type { ReadyCheck } from '../../scenario/types.ts';
@@ -12,6 +13,9 @@ const maxCrashReasons = 10;
 const minTimerUs = 5_000;
 /** A bound is needed, because timers with jitter have a new duration each time. */
 const maxTimers = 200;
+
+/** A server that listens may still refuse work for some seconds, during an election or a recovery. */
+const persistentFailure = { count: 3, forUs: 10_000_000 };
 
 /** An established connection. Both ends have the same `id`. */
 export interface OpenConnection {
@@ -70,6 +74,8 @@ export class Diagnostics implements ProgramStatus {
   hasConfirmation = false;
   /** By step of a client library: how often it has failed, and the latest reason. */
   readonly stepFailures = new Map<string, { readonly count: number; readonly reason: string }>();
+  /** By step: the failure with which it had failed too often and too long for a server that is only starting. */
+  readonly persistentFailures = new Map<string, Crash>();
   /** By step, such as `command failover`: the latest reason. */
   readonly commandFailures = new Map<string, string>();
   hasCompleted = false;
@@ -77,6 +83,7 @@ export class Diagnostics implements ProgramStatus {
   hasPassedCheck = false;
   connections: () => readonly OpenConnection[] = () => [];
   readonly #isListening: (port?: number) => boolean;
+  readonly #failureStreaks = new Map<string, { count: number; readonly sinceUs: number }>();
   #checkFailure: string | undefined;
   #hasWarnedOfCrashLoop = false;
   readonly #lastWords = new LastWords();
@@ -134,6 +141,15 @@ export class Diagnostics implements ProgramStatus {
     if (step.startsWith('command ')) this.commandFailures.set(step, quotable(reason));
     else
       this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });
+  }
+
+  /** In addition to `stepFailed`, unless the client waits for a server that does not listen yet. */
+  stepFailedUnexpectedly(step: string, failure: Crash): void {
+    const streak = getOrCreate(this.#failureStreaks, step, () => ({ count: 0, sinceUs: failure.atUs }));
+    streak.count++;
+    if (streak.count < persistentFailure.count || failure.atUs - streak.sinceUs < persistentFailure.forUs) return;
+    if (!this.persistentFailures.has(step))
+      this.persistentFailures.set(step, { ...failure, error: quotable(failure.error) });
   }
 
   hasEverSucceededIn(step: string): boolean {

@@ -254,6 +254,7 @@ export class ProgramMachine implements Machine<Packet> {
       report: (report) => {
         user.report(report, observe);
         if (report.type === 'listens') this.#requests.onListener(report.kind);
+        if (report.type === 'failed') this.#onStepFailed(report.step, report.reason);
       },
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),
       recordTimerFirings: (stack, count) => {
@@ -269,6 +270,13 @@ export class ProgramMachine implements Machine<Packet> {
         throw new OutOfResources(`${description}${where === undefined ? '' : ` (${where})`}`);
       },
     };
+  }
+
+  #onStepFailed(step: string, error: string): void {
+    const host = this.#host;
+    const { hosts, diagnostics } = this.#options;
+    if (step.startsWith('command ') || hosts.notYetListeningTargetOf(host.id) !== undefined) return;
+    diagnostics.stepFailedUnexpectedly(step, { error, event: host.event(), atUs: host.nowUs() });
   }
 
   #onExit(exit: Exit): void {

@@ -119,7 +119,12 @@ class WorkerThread {
           return;
         }
         this.#checksWithoutHeartbeat = 0;
-        if (message.kind === 'alive' || message.kind === 'shrink-run' || message.kind === 'smaller')
+        if (
+          message.kind === 'alive' ||
+          message.kind === 'notice' ||
+          message.kind === 'shrink-run' ||
+          message.kind === 'smaller'
+        )
           this.#onStatus?.(message);
         else this.#reply(message);
       })

@@ -84,7 +84,7 @@ export type SeedReply =
 /** A loaded scenario or regression. */
 export type LoadedTestCase = Regression | { readonly prepared: PreparedScenario };
 
-interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing'> {
+interface TaskHooks extends Pick<ExtraRunOptions, 'tracer' | 'keepGoing' | 'onNotice'> {
   onProgress(progress: Progress): void;
 }
 

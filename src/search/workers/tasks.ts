@@ -56,9 +56,13 @@ export type TaskResult =
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
-/** A sign of life during a task. `shrink-run`: shrinking has made another run. `smaller`: it has a result so far. */
+/**
+ * A sign of life during a task. `shrink-run`: shrinking has made another run. `smaller`: it has a result so far.
+ * `notice`: a program has failed before any fault.
+ */
 export type TaskStatus =
   | { readonly kind: 'alive' }
+  | { readonly kind: 'notice'; readonly text: string }
   | { readonly kind: 'shrink-run' }
   | { readonly kind: 'smaller'; readonly failure: Failure };
 
@@ -105,7 +109,8 @@ function runTask(
   if (task.kind === 'shrink') return shrink(task, testCase, report);
   if (task.kind === 'expand')
     return { kind: 'expanded', expansion: expandBranch(testCase.prepared, task.branch, task.options) };
-  return wrapTask(task, (hooks) => runSeedTask(task, testCase, hooks));
+  const onNotice = (text: string) => report({ kind: 'notice', text });
+  return wrapTask(task, (hooks) => runSeedTask(task, testCase, { onNotice, ...hooks }));
 }
 
 function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status: TaskStatus) => void): TaskResult {

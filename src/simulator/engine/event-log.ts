@@ -92,6 +92,8 @@ export class Counters {
 
   /** The number of the event in which the first fault happened. Infinite until then. */
   firstFaultEvent = Number.POSITIVE_INFINITY;
+  /** The same without restarts, which also follow when a program exits by itself. */
+  firstInjectedFaultEvent = Number.POSITIVE_INFINITY;
   onInstantFault: ((name: string, node: NodeId) => void) | undefined;
 
   constructor(currentEvent: () => number) {
@@ -101,6 +103,7 @@ export class Counters {
   /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
   count(name: string, struckNode?: NodeId): void {
     if (this.#counts.size === 0) this.firstFaultEvent = this.#currentEvent();
+    if (name !== 'restart') this.firstInjectedFaultEvent = Math.min(this.firstInjectedFaultEvent, this.#currentEvent());
     if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }

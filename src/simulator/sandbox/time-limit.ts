@@ -122,7 +122,9 @@ export function runWithTimeLimit(
   const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
   const cpuStartMs = cpuClock.read();
   let events = 0;
-  const isOver = () => ++events % clockInterval === 0 && realNowMs() >= endMs;
+  // One event on another thread, such as a boot, may take seconds.
+  const interval = enforcesOwnLimit ? 1 : clockInterval;
+  const isOver = () => ++events % interval === 0 && realNowMs() >= endMs;
   const isDone = runInScript(() => batch(isOver), enforcesOwnLimit ? longestMs : allowedMs * timeoutFactor);
   if (isDone) return 'done';
   const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
