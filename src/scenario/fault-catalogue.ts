@@ -180,6 +180,15 @@ const nodeFaults = entriesOf('node', [
   },
 ]);
 
+const clientFaults = entriesOf('client', [
+  {
+    name: 'held-message',
+    summary: 'A message reaches a client with a slow handler, and waits there.',
+    causes: ['slow-handler'],
+    scenario: 'slow-job',
+  },
+]);
+
 const diskFaults = entriesOf('disk', [
   {
     name: 'disk-latency',
@@ -322,7 +331,7 @@ const ruleFaults = faultKinds.map(({ verb, keys: _, decisions, ...description })
 });
 
 export const catalogue: readonly CatalogueEntry[] = faultCategories.flatMap((category) =>
-  [...ruleFaults, ...networkFaults, ...nodeFaults, ...diskFaults, ...clockFaults].filter(
+  [...ruleFaults, ...networkFaults, ...nodeFaults, ...clientFaults, ...diskFaults, ...clockFaults].filter(
     (entry) => entry.category === category,
   ),
 );

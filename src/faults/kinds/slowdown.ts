@@ -46,6 +46,22 @@ export const slowdownFaults = [
     decisions: ['cost', 'lasts'],
     inject: (action, injection) => slowDown(action, isRunningClient, injection),
   }),
+
+  defineFault({
+    verb: 'slow-handler',
+    summary: 'A client of defineClient holds each message before it reports and acknowledges it; all else continues.',
+    category: 'client',
+    chaosClass: 'network',
+    scenario: 'slow-job',
+    keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
+    decisions: ['lasts'],
+    check({ verb }, { hasPrograms }) {
+      if (hasPrograms) return undefined;
+      const problem = 'only programs hold messages, and this scenario has a protocol';
+      return { key: verb, problem, remedy: 'use stop-reading' };
+    },
+    inject: (action, injection) => slowDown(action, canHold, injection),
+  }),
 ];
 
 function costKey(defaultText: string, description: string) {
@@ -59,8 +75,13 @@ function isRunningClient(node: FaultTarget): boolean {
   return isRunning(node) && node.spec.role === 'client';
 }
 
+function canHold(node: FaultTarget): boolean {
+  const { program } = node.spec;
+  return isRunning(node) && program?.isRunning === true && program.handledRequests.has('hold');
+}
+
 type Slowdown = { readonly target: Target; readonly for: Range } & (
-  | { readonly verb: 'stop-reading' }
+  | { readonly verb: 'stop-reading' | 'slow-handler' }
   | { readonly verb: 'slow' | 'slow-reader'; readonly cost: Range }
 );
 
@@ -72,8 +93,8 @@ function slowDown(action: Slowdown, isEligible: IsEligible, { context, draw }: I
   for (const node of nodes) {
     const { id, incarnation } = node;
     slowed.set(id, incarnation);
-    if (verb === 'stop-reading') nodeControl.slowDown(id, verb);
-    else nodeControl.slowDown(id, verb, draw.inRange(perNode('cost', target, node), action.cost));
+    if ('cost' in action) nodeControl.slowDown(id, verb, draw.inRange(perNode('cost', target, node), action.cost));
+    else nodeControl.slowDown(id, verb);
     context.runAfter(draw.inRange(perNode('lasts', target, node), action.for), () => {
       if (node.incarnation !== incarnation) return;
       slowed.delete(id);

@@ -15,11 +15,11 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
-const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command'];
+const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command', 'hold'];
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
-  z.strictObject({ type: z.literal('receives') }),
+  z.strictObject({ type: z.enum(['receives', 'held']) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
   z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed']), room: text }),

@@ -162,6 +162,10 @@ export class ProgramMachine implements Machine<Packet> {
     this.#process?.notify({ type: 'signal', name });
   }
 
+  holdMessages(isOn: boolean): void {
+    this.#requests.add({ kind: 'hold', isOn });
+  }
+
   /**
    * Entrypoints install without a sync: Postgres's appends to pg_hba.conf. A real container has long written that back
    * when a power loss comes.
@@ -252,7 +256,8 @@ export class ProgramMachine implements Machine<Packet> {
         diagnostics.printed(text, this.#host.nowUs());
       },
       report: (report) => {
-        user.report(report, observe);
+        if (report.type === 'held') this.#host.countHeldMessage();
+        else user.report(report, observe);
         if (report.type === 'listens') this.#requests.onListener(report.kind);
         if (report.type === 'failed') this.#onStepFailed(report.step, report.reason);
       },

@@ -73,7 +73,7 @@ export class UserAdapter {
     }
   }
 
-  report(report: UserReport, observe: Observer): void {
+  report(report: Exclude<UserReport, { type: 'held' }>, observe: Observer): void {
     if (report.type === 'listens' || report.type === 'subscribed') this.#diagnostics.hasLoggedIn = true;
     if (report.type === 'accepted') this.#diagnostics.hasConfirmation = true;
     switch (report.type) {

@@ -5,6 +5,8 @@ export type UserRequest =
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave'; readonly room: string }
   | { readonly kind: 'connect' | 'disconnect' }
+  /** The fault `slow-handler` begins or ends. */
+  | { readonly kind: 'hold'; readonly isOn: boolean }
   | {
       readonly kind: 'read';
       readonly read: number;
@@ -20,6 +22,8 @@ export type UserReport =
   | { readonly type: 'listens'; readonly kind: string }
   /** The client keeps trying to subscribe to each of its rooms. */
   | { readonly type: 'receives' }
+  /** A message has arrived during a `hold`. */
+  | { readonly type: 'held' }
   | {
       readonly type: 'delivered';
       readonly room: string;

@@ -161,6 +161,11 @@ function describeDiskFault({ name, detail }: EntryOf<'disk-fault'>, node: string
 }
 
 function describeSlowdown({ what, name, detail }: EntryOf<'degrade' | 'slowdown-end'>, node: string): string {
+  if (name === 'slow-handler') {
+    return what === 'degrade'
+      ? `${node} has a slow handler: messages arrive, but it finishes none`
+      : `${node} finishes its messages again`;
+  }
   if (what === 'slowdown-end') return name === 'slow' ? `${node} is fast again` : `${node} reads again`;
   if (name === 'stop-reading') return `${node} stops reading`;
   const each = `each ${name === 'slow' ? 'handler' : 'packet'} takes ${formatDuration(detail.costUs)}`;

@@ -117,6 +117,7 @@ export class NodeControl {
       nowUs: () => this.#services.queue.nowUs,
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
+      countHeldMessage: () => this.#log.counters.count('held-message'),
       reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       tracePreemption:
@@ -227,7 +228,8 @@ export class NodeControl {
     if (node.state === 'down' || isSlowed(node, slowdown)) return;
     this.#log.recordEvent({ what: 'degrade', name: slowdown, detail: { costUs } }, id, costUs, hashString(slowdown));
     this.#log.counters.count(slowdown);
-    if (slowdown === 'stop-reading') this.#serviceQueues.stop(node, 'inbox');
+    if (slowdown === 'slow-handler') this.#holdMessages(node, true);
+    else if (slowdown === 'stop-reading') this.#serviceQueues.stop(node, 'inbox');
     else this.#serviceQueues.setCost(node, slowdown === 'slow' ? 'work' : 'inbox', costUs);
     this.#log.observer.degraded(id, slowdown);
   }
@@ -238,8 +240,14 @@ export class NodeControl {
     if (!isSlowed(node, slowdown)) return;
     this.#log.recordEvent({ what: 'slowdown-end', name: slowdown }, id, 0, hashString(slowdown));
     this.#log.observer.recovered(id);
-    if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
+    if (slowdown === 'slow-handler') this.#holdMessages(node, false);
+    else if (slowdown === 'stop-reading') this.#serviceQueues.resume(node, 'inbox');
     else this.#serviceQueues.clearCost(node, slowdown === 'slow' ? 'work' : 'inbox');
+  }
+
+  #holdMessages(node: SimNode, isOn: boolean): void {
+    node.holdsMessages = isOn;
+    this.#runner.run(node, 'operation', 'hold', () => node.machine?.kernel.holdMessages?.(isOn));
   }
 
   /** Ends the process, empties the disk and retires the node. */

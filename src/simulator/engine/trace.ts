@@ -104,7 +104,7 @@ export interface LostData {
 /** Why a program ends, other than by an injected crash. */
 export type ProgramEnding = 'exit' | 'SIGKILL';
 
-export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader';
+export type Slowdown = 'slow' | 'stop-reading' | 'slow-reader' | 'slow-handler';
 
 export interface Links {
   readonly from: readonly NodeId[];

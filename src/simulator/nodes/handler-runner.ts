@@ -131,6 +131,7 @@ export class HandlerRunner {
     node.hasStopped = false;
     node.isTerminating = false;
     node.isDisconnected = false;
+    node.holdsMessages = false;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;
     node.work = undefined;

@@ -15,6 +15,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   killProcess(): void;
   /** If the signal ends the process, the next one starts `restartUs` later. */
   signal(name: string, restartUs: number): void;
+  /** Asks a client program to hold the messages that it receives, or to release them. */
+  holdMessages?(isOn: boolean): void;
   /** Called before the workload and the faults begin, if the run has waited for its programs. */
   endStartup?(): void;
   /** Also called at the end of the run. Frees real resources, and sends nothing. */
@@ -39,6 +41,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   event(): number;
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
+  countHeldMessage(): void;
   /** Traces why the process has ended, such as `exit code 3`. */
   reportExitReason(reason: string): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */

@@ -30,6 +30,8 @@ export class SimNode {
   isTerminating = false;
   /** Whether its process was asked to disconnect, and not yet to connect. */
   isDisconnected = false;
+  /** Whether its program was asked to hold the messages that it receives. */
+  holdsMessages = false;
   incarnation = 0;
   retired = false;
   /** Packets that its application has not read yet. */
@@ -75,11 +77,13 @@ export function nodeWithId(nodes: SimNodes, id: NodeId): SimNode {
 /**
  * The ways to slow down a running process. `slow`: each handler takes time, and other events queue behind it.
  * `stop-reading`: the process reads no packets, while its other events continue. `slow-reader`: it reads packets
- * one at a time, and each takes time.
+ * one at a time, and each takes time. `slow-handler`: a client program holds each message before it reports and
+ * acknowledges the message.
  */
-export const slowdowns: readonly Slowdown[] = ['slow', 'stop-reading', 'slow-reader'];
+export const slowdowns: readonly Slowdown[] = ['slow', 'stop-reading', 'slow-reader', 'slow-handler'];
 
-export function isSlowed({ work, inbox }: Pick<SimNode, 'work' | 'inbox'>, slowdown: Slowdown): boolean {
+export function isSlowed({ work, inbox, holdsMessages }: SimNode, slowdown: Slowdown): boolean {
+  if (slowdown === 'slow-handler') return holdsMessages;
   if (slowdown === 'stop-reading') return inbox?.isStopped === true;
   return ((slowdown === 'slow' ? work : inbox)?.costUs ?? 0) > 0;
 }
