@@ -241,7 +241,10 @@ export interface Subscription<Cursor> {
   readonly closed: Promise<void>;
   /** Reports that the service has confirmed the subscription. */
   subscribed(): void;
-  /** `yield` for callbacks. Await it before you acknowledge: it never resolves if the connection is abandoned. */
+  /**
+   * `yield` for callbacks. Await it before you acknowledge: it waits during the fault `slow-handler`, and never
+   * resolves if the connection is abandoned.
+   */
   deliver(message: IncomingMessage<Cursor>): Promise<void>;
 }
 
@@ -263,13 +266,18 @@ export interface ClientDefinition<Connection, Cursor> {
   close?: ((connection: Connection) => unknown) | undefined;
   /** Whether to send a message again until it is confirmed or refused. Default: false. */
   retry?: boolean | undefined;
-  /** The time limit of each `connect`, `send`, `command` and `close`. Default: 5000. */
+  /** Whether to call `send` for each message in order, without waiting for earlier confirmations. Default: false. */
+  pipeline?: boolean | undefined;
+  /**
+   * The time limit of each `connect`, `send`, `command` and `close`. Default: 5000. In a pipeline, the time of a `send`
+   * begins when all earlier ones have ended.
+   */
   timeoutMs?: number | undefined;
 }
 
 /**
- * Runs a client. It sends one message at a time, and reports outcomes and deliveries. After an error or a timeout it
- * closes the connection, and connects again. A producer needs no `receive`, and a consumer no `send`.
+ * Runs a client. It sends messages in order, and reports outcomes and deliveries. After an error or a timeout it closes
+ * the connection, and connects again with a backoff. A producer needs no `receive`, and a consumer no `send`.
  *
  * @example
  * defineClient({
@@ -291,7 +299,9 @@ export function defineClient<Connection = undefined, Cursor = unknown>(
 }
 
 const defaultTimeoutMs = 5000;
-const reconnectDelayMs = 200;
+/** The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. */
+const minDelayMs = 200;
+const maxDelayMs = 3200;
 
 const definitionTypes = new Map([
   ['connect', 'function'],
@@ -300,6 +310,7 @@ const definitionTypes = new Map([
   ['command', 'function'],
   ['close', 'function'],
   ['retry', 'boolean'],
+  ['pipeline', 'boolean'],
   ['timeoutMs', 'number'],
 ]);
 
@@ -347,6 +358,10 @@ interface Session {
   state: 'open' | 'ending' | 'abandoned';
   readonly subscribedRooms: Set<string>;
   readonly signal: AbortSignal;
+  /** The sends whose outcome is not reported yet, oldest first. */
+  readonly sends: Send[];
+  /** The messages of failed sends, oldest first. The next session begins with them. */
+  readonly retries: Outgoing[];
 }
 
 interface Outgoing {
@@ -356,6 +371,13 @@ interface Outgoing {
   wasTried: boolean;
 }
 
+interface Send {
+  readonly message: Outgoing;
+  readonly answer: Promise<unknown>;
+}
+
+class Timeout extends Error {}
+
 class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
@@ -363,7 +385,10 @@ class Client<Connection, Cursor> {
   readonly #cursors = new Map<string, Cursor>();
   readonly #outbox: Outgoing[] = [];
   readonly #commands: UserRequests['command'][] = [];
+  /** Defined during the fault `slow-handler`. Each function reports a message that has arrived. */
+  #held: (() => void)[] | undefined;
   #session: Session | undefined;
+  #delayMs = minDelayMs;
   #isOnline = true;
   #isListening = false;
   #wake = () => {};
@@ -378,28 +403,58 @@ class Client<Connection, Cursor> {
     for (;;) {
       while (!this.#isOnline) await this.#change();
       const closing = new AbortController();
-      const session: Session = { state: 'open', subscribedRooms: new Set(), signal: closing.signal };
+      const { signal } = closing;
+      const session: Session = { state: 'open', subscribedRooms: new Set(), signal, sends: [], retries: [] };
       this.#session = session;
       await this.#serve(session).catch((error) => this.#fail(session, 'connect', error));
       closing.abort();
-      await new Promise((resolve) => setTimeout(resolve, reconnectDelayMs));
-      session.state = 'abandoned';
+      await this.#abandon(session);
+      await this.#backOff();
     }
   }
 
-  /** Connects, sends until the session ends, and closes. A send in progress may finish. */
+  /** Connects, sends until the session ends, and closes. The sends in progress may finish. */
   async #serve(session: Session): Promise<void> {
     const connection = await this.#connect(session);
+    const connectedMs = performance.now();
     this.#listen();
     if (session.state === 'open') for (const room of this.#rooms) void this.#receive(session, connection, room);
     while (session.state === 'open') {
-      const command = this.#commands.shift();
-      const [message] = this.#outbox;
+      const isIdle = session.sends.length === 0;
+      const maySend = this.#commands.length === 0 && (isIdle || this.#definition.pipeline);
+      const command = isIdle ? this.#commands.shift() : undefined;
+      const message = maySend ? this.#outbox.shift() : undefined;
       if (command !== undefined) await this.#command(session, connection, command);
-      else if (message !== undefined) await this.#send(session, connection, message);
+      else if (message !== undefined) this.#send(session, connection, message);
       else await this.#change();
     }
+    if (performance.now() - connectedMs >= maxDelayMs) this.#delayMs = minDelayMs;
+    while (session.sends.length > 0) await this.#change();
+    this.#outbox.unshift(...session.retries);
     await this.#close(connection);
+  }
+
+  /** Waits for the held messages, and for those that the client's code has buffered behind them. */
+  async #abandon(session: Session): Promise<void> {
+    do {
+      while (this.#held?.length) await this.#change();
+      await new Promise((resolve) => setTimeout(resolve, minDelayMs));
+    } while (this.#held?.length);
+    session.state = 'abandoned';
+  }
+
+  /** Waits for the part of the delay that `#abandon` has left. A reset of the delay ends the wait. */
+  async #backOff(): Promise<void> {
+    if (this.#delayMs > minDelayMs) {
+      let isDue = false;
+      const timer = setTimeout(() => {
+        isDue = true;
+        this.#wake();
+      }, this.#delayMs - minDelayMs);
+      while (!isDue && this.#delayMs > minDelayMs) await this.#change();
+      clearTimeout(timer);
+    }
+    this.#delayMs = Math.min(2 * this.#delayMs, maxDelayMs);
   }
 
   async #connect(session: Session): Promise<Connection> {
@@ -419,14 +474,21 @@ class Client<Connection, Cursor> {
   #listen(): void {
     if (this.#isListening) return;
     this.#isListening = true;
-    if (this.#definition.receive !== undefined) simulation()?.report({ type: 'receives' });
+    if (this.#definition.receive !== undefined) {
+      simulation()?.report({ type: 'receives' });
+      simulation()?.listen('hold', ({ isOn }: { isOn: boolean }) => {
+        for (const report of this.#held ?? []) report();
+        this.#held = isOn ? [] : undefined;
+        this.#wake();
+      });
+    }
     user.on('join', ({ room }) => {
       this.#rooms.add(room);
-      this.#end(this.#session);
+      this.#endOnRequest();
     });
     user.on('leave', ({ room }) => {
       this.#rooms.delete(room);
-      this.#end(this.#session);
+      this.#endOnRequest();
     });
     if (this.#definition.send !== undefined) {
       user.on('broadcast', ({ room, text }) => {
@@ -444,7 +506,7 @@ class Client<Connection, Cursor> {
     if (this.#definition.connect === undefined) return;
     user.on('disconnect', () => {
       this.#isOnline = false;
-      this.#end(this.#session);
+      this.#endOnRequest();
     });
     user.on('connect', () => {
       this.#isOnline = true;
@@ -452,26 +514,51 @@ class Client<Connection, Cursor> {
     });
   }
 
-  /** An answer after the time limit is ignored. */
-  async #send(session: Session, connection: Connection, message: Outgoing): Promise<void> {
+  #send(session: Session, connection: Connection, message: Outgoing): void {
     const { room, text } = message;
-    try {
-      const id = text.replace(/ .*/s, '');
+    const id = text.replace(/ .*/s, '');
+    const answer = new Promise((resolve) => {
       const sending = this.#definition.send?.(connection, { room, id, text, signal: session.signal });
       if (!hasMethod(sending, 'then'))
         misused('has a `send` that returns no promise; make it async, and await the confirmation');
-      await this.#inTime(sending);
-      user.accepted(text);
-    } catch (error) {
-      if (!(error instanceof Refused)) {
-        this.#fail(session, 'send', error);
-        message.wasTried = true;
-        if (this.#definition.retry) return;
+      resolve(sending);
+    });
+    answer.catch((error) => error instanceof Refused || this.#fail(session, 'send', error));
+    session.sends.push({ message, answer });
+    if (session.sends.length === 1) void this.#awaitAnswers(session);
+  }
+
+  /** Awaits the answers in order. After one timeout, it takes only the answers that have already come. */
+  async #awaitAnswers(session: Session): Promise<void> {
+    let timeout: Timeout | undefined;
+    for (let send = session.sends[0]; send !== undefined; send = session.sends[0]) {
+      const { message, answer } = send;
+      try {
+        await (timeout === undefined ? this.#inTime(answer) : Promise.race([answer, Promise.reject(timeout)]));
+        this.#delayMs = minDelayMs;
+        user.accepted(message.text);
+      } catch (error) {
+        if (error instanceof Timeout) timeout = error;
+        this.#unconfirmed(session, message, error);
       }
-      if (message.wasTried) user.unknown(text);
-      else user.refused(text, (error as Refused).message);
+      session.sends.shift();
+      this.#wake();
     }
-    this.#outbox.shift();
+  }
+
+  /** `message` is the oldest of the session's sends. */
+  #unconfirmed(session: Session, message: Outgoing, error: unknown): void {
+    if (error instanceof Refused) {
+      this.#delayMs = minDelayMs;
+      if (message.wasTried) user.unknown(message.text);
+      else user.refused(message.text, error.message);
+      return;
+    }
+    this.#fail(session, 'send', error);
+    message.wasTried = true;
+    if (this.#definition.retry) session.retries.push(message);
+    // A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may still follow.
+    if (!this.#definition.retry || session.sends.length > 1) user.unknown(message.text);
   }
 
   async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {
@@ -496,11 +583,13 @@ class Client<Connection, Cursor> {
           session.subscribedRooms.add(room);
           user.subscribed(room);
         },
-        deliver: (message) => (this.#deliver(session, room, message) ? Promise.resolve() : new Promise(() => {})),
+        deliver: async (message) => {
+          if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
+        },
       });
       if (hasMethod(receiving, Symbol.asyncIterator)) {
         for await (const message of receiving as AsyncIterable<IncomingMessage<Cursor>>)
-          if (!this.#deliver(session, room, message)) return;
+          if (!(await this.#deliver(session, room, message))) return;
       } else if (hasMethod(receiving, 'then')) await receiving;
       else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
       this.#fail(session, 'receive', 'it has returned before the connection was closed');
@@ -510,15 +599,24 @@ class Client<Connection, Cursor> {
   }
 
   /** Returns whether the message was reported, and so may be acknowledged. */
-  #deliver(session: Session, room: string, message: IncomingMessage<Cursor>): boolean {
+  async #deliver(session: Session, room: string, message: IncomingMessage<Cursor>): Promise<boolean> {
     if (session.state === 'abandoned') return false;
     if (typeof message?.text !== 'string') {
       misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
       return false;
     }
-    if (message.cursor !== undefined) this.#cursors.set(room, message.cursor);
-    user.delivered(room, message.text, message.position);
-    return true;
+    const { text, cursor, position } = message;
+    return new Promise((resolve) => {
+      const report = () => {
+        if (cursor !== undefined) this.#cursors.set(room, cursor);
+        this.#delayMs = minDelayMs;
+        user.delivered(room, text, position);
+        resolve(true);
+      };
+      if (this.#held === undefined) return report();
+      this.#held.push(report);
+      simulation()?.report({ type: 'held' });
+    });
   }
 
   async #close(connection: Connection): Promise<void> {
@@ -534,6 +632,12 @@ class Client<Connection, Cursor> {
     if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
     if (session.state === 'open') logFailure(step, reason);
     this.#end(session);
+  }
+
+  #endOnRequest(): void {
+    this.#delayMs = minDelayMs;
+    this.#end(this.#session);
+    this.#wake();
   }
 
   #end(session: Session | undefined): void {
@@ -553,7 +657,7 @@ class Client<Connection, Cursor> {
     const { timeoutMs = defaultTimeoutMs } = this.#definition;
     let timer: ReturnType<typeof setTimeout>;
     const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
+      timer = setTimeout(() => reject(new Timeout(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
     });
     return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
   }

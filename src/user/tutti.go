@@ -17,7 +17,9 @@ import (
 const (
 	devicePath     = "/dev/tutti"
 	defaultTimeout = 5 * time.Second
-	reconnectDelay = 200 * time.Millisecond
+	// The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
+	minDelay = 200 * time.Millisecond
+	maxDelay = 3200 * time.Millisecond
 )
 
 var (
@@ -27,6 +29,8 @@ var (
 	// ErrAbandoned is returned by Deliver if the connection is abandoned. The message is not reported, so do not
 	// acknowledge it.
 	ErrAbandoned = errors.New("the connection is abandoned")
+
+	errTimeout = errors.New("no answer")
 )
 
 // Client describes a client with connections of type C. A producer needs no Receive, and a consumer no Send. Send and
@@ -36,6 +40,9 @@ type Client[C any] struct {
 	Connect func(ctx context.Context, login Login) (C, error)
 	// Send confirms the message with nil, and refuses it with ErrRefused. Any other error leaves its outcome unknown.
 	Send func(ctx context.Context, connection C, message Message) error
+	// Pipeline replaces Send. It only writes the message, and returns a function that waits for the outcome. The next
+	// message follows at once. These functions are called in order, one at a time, each with its own Timeout.
+	Pipeline func(ctx context.Context, connection C, message Message) (wait func() error, err error)
 	// Receive runs once per room and connection. Its end counts as the loss of the connection.
 	Receive func(ctx context.Context, connection C, subscription Subscription) error
 	// Command performs an operator's command, between two sends. After an error it is not tried again.
@@ -72,12 +79,13 @@ type Subscription struct {
 	After string
 	// Subscribed reports that the service has confirmed the subscription.
 	Subscribed func()
-	// Deliver reports a message. Call it before you acknowledge. The cursor may be empty.
+	// Deliver reports a message. Call it before you acknowledge. It blocks during the fault slow-handler. The cursor may
+	// be empty.
 	Deliver func(text, cursor string) error
 }
 
-// Run sends one message at a time, and reports outcomes and deliveries. After an error or a timeout it closes the
-// connection, and connects again. It never returns, except outside tutti.
+// Run sends messages in order, and reports outcomes and deliveries. After an error or a timeout it closes the
+// connection, and connects again with a backoff. It never returns, except outside tutti.
 func Run[C any](client Client[C]) {
 	device, err := os.OpenFile(devicePath, os.O_WRONLY, 0)
 	if err != nil {
@@ -86,11 +94,13 @@ func Run[C any](client Client[C]) {
 	if client.Timeout == 0 {
 		client.Timeout = defaultTimeout
 	}
-	r := &runner[C]{Client: client, device: device, cursors: map[string]string{}, isOnline: true}
+	r := &runner[C]{Client: client, device: device, cursors: map[string]string{}, delay: minDelay, isOnline: true}
 	r.changed = sync.NewCond(&r.mutex)
 	if json.Unmarshal([]byte(os.Getenv("TUTTI_CLIENT")), &r.assignment) != nil {
 		r.misused("calls tutti.Run as a server; add `role: client`")
-	} else if client.Send == nil && client.Receive == nil {
+	} else if client.Send != nil && client.Pipeline != nil {
+		r.misused("calls tutti.Run with both `Send` and `Pipeline`; set only one")
+	} else if !r.canSend() && client.Receive == nil {
 		r.misused("calls tutti.Run without `Send` and `Receive`; set at least one")
 	} else {
 		r.run()
@@ -111,11 +121,30 @@ const (
 type session struct {
 	state           sessionState
 	subscribedRooms map[string]bool
+	sends           []send     // The sends whose outcome is not reported yet, oldest first.
+	mayOverlap      bool       // The newest send is written, and is part of a pipeline.
+	retries         []outgoing // The messages of failed sends, oldest first. The next session begins with them.
 }
+
+type outgoing struct {
+	Message
+	wasTried bool // An earlier attempt may have reached the service.
+}
+
+type send struct {
+	outgoing
+	wait func() error
+}
+
+type delivery struct{ room, text, cursor string }
+
+// A hold lasts as long as the fault slow-handler.
+type hold struct{ deliveries []delivery }
 
 // A request is one line from tutti.
 type request struct {
 	Kind, Room, Text string
+	IsOn             bool
 	Command
 }
 
@@ -123,9 +152,8 @@ type report map[string]string
 
 type runner[C any] struct {
 	Client[C]
-	device   *os.File
-	listens  sync.Once
-	wasTried bool // An earlier attempt of the outbox's first message may have reached the service.
+	device  *os.File
+	listens sync.Once
 
 	mutex      sync.Mutex // Guards the fields below, and the sessions.
 	changed    *sync.Cond
@@ -135,8 +163,10 @@ type runner[C any] struct {
 		Durable bool // Subscriptions outlive their connections.
 	}
 	cursors  map[string]string
-	outbox   []Message
+	outbox   []outgoing
 	commands []Command
+	hold     *hold
+	delay    time.Duration
 	isOnline bool
 	session  *session
 }
@@ -153,14 +183,45 @@ func (r *runner[C]) run() {
 		login := Login{Name: r.assignment.Name, Rooms: r.assignment.Rooms, Lost: lost}
 		r.mutex.Unlock()
 		r.serve(s, login)
-		time.Sleep(reconnectDelay)
-		r.mutex.Lock()
-		s.state = abandoned
-		r.mutex.Unlock()
+		r.abandon(s)
+		r.backOff()
 	}
 }
 
-// serve connects, sends until the session ends, and closes. A send in progress may finish.
+// abandon waits for the held messages, and for those that the client's code has buffered behind them.
+func (r *runner[C]) abandon(s *session) {
+	isHolding := func() bool { return r.hold != nil && len(r.hold.deliveries) > 0 }
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for s.state != abandoned {
+		for isHolding() {
+			r.changed.Wait()
+		}
+		r.mutex.Unlock()
+		time.Sleep(minDelay)
+		r.mutex.Lock()
+		if !isHolding() {
+			s.state = abandoned
+		}
+	}
+}
+
+// backOff waits for the part of the delay that abandon has left. A reset of the delay ends the wait.
+func (r *runner[C]) backOff() {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	isDue := false
+	timer := time.AfterFunc(r.delay-minDelay, func() { r.change(func() { isDue = true }) })
+	defer timer.Stop()
+	for !isDue && r.delay > minDelay {
+		r.changed.Wait()
+	}
+	if r.delay < maxDelay {
+		r.delay *= 2
+	}
+}
+
+// serve connects, sends until the session ends, and closes. The sends in progress may finish.
 func (r *runner[C]) serve(s *session, login Login) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -179,9 +240,19 @@ func (r *runner[C]) serve(s *session, login Login) {
 		}
 	}
 	r.listens.Do(r.listen)
+	connected := time.Now()
 	for work := r.next(ctx, s, connection); work != nil; work = r.next(ctx, s, connection) {
 		work()
 	}
+	r.mutex.Lock()
+	if time.Since(connected) >= maxDelay {
+		r.delay = minDelay
+	}
+	for len(s.sends) > 0 {
+		r.changed.Wait()
+	}
+	r.outbox = append(s.retries, r.outbox...)
+	r.mutex.Unlock()
 	cancel() // The Close of a pool waits until Receive has released its connection.
 	if err := r.inTime(r.closerOf(connection), nil); err != nil {
 		fmt.Println("close failed:", err)
@@ -224,6 +295,10 @@ func (r *runner[C]) closerOf(connection C) func() error {
 	return nil
 }
 
+func (r *runner[C]) canSend() bool {
+	return r.Send != nil || r.Pipeline != nil
+}
+
 // listen shows tutti that the client has logged in.
 func (r *runner[C]) listen() {
 	kinds := []string{"join", "leave"}
@@ -231,8 +306,11 @@ func (r *runner[C]) listen() {
 	if r.Connect != nil {
 		kinds = append(kinds, "disconnect", "connect")
 	}
-	if r.Send != nil {
+	if r.canSend() {
 		kinds = append(kinds, "broadcast")
+	}
+	if r.Receive != nil {
+		kinds = append(kinds, "hold")
 	}
 	if r.Command != nil {
 		kinds = append(kinds, "command")
@@ -263,37 +341,42 @@ func (r *runner[C]) handle(next request) {
 	switch kind {
 	case "broadcast":
 		id, _, _ := strings.Cut(text, " ")
-		r.outbox = append(r.outbox, Message{Room: room, ID: id, Text: text})
+		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}})
 	case "command":
 		r.commands = append(r.commands, next.Command)
+	case "hold":
+		r.release()
+		if next.IsOn {
+			r.hold = &hold{}
+		}
 	case "connect":
 		r.isOnline = true
 	case "disconnect":
 		r.isOnline = false
-		r.end(r.session)
+		r.endOnRequest()
 	case "join", "leave":
 		r.assignment.Rooms = without(r.assignment.Rooms, room)
 		if kind == "join" {
 			r.assignment.Rooms = append(r.assignment.Rooms, room)
 		}
-		r.end(r.session)
+		r.endOnRequest()
 	}
-	r.changed.Signal()
+	r.changed.Broadcast()
 }
 
-// next waits for a command or the outbox's first message, and returns that work. It returns nil when the session ends.
+// next starts sends until a command is due, and returns that work. It returns nil when the session ends.
 func (r *runner[C]) next(ctx context.Context, s *session, connection C) func() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for s.state == open {
-		if len(r.commands) > 0 {
+		isIdle := len(s.sends) == 0
+		if len(r.commands) > 0 && isIdle {
 			command := r.commands[0]
 			r.commands = r.commands[1:]
 			return func() { r.perform(ctx, s, connection, command) }
 		}
-		if len(r.outbox) > 0 {
-			message := r.outbox[0]
-			return func() { r.send(ctx, s, connection, message) }
+		if len(r.commands) == 0 && len(r.outbox) > 0 && (isIdle || s.mayOverlap) {
+			r.startSend(ctx, s, connection)
 		}
 		r.changed.Wait()
 	}
@@ -306,28 +389,69 @@ func (r *runner[C]) perform(ctx context.Context, s *session, connection C, comma
 	}
 }
 
-// send ignores an answer after the time limit.
-func (r *runner[C]) send(ctx context.Context, s *session, connection C, message Message) {
-	err := r.inTime(func() error { return r.Send(ctx, connection, message) }, nil)
-	if err != nil && !errors.Is(err, ErrRefused) {
-		r.fail(s, "send", err)
-		r.wasTried = true
-		if r.Retry {
-			return
+// startSend sends the outbox's first message. It needs the mutex.
+func (r *runner[C]) startSend(ctx context.Context, s *session, connection C) {
+	message := r.outbox[0]
+	r.outbox = r.outbox[1:]
+	written := make(chan func() error, 1)
+	go func() { written <- r.write(ctx, s, connection, message.Message) }()
+	s.mayOverlap = false
+	s.sends = append(s.sends, send{message, func() error { return (<-written)() }})
+	if len(s.sends) == 1 {
+		go r.awaitAnswers(s, s.sends[0])
+	}
+}
+
+// write returns a function that waits for the outcome.
+func (r *runner[C]) write(ctx context.Context, s *session, connection C, message Message) func() error {
+	if r.Pipeline == nil {
+		return func() error { return r.Send(ctx, connection, message) }
+	}
+	wait, err := r.Pipeline(ctx, connection, message)
+	if err != nil {
+		return func() error { return err }
+	}
+	r.change(func() { s.mayOverlap = true })
+	return wait
+}
+
+// awaitAnswers awaits the answers in order. After one timeout, it gives up all sends of the session.
+func (r *runner[C]) awaitAnswers(s *session, oldest send) {
+	var err error
+	for hasMore := true; hasMore; {
+		if !errors.Is(err, errTimeout) {
+			err = r.inTime(oldest.wait, nil)
 		}
+		if err != nil && !errors.Is(err, ErrRefused) {
+			r.fail(s, "send", err)
+		}
+		r.change(func() {
+			r.reportOutcome(s, oldest.outgoing, err)
+			s.sends = s.sends[1:]
+			if hasMore = len(s.sends) > 0; hasMore {
+				oldest = s.sends[0]
+			}
+		})
+	}
+}
+
+// reportOutcome needs the mutex. The message is the oldest of the session's sends.
+func (r *runner[C]) reportOutcome(s *session, message outgoing, err error) {
+	isAnswered := err == nil || errors.Is(err, ErrRefused)
+	if isAnswered {
+		r.delay = minDelay
+	} else if r.Retry {
+		s.retries = append(s.retries, outgoing{message.Message, true})
 	}
 	switch {
 	case err == nil:
 		r.report(report{"type": "accepted", "text": message.Text})
-	case r.wasTried:
-		r.report(report{"type": "unknown", "text": message.Text})
-	default:
+	case isAnswered && !message.wasTried:
 		r.report(report{"type": "refused", "text": message.Text, "reason": err.Error()})
+	// A retry may arrive after a later send. "unknown" exempts it from sender order, and "accepted" may still follow.
+	case isAnswered || !r.Retry || len(s.sends) > 1:
+		r.report(report{"type": "unknown", "text": message.Text})
 	}
-	r.wasTried = false
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	r.outbox = r.outbox[1:]
 }
 
 func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room string) {
@@ -345,10 +469,16 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 		if s.state == abandoned {
 			return ErrAbandoned
 		}
-		if cursor != "" {
-			r.cursors[room] = cursor
+		held := r.hold
+		if held == nil {
+			r.reportDelivery(delivery{room, text, cursor})
+			return nil
 		}
-		r.report(report{"type": "delivered", "room": room, "text": text})
+		held.deliveries = append(held.deliveries, delivery{room, text, cursor})
+		r.report(report{"type": "held"})
+		for r.hold == held {
+			r.changed.Wait()
+		}
 		return nil
 	}
 	r.mutex.Lock()
@@ -364,6 +494,26 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 	r.fail(s, "receive", err)
 }
 
+// release needs the mutex.
+func (r *runner[C]) release() {
+	if r.hold == nil {
+		return
+	}
+	for _, each := range r.hold.deliveries {
+		r.reportDelivery(each)
+	}
+	r.hold = nil
+}
+
+// reportDelivery needs the mutex.
+func (r *runner[C]) reportDelivery(message delivery) {
+	if message.cursor != "" {
+		r.cursors[message.room] = message.cursor
+	}
+	r.delay = minDelay
+	r.report(report{"type": "delivered", "room": message.room, "text": message.text})
+}
+
 func (r *runner[C]) fail(s *session, step string, reason error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -372,6 +522,12 @@ func (r *runner[C]) fail(s *session, step string, reason error) {
 		r.report(report{"type": "failed", "step": step, "reason": fmt.Sprint(reason)})
 	}
 	r.end(s)
+}
+
+// endOnRequest needs the mutex.
+func (r *runner[C]) endOnRequest() {
+	r.delay = minDelay
+	r.end(r.session)
 }
 
 // end needs the mutex.
@@ -385,7 +541,15 @@ func (r *runner[C]) end(s *session) {
 			r.report(report{"type": "unsubscribed", "room": room})
 		}
 	}
-	r.changed.Signal()
+	r.changed.Broadcast()
+}
+
+// change runs update with the mutex, and wakes all that wait for a change.
+func (r *runner[C]) change(update func()) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	update()
+	r.changed.Broadcast()
 }
 
 // inTime gives up on the work after the time limit. If the work succeeds later, undo is called, unless it is nil.
@@ -403,7 +567,7 @@ func (r *runner[C]) inTime(work func() error, undo func()) error {
 				undo()
 			}
 		}()
-		return fmt.Errorf("no answer within %v (Timeout)", r.Timeout)
+		return fmt.Errorf("%w within %v (Timeout)", errTimeout, r.Timeout)
 	}
 }
 

@@ -19,7 +19,9 @@ import time
 __all__ = ["Abandoned", "Refused", "run_client"]
 
 _DEVICE = "/dev/tutti"
-_RECONNECT_DELAY = 0.2
+# The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
+_MIN_DELAY = 0.2
+_MAX_DELAY = 3.2
 _SIGNATURES = "connect(login), send(connection, message), receive(connection, subscription) and command(connection, command)"
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
@@ -35,7 +37,8 @@ Subscription = collections.namedtuple("Subscription", "room after subscribed del
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
 
 `subscribed()` reports that the service has confirmed the subscription. `deliver(text, cursor=None, position=None)` is
-`yield` for callbacks; call it before you acknowledge. The `threading.Event` `closed` asks `receive` to end.
+`yield` for callbacks; call it before you acknowledge. It blocks during the fault `slow-handler`. The
+`threading.Event` `closed` asks `receive` to end.
 """
 
 
@@ -47,17 +50,22 @@ class Abandoned(Exception):
     """Raised by `deliver` if the connection is abandoned. The message is not reported, so do not acknowledge it."""
 
 
-def run_client(*, connect=None, send=None, receive=None, command=None, close=None, retry=False, timeout=5.0):
-    """Sends one message at a time, and reports outcomes and deliveries. Never returns, except outside tutti.
+def run_client(
+    *, connect=None, send=None, receive=None, command=None, close=None, retry=False, pipeline=False, timeout=5.0
+):
+    """Sends messages in order, and reports outcomes and deliveries. Never returns, except outside tutti.
 
     `receive` runs once per room and connection. If it ends, or after an error or a timeout, the client closes the
-    connection and connects again. `close` defaults to `connection.close()`. With `retry`, a message is sent again until
-    it is confirmed or refused. `command(connection, command)` performs an operator's command, between two sends.
-    `timeout` limits each `connect`, `send`, `command` and `close`, in seconds.
+    connection and connects again with a backoff. `close` defaults to `connection.close()`. With `retry`, a message is
+    sent again until it is confirmed or refused. `command(connection, command)` performs an operator's command, between
+    two sends. `timeout` limits each `connect`, `send`, `command` and `close`, in seconds.
+
+    With `pipeline`, `send` only writes the message, and returns a function that waits for the confirmation. The next
+    `send` begins at once. These functions are called in order, one at a time, each with its own `timeout`.
     """
     if not os.path.exists(_DEVICE):
         return
-    client = _Client(connect, send, receive, command, close, retry, timeout)
+    client = _Client(connect, send, receive, command, close, retry, pipeline, timeout)
     for name, function in dict(connect=connect, send=send, receive=receive, command=command, close=close).items():
         if getattr(getattr(function, "__code__", None), "co_flags", 0) & _ASYNC_FLAGS:
             return client.misused(f"has an async `{name}`; write a plain function that blocks")
@@ -80,6 +88,10 @@ def _place_of(error):
     return entry and f"{os.path.basename(entry.tb_frame.f_code.co_filename)}:{entry.tb_lineno}"
 
 
+class _Timeout(TimeoutError):
+    """A call has exceeded the time limit, and still runs."""
+
+
 class _Call:
     """Runs a function in a thread, so that the caller can give up waiting."""
 
@@ -97,7 +109,7 @@ class _Call:
 
     def result(self, timeout):
         if not self._done.wait(timeout):
-            raise TimeoutError(f"no answer within {timeout} s (timeout)")
+            raise _Timeout(f"no answer within {timeout} s (timeout)")
         if self._error is not None:
             raise self._error
         return self._value
@@ -111,20 +123,25 @@ class _Session:
         self.state = "open"
         self.subscribed_rooms = []
         self.closed = threading.Event()
+        self.sends = collections.deque()  # The (message, call) whose outcome is not reported yet, oldest first.
+        self.may_overlap = False  # The newest send is written, and is part of a pipeline.
+        self.retries = []  # The messages of failed sends, oldest first. The next session begins with them.
 
 
 class _Client:
-    def __init__(self, connect, send, receive, command, close, retry, timeout):
+    def __init__(self, connect, send, receive, command, close, retry, pipeline, timeout):
         self._connect, self._send, self._receive, self._close = connect, send, receive, close
-        self._command, self._retry, self._timeout = command, retry, timeout
+        self._command, self._retry, self._pipeline, self._timeout = command, retry, pipeline, timeout
         self._device = os.open(_DEVICE, os.O_WRONLY)
         self._is_listening = False
-        self._was_tried = False  # An earlier attempt of the outbox's first message may have reached the service.
         self._changed = threading.Condition()  # Guards the fields below, and the sessions.
         self._rooms = []
         self._cursors = {}
         self._outbox = collections.deque()
         self._commands = collections.deque()
+        self._tried = set()  # An earlier attempt of these messages may have reached the service.
+        self._held = None  # A list during the fault `slow-handler`, with the arguments of `_report_delivery`.
+        self._delay = _MIN_DELAY
         self._is_online = True
         self._session = None
 
@@ -136,9 +153,24 @@ class _Client:
                 session = self._session = _Session()
                 login = Login(name, list(self._rooms), self._failure_handler(session))
             self._serve(session, login)
-            time.sleep(_RECONNECT_DELAY)
+            self._abandon(session)
+            self._back_off()
+
+    def _abandon(self, session):
+        """Waits for the held messages, and for those that the client's code has buffered behind them."""
+        while session.state != "abandoned":
             with self._changed:
-                session.state = "abandoned"
+                self._changed.wait_for(lambda: not self._held)
+            time.sleep(_MIN_DELAY)
+            with self._changed:
+                if not self._held:
+                    session.state = "abandoned"
+
+    def _back_off(self):
+        """Waits for the part of the delay that `_abandon` has left. A reset of the delay ends the wait."""
+        with self._changed:
+            self._changed.wait_for(lambda: self._delay == _MIN_DELAY, self._delay - _MIN_DELAY)
+            self._delay = min(2 * self._delay, _MAX_DELAY)
 
     def misused(self, description):
         self._report(type="misused", description=description)
@@ -150,7 +182,7 @@ class _Client:
         return lambda reason="it is closed": self._fail(session, "the connection", reason)
 
     def _serve(self, session, login):
-        """Connects, sends until the session ends, and closes. A send in progress may finish."""
+        """Connects, sends until the session ends, and closes. The sends in progress may finish."""
         connecting = _Call(self._connect or (lambda _login: None), login)
         try:
             connection = connecting.result(self._timeout)
@@ -164,16 +196,17 @@ class _Client:
         if self._receive is not None and session.state == "open":
             for room in login.rooms:
                 _start(self._follow, session, connection, room, self._cursors.get(room))
+        if self._send is not None:
+            _start(self._await_answers, session)
         self._listen()
-        while True:
-            with self._changed:
-                self._changed.wait_for(lambda: self._commands or self._outbox or session.state != "open")
-                if session.state != "open":
-                    break
-            if self._commands:
-                self._perform(session, connection, self._commands.popleft())
-            else:
-                self._send_first(session, connection)
+        connected = time.monotonic()
+        while self._start_next(session, connection):
+            pass
+        with self._changed:
+            if time.monotonic() - connected >= _MAX_DELAY:
+                self._delay = _MIN_DELAY
+            self._changed.wait_for(lambda: not session.sends)
+            self._outbox.extendleft(reversed(session.retries))
         session.closed.set()  # `close` may wait for `receive`.
         try:
             _Call(self._close_connection, connection).result(self._timeout)
@@ -186,6 +219,7 @@ class _Client:
             return
         self._is_listening = True
         kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
+        kinds += ["hold"] if self._receive else []
         # A client without a connection cannot log out, so its machine loses the network instead.
         kinds += ["disconnect", "connect"] if self._connect else []
         reports = [dict(type="listens", kind=kind) for kind in kinds]
@@ -197,38 +231,99 @@ class _Client:
         for line in open(_DEVICE, "rb"):
             with self._changed:
                 self._handle(**json.loads(line))
-                self._changed.notify()
+                self._changed.notify_all()
 
-    def _handle(self, kind, room=None, text=None, name=None, arguments=None):
+    def _handle(self, kind, room=None, text=None, name=None, arguments=None, isOn=None):
         if kind == "broadcast":
             self._outbox.append(Message(room, text.split(" ", 1)[0], text))
         elif kind == "command":
             self._commands.append(Command(name, arguments))
+        elif kind == "hold":
+            for delivery in self._held or ():
+                self._report_delivery(*delivery)
+            self._held = [] if isOn else None
         elif kind == "connect":
             self._is_online = True
         elif kind == "disconnect":
             self._is_online = False
-            self._end(self._session)
+            self._end_on_request()
         else:
             self._rooms = [other for other in self._rooms if other != room] + ([room] if kind == "join" else [])
-            self._end(self._session)
+            self._end_on_request()
 
-    def _send_first(self, session, connection):
-        """An answer after the time limit is ignored."""
-        message = self._outbox[0]
+    def _start_next(self, session, connection):
+        """Waits for work, and performs a command or starts a send. Returns False when the session ends."""
+
+        def has_work():
+            if session.sends:
+                return session.may_overlap and self._outbox and not self._commands
+            return self._commands or self._outbox
+
+        with self._changed:
+            self._changed.wait_for(lambda: session.state != "open" or has_work())
+            if session.state != "open":
+                return False
+            if not self._commands:
+                message = self._outbox.popleft()
+                session.may_overlap = False
+                session.sends.append((message, _Call(self._write, session, connection, message)))
+                self._changed.notify_all()
+                return True
+        self._perform(session, connection, self._commands.popleft())
+        return True
+
+    def _write(self, session, connection, message):
+        wait = self._send(connection, message)
+        if self._pipeline:
+            if not callable(wait):
+                self.misused("has `pipeline`, but its `send` returns no function; return one that awaits the answer")
+            with self._changed:
+                session.may_overlap = True
+                self._changed.notify_all()
+        return wait
+
+    def _await_answers(self, session):
+        """Awaits the answers in order. After one timeout, it gives up all sends of the session."""
+        error = None
+        while True:
+            with self._changed:
+                self._changed.wait_for(lambda: session.sends or session.state != "open")
+                if not session.sends:
+                    return
+                message, call = session.sends[0]
+            if not isinstance(error, _Timeout):
+                error = self._error_of(call)
+            with self._changed:
+                self._report_outcome(session, message, error)
+                session.sends.popleft()
+                self._changed.notify_all()
+
+    def _error_of(self, call):
+        """None if the send is confirmed."""
         try:
-            _Call(self._send, connection, message).result(self._timeout)
-            self._report(type="accepted", text=message.text)
-        except Refused as refusal:
-            self._report(type="unknown" if self._was_tried else "refused", text=message.text, reason=str(refusal))
+            wait = call.result(self._timeout)
+            if self._pipeline:
+                _Call(wait).result(self._timeout)
         except Exception as error:
+            return error
+
+    def _report_outcome(self, session, message, error):
+        """`message` is the oldest of the session's sends."""
+        if error is None:
+            self._delay = _MIN_DELAY
+            self._report(type="accepted", text=message.text)
+        elif isinstance(error, Refused):
+            self._delay = _MIN_DELAY
+            outcome = "unknown" if message.id in self._tried else "refused"
+            self._report(type=outcome, text=message.text, reason=str(error))
+        else:
             self._fail(session, "send", error)
+            self._tried.add(message.id)
             if self._retry:
-                self._was_tried = True
-                return
-            self._report(type="unknown", text=message.text)
-        self._was_tried = False
-        self._outbox.popleft()
+                session.retries.append(message)
+            # A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may follow.
+            if not self._retry or len(session.sends) > 1:
+                self._report(type="unknown", text=message.text)
 
     def _perform(self, session, connection, command):
         try:
@@ -249,9 +344,12 @@ class _Client:
                     raise Abandoned()
                 if not isinstance(text, str):
                     self.misused(f"receives {type(text).__name__} as the `text` of a message; decode it to str")
-                if cursor is not None:
-                    self._cursors[room] = cursor
-                self._report(type="delivered", room=room, text=text, position=position)
+                held = self._held
+                if held is None:
+                    return self._report_delivery(room, text, cursor, position)
+                held.append((room, text, cursor, position))
+                self._report(type="held")
+                self._changed.wait_for(lambda: self._held is not held)
 
         try:
             subscription = Subscription(room, after, subscribed, deliver, session.closed)
@@ -260,6 +358,12 @@ class _Client:
             self._fail(session, "receive", "it has returned before the connection was closed")
         except Exception as error:
             self._fail(session, "receive", error)
+
+    def _report_delivery(self, room, text, cursor, position):
+        if cursor is not None:
+            self._cursors[room] = cursor
+        self._delay = _MIN_DELAY
+        self._report(type="delivered", room=room, text=text, position=position)
 
     def _close_late(self, connecting):
         with contextlib.suppress(Exception):
@@ -288,6 +392,10 @@ class _Client:
                 self._report(type="failed", step=step, reason=description)
             self._end(session)
 
+    def _end_on_request(self):
+        self._delay = _MIN_DELAY
+        self._end(self._session)
+
     def _end(self, session):
         if session.state != "open":
             return
@@ -295,4 +403,4 @@ class _Client:
         if not self._is_durable:
             for room in session.subscribed_rooms:
                 self._report(type="unsubscribed", room=room)
-        self._changed.notify()
+        self._changed.notify_all()

@@ -52,6 +52,8 @@ function run(command: object, traits: string, keys: object = {}, clients?: objec
 const logout = { at: '200ms', disconnect: 'c2', for: '600ms' };
 const lateCrash = { at: '2s', crash: 'server', restart: '100ms' };
 
+const burst = (broadcasts: number) => ({ workload: { broadcasts, every: '1us', senders: ['c1'] } });
+
 function suite(command: object): void {
   it('gives up a hung connect and a hung send, closes their connections, and does not retry', () => {
     const result = run(command, 'late-login late-answer');
@@ -106,6 +108,59 @@ function suite(command: object): void {
     };
     const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
     expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
+  });
+
+  it.each([
+    ['queue', 'held'],
+    ['queue acks-by-timer', 'lost'],
+  ])('neither reports nor acknowledges a held job before a crash: %s gives %s', (traits, outcome) => {
+    const keys = {
+      guarantees: { to: 'one' },
+      workload: { broadcasts: 4, every: '100ms', senders: ['producer'] },
+      faults: [
+        { at: '150ms', 'slow-handler': 'worker1', for: '5s' },
+        { at: '2s', crash: 'worker1', restart: '100ms' },
+      ],
+    };
+    const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
+    const result = run(command, traits, keys, clients);
+    expect(outcomeOf(result)).toBe(outcome);
+    expect(result.faults.get('held-message')).toBe(1);
+  });
+
+  it.each(['', 'callback no-await'])('reports held messages once and in order, across a logout: %s', (traits) => {
+    const result = run(command, traits, { faults: [{ at: '100ms', 'slow-handler': 'c2', for: '2s' }, logout] });
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.faults.get('held-message')).toBeGreaterThan(0);
+  });
+
+  it('pipelines for longer than the time limit, and keeps the order', () => {
+    const result = run(command, 'pipeline refuses', burst(30));
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.outcomes).toEqual({ accepted: 29, refused: 1, unknown: 0 });
+    expect(result.sometimes.has('ten-unanswered')).toBe(true);
+  });
+
+  it.each([
+    ['retry late-answer', 'held', 0],
+    ['retry fails-once', 'held', 0],
+    ['retry refuses-retry', 'held', 1],
+    ['late-answer', 'held', 8],
+    ['retry parallel', 'out-of-order', 0],
+  ])('reports the outcomes of a pipeline: %s gives %s with %i unknown', (traits, outcome, unknown) => {
+    const result = run(command, `pipeline ${traits}`, burst(10));
+    expect(outcomeOf(result)).toBe(outcome);
+    expect(result.outcomes).toMatchObject({ refused: 0, unknown });
+  });
+
+  it('doubles the delay between failed logins, and resets it at a request of the user', () => {
+    const keys = { workload: { broadcasts: 15, every: '100ms', senders: ['c1'] }, heal: { within: '20s' } };
+    const delaysWith = (faults: object[]) =>
+      Object.fromEntries(run(command, 'closes retry', { ...keys, faults }).sometimes);
+    expect(delaysWith([])).toMatchObject({ 'after-400ms': 1, 'after-800ms': 1, 'after-1600ms': 1, 'after-3200ms': 2 });
+    // The login at 7.2 s has failed, and the next one is due at 10.4 s.
+    const relogin = { at: '8200ms', disconnect: 'c1', for: '10ms' };
+    expect(delaysWith([relogin])).toMatchObject({ 'after-1000ms': 1, 'after-400ms': 2 });
   });
 
   it('performs commands between its sends, and reports one that fails', () => {
@@ -170,6 +225,7 @@ describeLinux('run_client', ['python3'], () => {
     ['send=lambda message: None', 'send(connection, message)'],
     ['send=lambda connection, message: txet', 'wrong.py:1'],
     ['send=lambda connection, message: message.txet', 'send has never worked'],
+    ['send=lambda connection, message: None, pipeline=True', 'returns no function'],
     ['receive=lambda connection, subscription: [b"c1-1"]', 'decode it'],
   ])('says what to change in %s', (parameters, remedy) => {
     writeFileSync(join(folder, 'wrong.py'), `import tutti; tutti.run_client(${parameters})`);
