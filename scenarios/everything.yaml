@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 name: everything
-summary: Each seed draws a cluster, settings, faults and commands of its own; every guarantee must hold.
+summary: The plan, and random runs that draw their own cluster, settings and faults; every guarantee must hold.
 protocol: rooms
 chaos: everything
-# Seed 1 has no faults, and seeds 2 to 7 have one class each.
+# For `tutti run`: the first random run that has all classes of faults.
 seed: 8

@@ -20,8 +20,10 @@ import { currentTimeLimit, timeToExploreMs } from './time-limit.ts';
 export interface ExploreOptions extends LoadOptions {
   /** The name of a mutant of the protocol. */
   readonly mutant?: string | undefined;
-  /** How many seeds each scenario gets, like `--seeds`, or a list of exactly the seeds to run. Default: 100. */
+  /** The number of runs for each scenario, like `--seeds`. A list gives exactly these seeds, and no plan. Default: as for the command. */
   readonly seeds?: number | readonly (string | number)[] | undefined;
+  /** Of the plan, only its first run and these situations, like `--situation`. */
+  readonly situations?: readonly string[] | undefined;
   /**
    * Number of worker threads. Default: 0, which runs everything in this thread and lets timers fire between runs.
    * Worker threads load protocols from files, so a protocol that is passed as a value needs 0. Output of protocol code
@@ -38,6 +40,7 @@ const optionNames: Readonly<Record<keyof ExploreOptions, true>> = {
   seeds: true,
   set: true, // Overrides keys of the scenario, like `--set`.
   signal: true,
+  situations: true,
   workers: true,
 };
 
@@ -51,28 +54,29 @@ export interface Exploration {
   readonly batches: readonly Batch[];
   /** The failures that `tutti explore` writes to files. The first of each kind is shrunk. `replay` takes each. */
   readonly failures: readonly Failure[];
-  /** One for each scenario of programs under `chaos`. */
-  readonly tables: readonly SurvivalTable[];
+  /** One for each scenario under `chaos`, unless its seeds were listed. */
+  readonly plans: readonly ExploredPlan[];
   /** Runs without a result, because they reached the timeout of a run, or their thread died. */
   readonly runsWithoutResult: readonly { readonly scenario: string; readonly seed: string; readonly why: string }[];
   /** @internal */
   readonly summary: ExplorationSummary;
 }
 
-/** The runs and findings of a scenario, by class of faults. */
-export interface SurvivalTable {
+/** The plan of a scenario, with the state of each situation. */
+export interface ExploredPlan {
   readonly scenario: string;
-  readonly rows: readonly {
-    /** `no faults`, a class, or `mixed`. */
-    readonly faults: string;
-    readonly runs: number;
-    readonly findings: readonly { readonly kind: string; readonly runs: number }[];
+  readonly situations: readonly {
+    /** Such as `crashes-in-traffic/server`. */
+    readonly name: string;
+    readonly state: 'held' | 'failed' | 'without effect' | 'undecided' | 'not run';
+    /** The kinds of its findings, such as `lost`. */
+    readonly findings: readonly string[];
   }[];
 }
 
 /**
- * Runs scenarios with many seeds and shrinks their failures, as `tutti explore` does. With `tutti/vitest`, it ends
- * before the timeout of the test that calls it.
+ * Runs the plan or many seeds of each scenario, and shrinks the failures, as `tutti explore` does. With `tutti/vitest`,
+ * it ends before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.
  * @example
@@ -83,7 +87,7 @@ export async function explore(
   options: ExploreOptions = {},
 ): Promise<Exploration> {
   rejectUnknownOptions('explore', options, optionNames);
-  const { set, mutant, workers = 0, signal } = options;
+  const { set, mutant, workers = 0, signal, situations } = options;
   const timeLimit = currentTimeLimit();
   const protocol = options.protocol === undefined ? undefined : resolveProtocol(options.protocol);
   const planned = (isList(scenarios) ? scenarios : [scenarios]).map((scenario) => {
@@ -94,7 +98,7 @@ export async function explore(
   // Imported here, so that programs which only simulate do not load them.
   const driver = await import('../search/explore.ts');
   const { summarize } = await import('../search/summary.ts');
-  const seeds = seedsOf(options.seeds ?? driver.defaultOptions.seeds);
+  const seeds = options.seeds === undefined ? driver.defaultOptions.seeds : seedsOf(options.seeds);
   const deadline = new Deadline();
   const interrupt = () => deadline.interrupt();
   if (signal?.aborted) interrupt();
@@ -102,7 +106,7 @@ export async function explore(
   try {
     const forMs = timeLimit && timeToExploreMs(timeLimit);
     // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
-    const settings = { ...driver.defaultOptions, seeds, workers, forMs, deadline, finishesIfHealed: false };
+    const settings = { ...driver.defaultOptions, seeds, situations, workers, forMs, deadline, finishesIfHealed: false };
     const results = await driver.explore({ regressions: [], scenarios: planned }, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
     if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);
@@ -122,13 +126,9 @@ function explorationOf(summary: ExplorationSummary): Exploration {
     isInterrupted,
     batches,
     failures: summary.failures.map(({ file }) => file.recorded.failure),
-    tables: summary.survival.map(({ testCase, rows }) => ({
+    plans: summary.tables.map(({ testCase, situations }) => ({
       scenario: testCase.name,
-      rows: rows.map(({ faults, runs, findings }) => ({
-        faults,
-        runs,
-        findings: findings.map(({ kind, runs }) => ({ kind, runs })),
-      })),
+      situations: situations.map(({ name, state, findings }) => ({ name, state, findings })),
     })),
     runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => {
       return { scenario: testCases[testCase]?.name ?? '', seed, why };

@@ -27,8 +27,10 @@ export type {
   CopiesBeforeLoss,
   Percentiles,
   ReplicaCopy,
+  RunIdentity,
   RunResult,
   RunViolation,
+  SituationResult,
   Stuck,
   StuckCause,
   TimelineStep,
@@ -58,7 +60,7 @@ export type {
   ScheduledOperation,
   WorkloadDecision,
 } from '../simulator/random/index.ts';
-export { type Exploration, type ExploreOptions, explore, type SurvivalTable } from './explore.ts';
+export { type Exploration, type ExploredPlan, type ExploreOptions, explore } from './explore.ts';
 export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';
 export {
   InputError,

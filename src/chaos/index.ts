@@ -1,3 +1,6 @@
-/** Generates a random scenario from a seed, for the scenario key `chaos`. */
-export { allowedClassesOfSeed, classesOfSeed, seedsPerRound, singleClassSeeds } from './classes.ts';
-export { classesForSeeds, drawScenario } from './draw-scenario.ts';
+/** Generates scenarios for the key `chaos`: first a plan of situations, then random runs. */
+export { Chaos } from './chaos.ts';
+export type { GeneratedScenario } from './generator.ts';
+export { measureProfile } from './measure-profile.ts';
+export { isMeant, kindNames, type Plan, type PlanEntry } from './plan.ts';
+export type { Profile } from './profile.ts';

@@ -44,8 +44,14 @@ const commands: readonly CommandEntry[] = [
   {
     name: 'explore',
     group: 'Simulate:',
-    summary: 'run many seeds on all cores, and shrink the failures',
+    summary: 'run the plan or many seeds on all cores, and shrink the failures',
     load: async () => (await import('./commands/explore.ts')).exploreCommand,
+  },
+  {
+    name: 'plan',
+    group: 'Simulate:',
+    summary: 'list the situations that explore tries, or print one as a scenario',
+    load: async () => (await import('./commands/plan.ts')).planCommand,
   },
   {
     name: 'replay',

@@ -176,9 +176,14 @@ export const runAndExploreOptions = {
     seeds: {
       short: 'n',
       value: 'count',
-      help: 'number of seeds for each scenario (default: 1 for run, 100 for explore). For programs under chaos, explore skips seeds whose class of faults is red or left out',
+      help: 'number of runs for each scenario (default: 1 for run, 100 for explore); under chaos, explore counts the runs of the plan too',
     },
     seed: { short: 's', value: 'seed', help: "the first seed (default: 1; for a single run, the scenario's own)" },
+    situation: {
+      value: 'name',
+      isList: true,
+      help: 'only this situation of the plan, or all that begin with NAME/; explore adds the first run (repeatable; see tutti plan)',
+    },
   }),
   ...scenarioOptions,
   ...optionGroup('Output:', { out: folderOption, json: jsonOption }),

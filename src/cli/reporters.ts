@@ -21,6 +21,7 @@ import {
   resultTable,
   runLine,
 } from '../report/index.ts';
+import { nameOfRun } from '../run/index.ts';
 import { formatError } from '../scenario/index.ts';
 import { type ExplorationResults, type Shard, unsharded } from '../search/results.ts';
 import { blobLines, blobName } from '../search/shards.ts';
@@ -156,11 +157,11 @@ function writeFiles(
 
 /** `out` is the folder of failure files. */
 function explorationPage(
-  { batches, failures, results, survival }: ExplorationSummary,
+  { batches, failures, results, tables: planTables }: ExplorationSummary,
   errors: readonly string[],
   out: string,
 ): string {
-  const notes = [...errors, ...results.runsWithoutResult.map(({ seed, why }) => `Seed ${seed} has no result: ${why}`)];
+  const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
   const runs = failures
     .filter(({ isShown }) => isShown)
     .flatMap(({ file: saved }) => {
@@ -174,7 +175,7 @@ function explorationPage(
     });
   const tables = new Map(
     batches.flatMap(({ batch, testCase }) =>
-      survival.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
+      planTables.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
   return reportPage(
@@ -211,8 +212,16 @@ function appendSummary(path: string, text: string, terminal: Terminal): void {
 }
 
 /** A scenario without any run has not passed. */
-function isOutOfTime({ seeds, ended, testCases, runs, runsWithoutResult, errors, bug }: ExplorationResults): boolean {
-  if (seeds !== undefined || ended !== 'done' || errors.length > 0 || bug !== undefined) return false;
+function isOutOfTime({
+  isTimeLimited,
+  ended,
+  testCases,
+  runs,
+  runsWithoutResult,
+  errors,
+  bug,
+}: ExplorationResults): boolean {
+  if (!isTimeLimited || ended !== 'done' || errors.length > 0 || bug !== undefined) return false;
   const finished = new Set([...runs, ...runsWithoutResult].map(({ testCase }) => testCase));
   return testCases.some(({ isRegression }, index) => !isRegression && !finished.has(index));
 }

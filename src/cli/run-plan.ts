@@ -1,8 +1,10 @@
-/** The runs that `tutti run` makes of each scenario: one for each seed, or one for each disk sync. */
+/** The runs that `tutti run` makes of each scenario: one for each seed, situation or disk sync. */
 
 import type { Regression } from '../failures/file.ts';
 import { parseSyncPoint, syncPointsOf } from '../failures/sync-points.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
+import { planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
+import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
+import { SetupError } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { seedError } from '../scenario/index.ts';
 import type { ExplorePlan } from '../search/explore.ts';
@@ -14,6 +16,7 @@ import { conflictError, maxSeeds, parseCount } from './options.ts';
 interface RunSelection {
   readonly seed?: string;
   readonly seeds?: string;
+  readonly situation?: readonly string[];
   readonly everySync?: boolean;
   readonly atSync?: string;
 }
@@ -47,7 +50,21 @@ export function planRuns({ regressions, scenarios }: Plan, options: RunSelection
   ];
 }
 
-function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }: RunSelection): readonly PlannedRun[] {
+function runsOf(
+  prepared: PreparedScenario,
+  seed: string,
+  { situation, everySync, atSync }: RunSelection,
+): readonly PlannedRun[] {
+  if (situation !== undefined) {
+    if (everySync === true || atSync !== undefined)
+      throw conflictError('--situation', everySync ? '--every-sync' : '--at-sync');
+    const plan = measurePlan(prepared, '--situation');
+    return situationsMeant(situation, plan).map((name) => ({
+      seed,
+      planned: [name],
+      generated: plan.scenarioOf([name]),
+    }));
+  }
   if (atSync !== undefined) {
     if (everySync === true) throw conflictError('--at-sync', '--every-sync');
     const syncPoint = parseSyncPoint(atSync);
@@ -64,6 +81,21 @@ function runsOf(prepared: PreparedScenario, seed: string, { everySync, atSync }:
     throw InputError.of('--every-sync', message);
   }
   return points.map((syncPoint) => ({ seed, syncPoint }));
+}
+
+/** @throws InputError unless the scenario has a plan. `what` is the option or command that needs one. */
+export function requireChaos({ scenario, file }: PreparedScenario, what: string): void {
+  if (scenario.chaos === undefined) throw InputError.of(what, `${file} has no plan`, 'add chaos: everything to it');
+}
+
+/** Makes the plan's first run. @throws InputError if the scenario has no plan, or does not fit its system. */
+export function measurePlan(prepared: PreparedScenario, what: string): SituationPlan {
+  requireChaos(prepared, what);
+  try {
+    return planOf(prepared);
+  } catch (error) {
+    throw error instanceof SetupError ? new InputError([asScenarioError(error, prepared)]) : error;
+  }
 }
 
 /**

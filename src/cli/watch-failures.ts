@@ -13,6 +13,7 @@ export function watchFailures(output: OutputFolder, terminal: Terminal, json = f
   const options = { colors: json ? colorsAt(0) : terminal.colors, out: output.path, unwritten: output.failedFiles };
   return {
     onFailure: save,
+    onNotice: (text, { name }) => terminal.log(`${name}: ${text}`),
     onShow(recorded, testCase) {
       terminal[json ? 'log' : 'print'](foundText(recorded, testCase, save(recorded, testCase), options));
     },

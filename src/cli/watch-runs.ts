@@ -2,7 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import { RunProgress } from '../report/index.ts';
-import { runLabel } from '../search/results.ts';
+import { nameOfRun } from '../run/index.ts';
 import { scenarioOfRun, type TaskWrapper } from '../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 import type { ScenarioRuns } from './run-plan.ts';
@@ -22,7 +22,7 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
   const { terminal, trace, keepGoing, onReached } = context;
   return (task, perform) => {
     const isRun = task.kind === 'run';
-    const status = isRun ? `${task.seedIndex + 1} of ${runs.length}` : `seed ${runLabel(task)} again`;
+    const status = isRun ? `${task.jobIndex + 1} of ${runs.length}` : `${nameOfRun(task)} again`;
     const progress = new RunProgress(
       () => performance.now(),
       (text) => terminal.progress(`${name}  ${status}  ${text}`),

@@ -259,9 +259,10 @@ export function violationOf(result: RunResult, simulator: Simulator): FailureVio
   };
 }
 
-/** The seed if it can be part of a file name, else its hash. */
+/** The seed or situation if it can be part of a file name, else its hash. */
 function seedInFileName(seed: string): string {
-  return /^[a-z0-9-]{1,32}$/.test(seed) ? seed : shortHash(seed);
+  const name = seed.replaceAll('/', '-');
+  return /^[a-z0-9-]{1,64}$/.test(name) ? name : shortHash(seed);
 }
 
 /** Eight hex digits. */

@@ -34,7 +34,13 @@ const faultTimeSchema = z.union([
  * operations.
  */
 const operationSchema = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('broadcast'), room: z.string(), messageId: z.string(), body: z.string() }),
+  z.strictObject({
+    kind: z.literal('broadcast'),
+    room: z.string(),
+    messageId: z.string(),
+    body: z.string(),
+    isProbe: z.literal(true).exactOptional(),
+  }),
   z.strictObject({ kind: z.literal('join'), room: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('leave'), room: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('connect') }),
@@ -245,7 +251,8 @@ function scheduleFromJson({ operations, ...rest }: ScheduleJson): Schedule {
 
 function operationFromJson(json: OperationJson['operation']): Operation {
   if (json.kind !== 'broadcast') return json;
-  return { kind: 'broadcast', room: json.room, message: makeMessage(json.messageId, json.body) };
+  const { messageId, body, ...rest } = json;
+  return { ...rest, message: makeMessage(messageId, body) };
 }
 
 const decoder = new TextDecoder();
@@ -255,9 +262,9 @@ function operationToJson({
   ...when
 }: NonNullable<Failure['schedule']['operations']>[number]): OperationJson {
   if (operation.kind !== 'broadcast') return { ...when, operation };
-  const { kind, room, message } = operation;
+  const { kind, room, message, isProbe } = operation;
   const body = decoder.decode(message.bytes).slice(message.id.length + 1);
-  return { ...when, operation: { kind, room, messageId: message.id, body } };
+  return { ...when, operation: { kind, room, messageId: message.id, body, ...(isProbe && { isProbe }) } };
 }
 
 /** The position is as exact as the message of `JSON.parse`. */

@@ -29,6 +29,7 @@ export class FaultContext {
   readonly #waiting = new Set<{ readonly pattern: EventPattern; readonly callback: () => void }>();
   /** Awaited patterns that have matched an event. */
   readonly #occurred = new Set<EventPattern>();
+  #pendingCount = 0;
   #isFrozen = false;
 
   constructor(options: FaultContextOptions) {
@@ -44,6 +45,11 @@ export class FaultContext {
    */
   affectedBy(fault: string): Map<NodeId, number> {
     return getOrCreate(this.#affected, fault, () => new Map());
+  }
+
+  /** Whether a fault has yet to end, or to take its next step. */
+  get hasActiveFaults(): boolean {
+    return this.#pendingCount > 0;
   }
 
   /** Ends fault injection: no callback runs from now on. */
@@ -77,7 +83,9 @@ export class FaultContext {
   }
 
   #runAt(timeUs: number, callback: () => void): void {
+    this.#pendingCount++;
     this.simulator.schedule(timeUs, () => {
+      this.#pendingCount--;
       if (!this.#isFrozen) callback();
     });
   }

@@ -32,6 +32,8 @@ export type FaultAction = Parameters<(typeof records)[number]['inject']>[0];
 /** One entry of `faults:`. */
 export type FaultRule = FaultAction & {
   readonly timing: Timing;
+  /** The situation from whose start `timing` counts. Undefined: from the start of the workload. */
+  readonly situation?: string;
   /** Minimum number of these faults; below it the run is vacuous. */
   readonly atLeast: AtLeast | undefined;
 };
@@ -55,7 +57,8 @@ function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAc
     const input = parsed as TimingInput & Readonly<Record<string, unknown>>;
     const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));
     const timing = timingOf(input, context);
-    return { timing, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
+    const situation = input.in === undefined ? {} : { situation: input.in };
+    return { timing, ...situation, atLeast: input['at-least'], verb, [takes]: input[verb], ...values } as FaultRule;
   });
 }
 

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
-import { drawScenario } from '../chaos/index.ts';
+import { measureProfile, type Profile } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
@@ -36,6 +36,7 @@ import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
+import { chaosOf, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
 import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
@@ -87,7 +88,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly handlerMs?: number;
   /** The kind of violation to report first, if a run has several. */
   readonly leadingKind?: string | undefined;
-  /** Whether `chaos` generated this scenario from a seed. */
+  /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
 }
 
@@ -220,7 +221,7 @@ export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['
 }
 
 /**
- * The scenario that a schedule runs in. With `chaos` it is generated from the seed; any other scenario stays as it is.
+ * The scenario that a schedule runs in. With `chaos` it is the random run of the seed; any other scenario stays as it is.
  * A mutant gets the same scenario as its protocol.
  *
  * @throws SetupError if the scenario does not fit its protocol.
@@ -231,25 +232,10 @@ export function scenarioForSchedule(
   onProgress?: RunOptions['onProgress'],
   onNotice?: RunOptions['onNotice'],
 ): PreparedScenario {
-  const { scenario, system, data, file } = prepared;
+  const { scenario } = prepared;
   if (scenario.chaos === undefined) return prepared;
-  const seed = seedOf(schedule) ?? scenario.seed;
-  const namesAllowedInScenario = knownNamesOf([...registry.values(), system]);
-  const options = {
-    protocol: prepared.chosen?.protocol.name,
-    readCompose: () => defined(prepared.services, 'the compose file'),
-  };
-  const read = (changed: unknown) => parseScenario(JSON.stringify(changed), file, namesAllowedInScenario, options);
-  const parse = (changed: unknown) => {
-    const parsed = read(changed);
-    return 'errors' in parsed ? undefined : parsed.scenario;
-  };
-  // The heal of a profiling run is not the heal of the seed's run.
-  const onProfiling: typeof onProgress = onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));
-  const input = { scenario, system, data, parse, onProgress: onProfiling, onNotice };
-  const drawn = read(drawScenario(input, seed));
-  if ('errors' in drawn) throw new Error(`seed ${seed} of ${file} draws a wrong scenario: ${drawn.errors[0]?.message}`);
-  return { ...prepared, scenario: { ...drawn.scenario, isDrawn: true }, data: drawn.data, isGenerated: true };
+  const profile = scenario.programs && profileOf(prepared, { onProgress, onNotice });
+  return withGenerated(prepared, chaosOf(prepared, onProgress).randomRun(seedOf(schedule) ?? scenario.seed, profile));
 }
 
 /** Makes runs report this kind of violation first. A run may have several; a saved failure names one. */
@@ -340,6 +326,8 @@ export interface ExecutedRun {
   readonly execution: Execution;
   /** The timeline of the first finding in `result`, or in a reordered copy. Without a trace, repeats the run once. */
   timelineOf(result: RunResult): readonly TimelineStep[];
+  /** Only for the first run of a plan, which must keep its trace. */
+  profile(): Profile;
 }
 
 /** Executes a schedule once. The result's notes name settings of the scenario that the protocol ignores. */
@@ -370,6 +358,7 @@ export function executePrepared(given: PreparedScenario, schedule: Schedule, ext
       warnings: [...result.warnings, ...(prepared.services?.warnings ?? [])],
       wallMs: performance.now() - startedMs,
     },
+    profile: () => measureProfile(defined(trace, 'the trace of a profiling run').entries, execution),
     timelineOf(failed) {
       if (signatureOf(failed) === undefined) return [];
       trace ??= traceOfRepetition(options, result);

@@ -1,8 +1,10 @@
 /**
  * Reports of an exploration for CI: annotations and a job summary for GitHub Actions, and JUnit XML. Each scenario is
- * one test case, with a batch of runs.
+ * one test case, with a batch of runs, and so is each situation of a plan.
  */
 
+import { nameOfRun } from '../run/index.ts';
+import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import type { TestCase } from '../search/results.ts';
 import type { ExplorationSummary } from '../search/summary.ts';
 import { commandLine, pathInFolder } from './command.ts';
@@ -10,7 +12,7 @@ import { colorsAt, pluralize } from './format.ts';
 import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
-import { type ResultTable, resultTable } from './table.ts';
+import { extentText, type ResultTable, resultTable } from './table.ts';
 import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
@@ -40,12 +42,13 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
   const problems = problemsOf(exploration, out);
   const rows = batches.map(({ testCase, batch }) => {
     const mark = batch.asExpected ? '✅' : '❌';
+    const table = exploration.tables.find((each) => each.testCase === testCase);
     const cells = [
       mark,
       testCase.name,
       protocolLabel(testCase),
       batch.verdict,
-      pluralize(batch.runs.length, 'seed'),
+      table ? extentText(table) : pluralize(batch.runs.length, 'seed'),
       checkedText(batch.runs),
     ];
     return `| ${cells.map(tableCell).join(' | ')} |`;
@@ -59,27 +62,27 @@ export function jobSummary(exploration: ExplorationSummary, errors: readonly Err
     '|---|---|---|---|---|---|',
     ...rows,
     '',
-    ...exploration.survival.flatMap((survival) => tableMarkdown(resultTable(survival, out))),
+    ...exploration.tables.flatMap((table) => tableMarkdown(resultTable(table, out))),
     ...errors.map(({ file, message }) => `- ${escapeMarkdown(`${file}: ${message}`)}`),
     ...problems.flatMap(problemMarkdown),
     '',
   ].join('\n');
 }
 
-const cellMarks = { good: '✅', warn: '⚠️', bad: '❌' };
+const cellMarks = { good: '✅', warn: '⚠️', bad: '❌', faint: '' };
 
 function tableMarkdown({ title, columns, rows, facts, advice }: ResultTable): string[] {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
-  const body = rows.map(({ name, runs, faults, cells }) => {
-    const marks = cells.map(({ text, mark }) => `${cellMarks[mark]}${mark === 'good' ? '' : ` ${text}`}`);
-    const files = cells.flatMap(({ file }) => (file === undefined ? [] : `\`${file.replaceAll('|', '\\|')}\``));
-    return line([name, runs, faults, ...marks, files.join('<br>')]);
+  const body = rows.map(({ name, cells }) => {
+    const marks = cells.map(({ text, mark }) => `${cellMarks[mark]} ${text.replace('✓', '')}`.trim());
+    const files = cells.flatMap((cell) => cell.files.map((file) => `\`${file.replaceAll('|', '\\|')}\``));
+    return line([name, ...marks, files.join('<br>')]);
   });
   return [
     `### ${escapeMarkdown(title)}`,
     '',
-    line(['', 'runs', 'faults', ...columns, '']),
-    line(['---', '--:', '--:', ...columns.map(() => '--:'), '---']),
+    line(['', ...columns, '']),
+    line(['---', ...columns.map(() => '--:'), '---']),
     ...body,
     '',
     ...facts.flatMap(({ label, lines }) => lines.map((text) => `- **${label}** ${escapeMarkdown(text)}`)),
@@ -130,10 +133,12 @@ interface JUnitCase {
   readonly classname: string;
   readonly wallMs: number;
   readonly problems: readonly Problem[];
+  /** Why it neither passed nor failed. */
+  readonly skipped?: string;
 }
 
 /**
- * JUnit XML with a test case for each scenario over all its seeds. A `failure` has everything that is not as
+ * JUnit XML with a test case for each scenario over all its runs, and for each situation of its plan. A `failure` has everything that is not as
  * expected; an `error` is a seed without a result. `out` is the folder of failure files.
  */
 export function junitText(exploration: ExplorationSummary, errors: readonly ErrorJson[], out: string): string {
@@ -146,6 +151,7 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
     wallMs: batch.runs.reduce((total, { wallMs }) => total + wallMs, 0),
     problems: of(testCase),
   }));
+  cases.push(...exploration.tables.flatMap((table) => situationCases(table, results.shard !== undefined, out)));
   const ran = new Set(batches.map(({ testCase }) => testCase));
   for (const testCase of results.testCases) {
     const all = ran.has(testCase) ? [] : of(testCase);
@@ -159,14 +165,28 @@ export function junitText(exploration: ExplorationSummary, errors: readonly Erro
   return documentOf(cases, results.timing.wallMs);
 }
 
+/** A shard leaves out the situations that it has not run, because they are those of other shards. */
+function situationCases({ testCase, situations }: PlanTable, isShard: boolean, out: string): readonly JUnitCase[] {
+  const caseOf = ({ name, state, findings, files, reason, wallMs }: TriedSituation): JUnitCase => {
+    const own = { name, classname: testCase.name, wallMs, problems: [] };
+    if (state === 'held' || (state === 'failed' && files.length === 0 && testCase.expect.kind !== 'held')) return own;
+    if (state !== 'failed') return { ...own, skipped: reason === null ? state : `${state}: ${reason}` };
+    const details = files.map((file) => replayLine(pathInFolder(out, file)));
+    const title = findings.join(', ');
+    return { ...own, problems: [{ kind: 'failure', title, description: `${name} fails: ${title}`, details }] };
+  };
+  return situations.filter(({ state }) => !isShard || state !== 'not run').map(caseOf);
+}
+
 function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
   const errors = cases.filter(({ problems }) => problems.some(hasNoResult)).length;
   const failures = cases.filter(({ problems }) => problems.length > 0 && !problems.some(hasNoResult)).length;
+  const skipped = cases.filter((each) => each.skipped !== undefined).length;
   const counts = `tests="${cases.length}" failures="${failures}" errors="${errors}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="tutti" ${counts} time="${seconds(wallMs)}">`,
-    `  <testsuite name="tutti" ${counts} skipped="0" time="${seconds(wallMs)}">`,
+    `  <testsuite name="tutti" ${counts} skipped="${skipped}" time="${seconds(wallMs)}">`,
     ...cases.flatMap(caseLines),
     '  </testsuite>',
     '</testsuites>',
@@ -174,9 +194,10 @@ function documentOf(cases: readonly JUnitCase[], wallMs: number): string {
   ].join('\n');
 }
 
-function caseLines({ name, classname, wallMs, problems }: JUnitCase): string[] {
+function caseLines({ name, classname, wallMs, problems, skipped }: JUnitCase): string[] {
   const head = `    <testcase name="${escapeXml(name)}" classname="${escapeXml(classname)}" time="${seconds(wallMs)}"`;
   const first = problems.find(hasNoResult) ?? problems[0];
+  if (skipped !== undefined) return [`${head}>`, `      <skipped message="${escapeXml(skipped)}"/>`, '    </testcase>'];
   if (first === undefined) return [`${head}/>`];
   const element = first.kind;
   const text = problems.map(({ title, description, details }) => [`${title}: ${description}`, ...details].join('\n'));
@@ -240,7 +261,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
       const [_headline, ...timeline] = violationLines(report, noColors);
       const shrunk = counterexampleSection(failureFile.recorded.failure, noColors);
       const reportLines = [...timeline, ...checkedSection(report, noColors), ...shrunk].map((line) => line.slice(2));
-      const failing = `fails with ${seeds.length} of ${batch.runs.length} seeds`;
+      const failing = `fails with ${seeds.length} of ${batch.runs.length} ${batch.unit}s`;
       problems.push({
         testCase,
         kind: 'failure',
@@ -261,10 +282,10 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
       problems.push({ testCase, kind: 'failure', title, description, details: [...reasons, ...replayLines] });
     }
   }
-  for (const { testCase: index, seed, why } of results.runsWithoutResult) {
+  for (const { testCase: index, why, ...run } of results.runsWithoutResult) {
     const testCase = results.testCases[index];
     if (testCase === undefined) continue;
-    problems.push({ testCase, ...noResult(`seed ${seed} has no result: ${why}`) });
+    problems.push({ testCase, ...noResult(`${nameOfRun(run)} has no result: ${why}`) });
   }
   return problems;
 }

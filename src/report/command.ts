@@ -1,5 +1,7 @@
 /** Command lines that users can paste into a shell, such as the one that repeats a run. */
 
+import type { RunIdentity } from '../run/index.ts';
+
 /** Values of a command's options by name: `keepGoing: true` is `--keep-going`. */
 type OptionValues = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
@@ -8,6 +10,14 @@ export interface CommandCall {
   readonly command: 'run' | 'replay' | 'explore' | 'shrink';
   readonly file: string;
   readonly options?: OptionValues;
+}
+
+/** The call that makes a run again. `tutti run` gives each situation a run of its own, so a group needs `explore`. */
+export function repeatCall(file: string, { seed, planned = [] }: RunIdentity, options: OptionValues = {}): CommandCall {
+  if (planned.length <= 1) return { command: 'run', file, options: { situation: planned, seed, ...options } };
+  // `explore --seed` takes only a count. Any other seed is the scenario's own, which is the default.
+  const count = /^[1-9]\d{0,11}$/.test(seed) ? seed : undefined;
+  return { command: 'explore', file, options: { situation: planned, seed: count, ...options } };
 }
 
 /** The call as a line for a shell, with quotes where needed. */

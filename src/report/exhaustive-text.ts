@@ -76,6 +76,7 @@ export function exhaustiveJson(
         description,
         // The run has no seed: every random choice has its default value, except the deviations.
         seed: 'defaults',
+        planned: [],
         seeds: ['defaults'],
         file,
         counterexample: counterexampleJson(failure.counterexample),

@@ -4,15 +4,15 @@
  */
 
 import { defined } from '../base/assert.ts';
-import type { RunResult } from '../run/index.ts';
+import { nameOfRun, type RunIdentity, type RunResult } from '../run/index.ts';
 import type { RecordedFailure, RunWithoutResult, TestCase } from '../search/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
-import { type CommandCall, commandLine, pathInFolder } from './command.ts';
+import { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
 import { type Colors, pluralize } from './format.ts';
 import { batchesSummary, batchText, batchWidths, verdictLabel } from './run-text.ts';
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
-import { resultTable, tableText } from './table.ts';
+import { extentText, resultTable, tableText } from './table.ts';
 import { extremesOf, failureTitle, findingLines, neededLines } from './violation.ts';
 
 export interface ExplorationTextOptions {
@@ -28,20 +28,21 @@ const maxNames = 24;
 
 /** Follows the blocks of the failures. Without a final line end. */
 export function explorationText(exploration: ExplorationSummary, options: ExplorationTextOptions): string {
-  const { failures, survival, results } = exploration;
+  const { failures, tables, results } = exploration;
   const { colors, out, unwritten } = options;
   const batches = exploration.batches.map(({ batch }) => batch);
   const widths = batchWidths(batches.map((batch) => ({ ...batch, seeds: batch.runs.map(({ seed }) => seed) })));
   const verdictWidths = batches.map((batch) => verdictLabel(batch).length);
   for (const width of verdictWidths) widths[1] = Math.max(defined(widths[1], 'the column of verdicts'), width);
   const shown = failures.filter(({ isShown }) => isShown);
-  const shownFiles = shown.map(({ file }) => pathInFolder(out, file.name));
   const scenarios = exploration.batches.map(({ batch, testCase }) => {
-    const own = survival.find((each) => each.testCase === testCase);
-    const rerun = ({ seed }: RunResult) => rerunOf(testCase, seed);
+    const own = tables.find((each) => each.testCase === testCase);
+    const rerun = (run: RunResult) => rerunOf(testCase, run);
     const detail = own ? 'title' : testCase.isRegression ? 'line' : 'headline';
-    const table = own && tableText(resultTable(own, out, unwritten), colors, shownFiles);
-    return { runs: batch.runs, text: batchText(batch, { colors, widths, detail, rerun }), table };
+    const table = own && tableText(resultTable(own, out, unwritten), colors);
+    const extent = own && extentText(own);
+    const wallMs = batches.length === 1 ? results.timing.wallMs : undefined;
+    return { runs: batch.runs, text: batchText(batch, { colors, widths, detail, rerun, extent, wallMs }), table };
   });
   const plain = scenarios.filter(({ table }) => table === undefined);
   const plainRuns = plain.flatMap(({ runs }) => runs);
@@ -71,15 +72,18 @@ export function allowedExitsSection(
 
 /** The first failure of a kind, printed when it is found, and a blank line. `name` is that of its file. */
 export function foundText(
-  { seed, report }: RecordedFailure,
+  recorded: RecordedFailure,
   testCase: TestCase,
   name: string,
   { colors, out, unwritten }: ExplorationTextOptions,
 ): string {
   const repeat: CommandCall = unwritten.has(name)
-    ? rerunOf(testCase, seed)
+    ? rerunOf(testCase, recorded)
     : { command: 'replay', file: pathInFolder(out, name) };
-  return [...findingLines(report, colors, { source: `${testCase.name}, seed ${seed}`, repeat }), ''].join('\n');
+  return [
+    ...findingLines(recorded.report, colors, { source: `${testCase.name}, ${nameOfRun(recorded)}`, repeat }),
+    '',
+  ].join('\n');
 }
 
 /** For a report that nobody has watched while it was made. */
@@ -90,10 +94,10 @@ export function foundTexts({ failures }: ExplorationSummary, options: Exploratio
 }
 
 /** The call that repeats a run. */
-function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCase, seed: string): CommandCall {
+function rerunOf({ file, protocolSpecifier, sets, mutant, isRegression }: TestCase, run: RunIdentity): CommandCall {
   if (isRegression) return { command: 'replay', file };
-  const options = { seed, protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
-  return { command: 'run', file, options };
+  const options = { protocol: protocolSpecifier ?? undefined, mutant: mutant ?? undefined, set: sets };
+  return repeatCall(file, run, options);
 }
 
 function shrunkLines(
@@ -130,8 +134,8 @@ function summaryLines(
     ...protocols.flatMap((one) => neverLines(`${one.protocol}:`, one.never)),
     ...scenarios.flatMap((one) => neverLines(`${testCases[one.testCase]?.name} expects`, one.never)),
   ];
-  const linesOfRun = ({ testCase, seed, why, output = [], spent }: RunWithoutResult) => [
-    `${testCases[testCase]?.name} seed ${seed}: ${why}`,
+  const linesOfRun = ({ testCase, why, output = [], spent, ...run }: RunWithoutResult) => [
+    `${testCases[testCase]?.name} ${nameOfRun(run)}: ${why}`,
     ...slownessLines(spent === undefined ? [] : [spent]).map((line) => `  ${line}`),
     ...output.flatMap(({ node, lines }) => [`  last output of ${node}:`, ...lines.map((line) => `    ${line}`)]),
   ];

@@ -2,7 +2,7 @@
 
 export { checkText } from './check-text.ts';
 export { annotations, jobSummary, junitText } from './ci.ts';
-export { type CommandCall, commandLine, pathInFolder } from './command.ts';
+export { type CommandCall, commandLine, pathInFolder, repeatCall } from './command.ts';
 export { type ExhaustiveReport, exhaustiveJson, exhaustiveText } from './exhaustive-text.ts';
 export { explorationText, foundText, foundTexts } from './explore-text.ts';
 export { type Colors, colorsAt, columnWidths, formatCount, formatRow, pluralize, shortDuration } from './format.ts';

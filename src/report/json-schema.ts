@@ -11,13 +11,18 @@ const countsSchema = z.record(z.string(), countSchema);
 const verdictSchema = z.enum(['held', 'violated', 'stuck', 'cut-short', 'vacuous']);
 const mutantSchema = z.string().nullable();
 const scenarioFields = { scenario: z.string(), protocol: z.string(), mutant: mutantSchema };
+const plannedSchema = z
+  .array(z.string())
+  .readonly()
+  .describe('the situations of the plan in the run; empty for a seed');
 
 const failureSchema = z.strictObject({
   ...scenarioFields,
   signature: z.string().describe('property and check'),
   description: z.string(),
   seed: z.string().describe('the seed of the failure file'),
-  seeds: z.array(z.string()).describe('all seeds that fail with this signature'),
+  planned: plannedSchema,
+  seeds: z.array(z.string()).describe('all seeds and situations that fail with this signature'),
   file: z.string().nullable().describe('failure file; null if the seed did not fail again'),
   counterexample: z
     .strictObject({
@@ -49,30 +54,22 @@ const coverageSchema = z.strictObject({
     .describe('scenarios whose `sometimes` was not reached by any seed'),
 });
 
-const survivalSchema = z.strictObject({
+const planSchema = z.strictObject({
   scenario: z.string(),
-  rows: z.array(
+  situations: z.array(
     z.strictObject({
-      faults: z.string().describe('`no faults`, a class of faults, or `mixed`'),
-      runs: countSchema,
-      faultCount: countSchema,
-      findings: z
-        .array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() }))
-        .describe('the kind `crashed` also counts runs that held'),
-      hasFailed: z.boolean(),
+      name: z.string(),
+      kind: z.string().describe('its row in the table'),
+      program: z.string().nullable().describe('its column; null for the whole system'),
+      group: countSchema.describe('the situations of one group share a run'),
+      state: z.enum(['held', 'failed', 'without effect', 'undecided', 'not run']),
+      findings: z.array(z.string()).readonly(),
+      reason: z.string().nullable().describe('why it is undecided, or that its failure is that of a shared run'),
+      files: z.array(z.string()).describe('failure files; the situations of one cell share them'),
     }),
   ),
-  classesNotDrawn: z.array(z.string()).describe('classes that no seed has drawn'),
-  classesWithoutEffect: z.array(z.string()).describe('classes that were drawn, but no such fault happened'),
-  vacuousSeeds: z.array(z.string()).describe('runs with too little to check, which `rows` do not count'),
-  passingSettings: z
-    .strictObject({
-      chaos: z.array(z.string()),
-      firstSeed: countSchema,
-      seeds: countSchema,
-    })
-    .nullable()
-    .describe('the settings under which these runs pass; null if there are none'),
+  randomRuns: countSchema,
+  randomFindings: z.array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() })),
 });
 
 /** Only in reports of `run`, `explore` and `merge`. */
@@ -85,14 +82,14 @@ const explorationFields = {
     .array(failureSchema)
     .optional()
     .describe('failing exits of programs that fail no run, with their files'),
-  survival: z.array(survivalSchema).optional().describe('under `chaos`: findings by class of faults'),
+  plans: z.array(planSchema).optional().describe('under `chaos`: the state of each situation'),
   coverage: coverageSchema.optional(),
   runsWithoutResult: z
-    .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
+    .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
     .optional()
     .describe('seeds without a result, because their worker died or they hang'),
   runsCutOff: z
-    .array(z.strictObject({ ...scenarioFields, seed: z.string(), why: z.string() }))
+    .array(z.strictObject({ ...scenarioFields, seed: z.string(), planned: plannedSchema, why: z.string() }))
     .optional()
     .describe('seeds that were in progress when --for ended'),
   runsNotStarted: countSchema.optional().describe('runs of --seeds for which --for left no time'),
@@ -278,6 +275,18 @@ const runSchema = z.strictObject({
   beyondBudget: z.array(z.string()).describe('faults that exceed what the protocol claims to survive'),
   // Checks that were not possible, and why.
   skippedChecks: z.array(z.string()),
+  planned: plannedSchema,
+  situations: z
+    .array(
+      z.strictObject({
+        name: z.string(),
+        startUs: countSchema,
+        faults: countsSchema,
+        slowestDeliveryUs: countSchema,
+        hasRecovered: z.boolean().describe('whether probes got through after it'),
+      }),
+    )
+    .describe('those that have begun'),
   generatedScenario: z
     .record(z.string(), z.unknown())
     .nullable()

@@ -2,6 +2,7 @@
 import type { Violation } from '../contract/index.ts';
 import type { Counterexample } from '../failures/failure.ts';
 import type { Batch, RunResult, SelfCheck } from '../run/index.ts';
+import type { RunWithoutResult } from '../search/results.ts';
 import type { ExplorationSummary, FoundFailure } from '../search/summary.ts';
 import { pathInFolder } from './command.ts';
 import type { ErrorJson, Report, SelfCheckJson, ViolationJson } from './json-schema.ts';
@@ -47,6 +48,7 @@ function runJson(result: RunResult): Report['runs'][number] {
     violation,
     otherViolations,
     timeline: result.timeline.map(({ mark, nodes: _, ...step }) => ({ ...step, mark: mark ?? null })),
+    situations: result.situations.map((each) => ({ ...each, faults: Object.fromEntries([...each.faults].sort()) })),
     wallMs: Math.round(result.wallMs),
     faults: Object.fromEntries([...result.faults].sort()),
     sometimes: Object.fromEntries([...result.sometimes].sort()),
@@ -134,6 +136,9 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     const { name = '', protocol = '', mutant = null } = testCases[testCase] ?? {};
     return { scenario: name, protocol, mutant };
   };
+  const unfinishedJson = ({ testCase, seed, planned = [], why }: RunWithoutResult) => {
+    return { ...scenarioFieldsOf(testCase), seed, planned, why };
+  };
   const report = reportOf({
     toolVersion,
     exitCode,
@@ -145,16 +150,25 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
     ...report,
     failures: failures.map((failure) => failureJson(failure, context)),
     ...(allowedExits.length > 0 && { allowedExits: allowedExits.map((exit) => failureJson(exit, context)) }),
-    survival: exploration.survival.map((survival) => ({
-      scenario: survival.testCase.name,
-      rows: survival.rows.map((row) => ({
-        ...row,
-        findings: row.findings.map(({ file, ...cell }) => ({ ...cell, file: file && pathInFolder(out, file) })),
+    plans: exploration.tables.map(({ testCase, situations, randomRuns, randomFindings }) => ({
+      scenario: testCase.name,
+      situations: situations.map(({ name, kind, program, group, state, findings, reason, files }) => {
+        return {
+          name,
+          kind,
+          program,
+          group,
+          state,
+          findings,
+          reason,
+          files: files.map((file) => pathInFolder(out, file)),
+        };
+      }),
+      randomRuns: randomRuns.length,
+      randomFindings: randomFindings.map(({ file, ...finding }) => ({
+        ...finding,
+        file: file && pathInFolder(out, file),
       })),
-      classesNotDrawn: survival.classesNotDrawn,
-      classesWithoutEffect: survival.classesWithoutEffect,
-      vacuousSeeds: survival.vacuousSeeds,
-      passingSettings: survival.passingSettings ?? null,
     })),
     coverage: {
       protocols: coverage.protocols.map(({ reached, never, ...names }) => {
@@ -165,12 +179,8 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
         notReached: [...never],
       })),
     },
-    runsWithoutResult: runsWithoutResult.map(({ testCase, seed, why }) => ({
-      ...scenarioFieldsOf(testCase),
-      seed,
-      why,
-    })),
-    runsCutOff: results.runsCutOff.map(({ testCase, seed, why }) => ({ ...scenarioFieldsOf(testCase), seed, why })),
+    runsWithoutResult: runsWithoutResult.map(unfinishedJson),
+    runsCutOff: results.runsCutOff.map(unfinishedJson),
     runsNotStarted: results.runsNotStarted,
     shard: shard ?? null,
     measured: explorationTiming(exploration),
@@ -178,7 +188,7 @@ export function explorationReport(exploration: ExplorationSummary, context: Repo
 }
 
 function failureJson(
-  { testCase, signature, description, seed, seeds, file }: FoundFailure,
+  { testCase, signature, description, seed, planned, seeds, file }: FoundFailure,
   { out, unwritten }: ReportContext,
 ): NonNullable<Report['failures']>[number] {
   return {
@@ -188,6 +198,7 @@ function failureJson(
     signature,
     description,
     seed,
+    planned,
     seeds: [...seeds],
     file: unwritten?.has(file.name) ? null : pathInFolder(out, file.name),
     counterexample: counterexampleJson(file.recorded.failure.counterexample),

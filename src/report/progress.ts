@@ -1,18 +1,23 @@
 /** Progress lines for the terminal, for an exploration and for a single run. */
 
-import type { Progress, RunResult } from '../run/index.ts';
+import { nameOfRun, type Progress, type RunResult } from '../run/index.ts';
+import type { PlanResults } from '../search/results.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
 /** A run is long once it has taken this time, and `longRunFactor` times as long as the mean run. */
 const longRunMs = 10_000;
 const longRunFactor = 3;
 
-/** The progress line of an exploration: runs, speed, time left, failures, and the latest seed or a long one. */
+const barWidth = 20;
+
+/** The progress line of an exploration: the plan or the runs, speed, time left, failures, and the latest run or a long one. */
 export class ExplorationProgress {
   readonly #total: number | undefined;
   readonly #forMs: number | undefined;
   readonly #nowMs: () => number;
   readonly #startMs: number;
+  /** By test case, the situations that this machine is to decide. */
+  readonly #plans = new Map<number, Pick<PlanResults, 'entries' | 'outcomes'>>();
   #runs = 0;
   #last = '';
   #shrunk: string | undefined;
@@ -46,10 +51,15 @@ export class ExplorationProgress {
     this.#startsMs.delete(name);
   }
 
-  addResult({ scenario, seed, verdict, asExpected }: RunResult): void {
+  setPlan(plan: Pick<PlanResults, 'testCase' | 'entries' | 'outcomes'>): void {
+    this.#plans.set(plan.testCase, plan);
+  }
+
+  addResult(result: RunResult): void {
+    const { scenario, verdict, asExpected } = result;
     this.#runs++;
     if (!asExpected && verdict !== 'held' && verdict !== 'vacuous') this.#failedRuns++;
-    this.#last = `${scenario} seed ${seed}`;
+    this.#last = `${scenario} ${nameOfRun(result)}`;
   }
 
   /** `done` failures are shrunk, of `total`. */
@@ -63,7 +73,7 @@ export class ExplorationProgress {
   }
 
   text(): string {
-    const found = this.#failedRuns === 0 ? [] : [pluralize(this.#failedRuns, 'failure')];
+    const found = this.#failedRuns === 0 ? [] : [pluralize(this.#failedRuns, 'failed run')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
@@ -71,6 +81,8 @@ export class ExplorationProgress {
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     const longRun = this.#longRun();
+    const plan = this.#planParts(elapsedMs);
+    if (plan !== undefined) return [...plan, ...found, longRun ?? this.#last].join('  ');
     const parts = [
       this.#total === undefined
         ? pluralize(this.#runs, 'run')
@@ -81,6 +93,24 @@ export class ExplorationProgress {
       ...found,
     ];
     return [...parts, longRun ?? this.#last].join('  ');
+  }
+
+  /** Undefined unless a plan is under way. The bar and the time left go by the estimated costs of the situations. */
+  #planParts(elapsedMs: number): string[] | undefined {
+    const situations = [...this.#plans.values()].flatMap(({ entries, outcomes }) =>
+      entries.map(({ name, cost }) => ({ cost, isDone: outcomes.some((outcome) => outcome.name === name) })),
+    );
+    const done = situations.filter(({ isDone }) => isDone);
+    if (done.length === situations.length) return undefined;
+    const costOf = (list: typeof situations) => list.reduce((sum, { cost }) => sum + cost, 0);
+    const share = costOf(done) / costOf(situations);
+    const filled = Math.floor(share * barWidth);
+    const leftMs = Math.min(elapsedMs / share - elapsedMs, (this.#forMs ?? Number.POSITIVE_INFINITY) - elapsedMs);
+    return [
+      `[${'#'.repeat(filled).padEnd(barWidth, '-')}]`,
+      `${done.length} of ${pluralize(situations.length, 'situation')}`,
+      ...(Number.isFinite(leftMs) ? timeLeft(leftMs) : []),
+    ];
   }
 
   #longRun(): string | undefined {
@@ -105,8 +135,12 @@ export class ExplorationProgress {
       this.#forMs === undefined
         ? (elapsedMs * (Math.max(this.#runs, this.#total ?? 0) - this.#runs)) / Math.max(1, this.#runs)
         : this.#forMs - elapsedMs;
-    return leftMs <= 0 ? [] : [`${shortDuration(Math.ceil(leftMs / 1000) * 1_000_000)} left`];
+    return timeLeft(leftMs);
   }
+}
+
+function timeLeft(leftMs: number): string[] {
+  return leftMs <= 0 ? [] : [`${shortDuration(Math.ceil(leftMs / 1000) * 1_000_000)} left`];
 }
 
 /** A line stays visible for at least this long. */

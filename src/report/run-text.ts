@@ -4,7 +4,15 @@
  */
 
 import type { Replay } from '../failures/replay.ts';
-import { type Batch, type BatchDimension, batchProvesNothing, isUndecided, type RunResult } from '../run/index.ts';
+import {
+  type Batch,
+  type BatchDimension,
+  batchProvesNothing,
+  isUndecided,
+  labelOfRun,
+  nameOfRun,
+  type RunResult,
+} from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { findingTitle } from './finding.ts';
 import { type Colors, type Column, colorsAt, formatCount, formatRow, pluralize, shortDuration } from './format.ts';
@@ -30,6 +38,10 @@ export interface BatchTextOptions {
   readonly detail: 'title' | 'headline' | 'line' | 'full' | 'everything';
   /** Whether its findings have been printed already. Then only `everything` adds what the runs exercised. */
   readonly hasShownFailures?: boolean;
+  /** Replaces the number of seeds in the headline. */
+  readonly extent?: string | undefined;
+  /** Replaces the time of its runs in the headline. */
+  readonly wallMs?: number | undefined;
   /** The command that repeats one of the batch's runs. */
   readonly rerun: (run: RunResult) => CommandCall;
 }
@@ -84,9 +96,9 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   for (const { description } of problems) lines.push(`  ${colors.bad(description)}`);
   const shownRuns = (full || showsFailure) && !hasShownFailures ? runsToShow(batch) : [];
   for (const run of shownRuns) {
-    lines.push('', ...(only ? [] : [`  ${colors.strong(`seed ${run.seed}`)}`]), ...violationLines(run, colors));
+    lines.push('', ...(only ? [] : [`  ${colors.strong(nameOfRun(run))}`]), ...violationLines(run, colors));
   }
-  const divergedSeed = selfChecks.find(({ divergence }) => divergence !== undefined)?.seed;
+  const diverged = selfChecks.find(({ divergence }) => divergence !== undefined);
   if (full) {
     if (shownRuns.length === 0) lines.push('');
     if (hasShownFailures && only) lines.push(...countsSection(only, colors));
@@ -94,7 +106,7 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
       ...(hasShownFailures && detail !== 'everything'
         ? [...section('checked', checkedLines(runs), colors.strong), ...remarkSections(runs, colors)]
         : exercisedSections(runs, colors, detail === 'everything')),
-      ...section('self-check', divergedSeed === undefined ? selfCheckLines(batch) : [], colors.strong),
+      ...section('self-check', diverged === undefined ? selfCheckLines(batch) : [], colors.strong),
       ...section('digest', only ? [only.digest] : [], colors.strong),
     );
   }
@@ -102,11 +114,12 @@ export function batchText(batch: Batch, options: BatchTextOptions): string {
   const reruns = rerunnable.map((run) => options.rerun(run));
   const undecidedRun = asExpected ? undefined : runs.find(isUndecided);
   if (undecidedRun !== undefined && !rerunnable.includes(undecidedRun)) reruns.push(options.rerun(undecidedRun));
-  const divergedRun = runs.find(({ seed }) => seed === divergedSeed);
+  const divergedRun = diverged && runs.find((run) => labelOfRun(run) === labelOfRun(diverged));
   if (divergedRun !== undefined) {
-    // Only the first of several seeds is run twice.
+    // `tutti run` repeats only the first of several seeds.
     const { options: repeated, ...call } = options.rerun(divergedRun);
-    reruns.unshift({ ...call, options: { ...repeated, seeds: '2' } });
+    const twice = call.command === 'explore' ? { selfCheck: '100%' } : { seeds: '2' };
+    reruns.unshift({ ...call, options: { ...repeated, ...twice } });
   }
   lines.push(...section('repeat', reruns.map(commandLine), colors.strong));
   if (shownRuns.length === 0) lines.push(...caughtLines(batch, colors));
@@ -129,27 +142,26 @@ export function batchesSummary(batches: readonly Batch[], wallMs: number, colors
 }
 
 function selfCheckLines({ selfChecks }: Batch): string[] {
-  const seeds = selfChecks.map(({ seed }) => seed);
-  if (seeds.length < 2) return seeds.map((seed) => `seed ${seed} ran twice with the same result`);
-  return [`${seeds.length} seeds ran twice with the same results`];
+  if (selfChecks.length < 2) return selfChecks.map((run) => `${nameOfRun(run)} ran twice with the same result`);
+  return [`${selfChecks.length} seeds ran twice with the same results`];
 }
 
-function batchHeadline(batch: Batch, { colors, widths }: BatchTextOptions): string {
+function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTextOptions): string {
   const { asExpected, runs } = batch;
   const sum = (of: (run: RunResult) => number) => runs.reduce((total, run) => total + of(run), 0);
   const colour = asExpected ? colors.good : batchProvesNothing(batch) ? colors.warn : colors.bad;
   const events = sum((run) => run.events);
   const deliveries = sum((run) => run.deliveries);
-  const seeds = runs.map(({ seed }) => seed);
+  const seeds = runs.map(labelOfRun);
   const row = [
     markOf(batch),
     verdictLabel(batch),
     batch.scenario,
     protocolLabel(batch),
-    describeSeeds(seeds, batch.unit),
+    extent ?? describeSeeds(seeds, batch.unit),
     pluralize(events, 'event'),
     pluralize(deliveries, 'delivery', 'deliveries'),
-    formatWallTime(sum((run) => run.wallMs)),
+    formatWallTime(wallMs ?? sum((run) => run.wallMs)),
   ];
   const figure: Column = { align: 'right', paint: colors.faint };
   const left: Column = { align: 'left' };
@@ -226,6 +238,7 @@ export function runTitle(
 
 function describeSeeds(seeds: readonly string[], each: BatchDimension = 'seed'): string {
   if (seeds.length > 1) return `${seeds.length} ${each}s`;
+  if (each === 'run') return seeds.join();
   // `defaults` stands for a run that replays recorded random choices, and so has no seed.
   return seeds[0] === 'defaults' ? 'recorded' : `seed ${seeds[0]}`;
 }

@@ -4,7 +4,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario } from '../failures/changed-scenario.ts';
 import type { Failure } from '../failures/failure.ts';
-import type { Percentiles, RunResult } from '../run/index.ts';
+import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
 import { excusedLines, guaranteesText, ledgerText, persistenceText } from './finding.ts';
 import { type Colors, formatCount, pluralize, shortDuration } from './format.ts';
@@ -73,12 +73,21 @@ export function faultsSection(runs: readonly Pick<RunResult, 'faults'>[], colors
   return section('faults', counts.length === 0 ? ['none'] : wrapItems(counts), colors.strong);
 }
 
+/** The name of a shared run would blame its first situation. */
+function placeOf(run: RunResult): string {
+  return run.planned.length > 1 ? `a run of ${run.planned.length} situations` : nameOfRun(run);
+}
+
 /** The slowest delivery and the longest outage, each with its seed. Empty without a delivery. */
 export function slowestLines(runs: readonly RunResult[]): string[] {
   const hasSeveralScenarios = new Set(runs.map(({ scenario }) => scenario)).size > 1;
   const worst = (timeOf: (run: RunResult) => number) => {
     const run = runs.reduce((slowest, each) => (timeOf(each) > timeOf(slowest) ? each : slowest));
-    return `${shortDuration(timeOf(run))} (${hasSeveralScenarios ? `${run.scenario}, ` : ''}seed ${run.seed})`;
+    const situation =
+      run.planned.length > 0
+        ? run.situations.find(({ slowestDeliveryUs }) => slowestDeliveryUs === timeOf(run))
+        : undefined;
+    return `${shortDuration(timeOf(run))} (${hasSeveralScenarios ? `${run.scenario}, ` : ''}${situation?.name ?? placeOf(run)})`;
   };
   if (runs.every(({ deliveries }) => deliveries === 0)) return [];
   const delivery = worst(({ latencyUs }) => latencyUs.max);
@@ -103,7 +112,7 @@ export function crashLines(runs: readonly RunResult[]): string[] {
     .sort((one, other) => other.runs.size - one.runs.size)
     .map(({ text, runs: [first, ...others] }) => {
       const count = others.length === 0 ? '' : `${pluralize(others.length + 1, 'run')}, such as `;
-      return runs.length === 1 ? text : `${text} (${count}seed ${first?.seed})`;
+      return runs.length === 1 ? text : `${text} (${count}${first && placeOf(first)})`;
     });
   const rest = lines.length > maxCrashLines ? [`and ${pluralize(lines.length - maxCrashLines, 'other error')}`] : [];
   return [...lines.slice(0, maxCrashLines), ...rest];

@@ -1,45 +1,43 @@
 /**
- * The table of a scenario's results, with its bounds and advice. `resultTable` chooses the words, so that the terminal,
- * Markdown and HTML only lay them out.
+ * The table of a plan: situations by programs, with the bounds of what was tried, and advice. `resultTable` chooses the
+ * words, so that the terminal, Markdown and HTML only lay them out.
  */
 
 import { defined } from '../base/assert.ts';
-import { findingKinds } from '../contract/index.ts';
 import type { RunResult } from '../run/index.ts';
-import type { Survival } from '../search/survival.ts';
+import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
 import { kindInWords } from './finding.ts';
-import { type Colors, columnWidths, formatCount, pluralize } from './format.ts';
+import { type Colors, columnWidths, formatCount, pluralize, shortDuration } from './format.ts';
 import { checkedLines, crashLines, section, slowestLines } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 
 export interface ResultTable {
   readonly title: string;
-  /** The titles of the cells. They follow the columns `runs` and `faults`. */
+  /** `all` for situations of the whole system, and then the programs. */
   readonly columns: readonly string[];
+  /** Without the rows in which nothing has run. */
   readonly rows: readonly TableRow[];
-  /** The lines below the table: `crashed`, `checked` and `tried`. A label may have no lines. */
+  /** The lines below the table, such as `plan`, `checked` and `tried`. A label may have no lines. */
   readonly facts: readonly { readonly label: string; readonly lines: readonly string[] }[];
   /** The most useful comes first. */
   readonly advice: readonly Advice[];
 }
 
 interface TableRow {
-  /** `no faults`, a class of faults, or `mixed`. */
+  /** A kind of situation, or `random runs`. */
   readonly name: string;
-  readonly runs: string;
-  readonly faults: string;
   readonly cells: readonly TableCell[];
 }
 
 interface TableCell {
-  /** The number of runs, or a dot. */
+  /** Empty if no such situation applies. */
   readonly text: string;
-  /** `warn`: a program crashed in runs that held, or a limit cut runs short. */
-  readonly mark: 'good' | 'warn' | 'bad';
-  /** The path of a failure file. */
-  readonly file: string | undefined;
+  /** `warn`: undecided, or without effect. `faint`: not all has run. */
+  readonly mark: 'good' | 'warn' | 'bad' | 'faint';
+  /** The paths of failure files. */
+  readonly files: readonly string[];
 }
 
 /** One line. */
@@ -49,77 +47,153 @@ interface Advice {
   readonly command?: string;
 }
 
-const usualColumns = ['lost', 'duplicated', 'out-of-order', 'stuck', 'crashed'];
-
-const noFaults = 'no faults';
-
+const wholeSystem = 'all';
 const maxAdvice = 5;
-
-/** A row with fewer runs proves little: a race may need a dozen runs to show. */
-const minConvincingRuns = 20;
+const maxWarnings = 4;
 
 /** `out` is the folder of failure files. `unwritten` are the names of those that could not be written. */
-export function resultTable(survival: Survival, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
-  const { testCase, runs, rows } = survival;
-  const found = rows.flatMap(({ findings }) => findings.map(({ kind }) => kind));
-  const columns = [...findingKinds, 'crashed', 'cut-short'].filter(
-    (kind) => usualColumns.includes(kind) || found.includes(kind),
-  );
+export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
+  const { testCase, runs, situations } = table;
+  const pathsOf = (names: readonly string[]) =>
+    [...new Set(names)].filter((name) => !unwritten.has(name)).map((name) => pathInFolder(out, name));
+  const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
+  const rows = table.kinds.flatMap((kind) => {
+    const own = situations.filter((situation) => situation.kind === kind);
+    const cells = programs.map((program) =>
+      cellOf(
+        own.filter((situation) => situation.program === program),
+        pathsOf,
+      ),
+    );
+    return own.every(({ state }) => state === 'not run') ? [] : { name: kindInWords(kind), cells };
+  });
+  const random = {
+    name: 'random runs',
+    cells: programs.map((program) => (program === null ? randomCellOf(table, pathsOf) : cellOf([], pathsOf))),
+  };
   return {
     title: `What ${testCase.name} survives`,
-    columns: columns.map(kindInWords),
-    rows: rows.map(({ faults, runs, faultCount, findings, hasFailed }) => ({
-      name: faults,
-      runs: formatCount(runs),
-      faults: formatCount(faultCount),
-      cells: columns.map((column): TableCell => {
-        const finding = findings.find(({ kind }) => kind === column);
-        if (finding === undefined) return { text: '·', mark: 'good', file: undefined };
-        const file = finding.file === null || unwritten.has(finding.file) ? undefined : pathInFolder(out, finding.file);
-        return { text: formatCount(finding.runs), mark: hasFailed && column !== 'cut-short' ? 'bad' : 'warn', file };
-      }),
-    })),
+    columns: programs.map((program) => program ?? wholeSystem),
+    rows: table.randomRuns.length === 0 ? rows : [...rows, random],
     facts: [
+      { label: 'plan', lines: planLines(table) },
+      { label: 'warning', lines: warningLines(situations) },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs) },
-      { label: 'waits', lines: slowestLines(runs) },
+      { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
     ],
-    advice: adviceOf(survival).slice(0, maxAdvice),
+    advice: adviceOf(table).slice(0, maxAdvice),
   };
 }
 
-function adviceOf(survival: Survival): Advice[] {
-  const { testCase, runs, rows, seedsWithoutResult, vacuousSeeds, weakerGuarantees } = survival;
+type PathsOf = (names: readonly string[]) => readonly string[];
+
+function countIn(situations: readonly TriedSituation[], state: TriedSituation['state']): number {
+  return situations.filter((situation) => situation.state === state).length;
+}
+
+/** `✓`, `3/4` held, the kinds of findings, or the state of all. */
+function cellOf(situations: readonly TriedSituation[], pathsOf: PathsOf): TableCell {
+  const { length } = situations;
+  const files = pathsOf(situations.flatMap((situation) => situation.files));
+  const findings = [...new Set(situations.flatMap((situation) => situation.findings))];
+  const held = countIn(situations, 'held');
+  const isComplete = countIn(situations, 'not run') === 0;
+  if (length === 0) return { text: '', mark: 'faint', files };
+  if (findings.length > 0) return { text: findings.map(findingInWords).join(', '), mark: 'bad', files };
+  if (countIn(situations, 'undecided') > 0) return { text: 'undecided', mark: 'warn', files };
+  if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files };
+  if (held > 0) return { text: `${held}/${length}`, mark: isComplete ? 'warn' : 'faint', files };
+  return countIn(situations, 'without effect') > 0
+    ? { text: 'no effect', mark: 'warn', files }
+    : { text: 'not run', mark: 'faint', files };
+}
+
+/** A finding without a kind is an error of a program itself, or a broken invariant. */
+function findingInWords(kind: string): string {
+  return kind === 'contract/threw' ? 'crashed' : kindInWords(kind.replace(/^.*\//, ''));
+}
+
+function randomCellOf({ randomRuns, randomFindings }: PlanTable, pathsOf: PathsOf): TableCell {
+  const files = pathsOf(randomFindings.flatMap(({ file }) => file ?? []));
+  const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
+  if (files.length + randomFindings.length > 0)
+    return { text: randomFindings.map(({ kind }) => findingInWords(kind)).join(', '), mark: 'bad', files };
+  return { text: `${formatCount(held)}/${formatCount(randomRuns.length)}`, mark: held > 0 ? 'good' : 'warn', files };
+}
+
+/** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it has held or failed. */
+export function extentText({ situations, size, randomRuns }: PlanTable): string {
+  const decided = countIn(situations, 'held') + countIn(situations, 'failed');
+  const ofPlan = size === undefined ? 'no plan' : `${decided} of ${pluralize(size, 'situation')}`;
+  return randomRuns.length === 0 ? ofPlan : `${ofPlan}, ${pluralize(randomRuns.length, 'random run')}`;
+}
+
+function planLines({ situations, runs, randomRuns }: PlanTable): string[] {
+  const states = (['held', 'failed', 'undecided', 'without effect', 'not run'] as const).flatMap((state) =>
+    countIn(situations, state) === 0 ? [] : `${countIn(situations, state)} ${state}`,
+  );
+  const planRuns = runs.filter(({ planned }) => planned.length > 0);
+  const costOf = (list: readonly TriedSituation[]) => list.reduce((sum, { cost }) => sum + cost, 0);
+  const restCost = costOf(situations.filter(({ state }) => state === 'not run'));
+  const msPerCost = planRuns.reduce((sum, { wallMs }) => sum + wallMs, 0) / Math.max(1, costOf(situations) - restCost);
+  const rest = shortDuration(Number((Math.ceil((restCost * msPerCost) / 1_000) * 1_000_000).toPrecision(2)));
+  const canEstimate = restCost > 0 && countIn(situations, 'held') > 0;
+  return [
+    `${states.join(', ')}, in ${pluralize(planRuns.length, 'run')}${randomRuns.length === 0 ? '; no random runs' : ''}`,
+    ...(canEstimate ? [`the rest would take about ${rest} on one core`] : []),
+  ];
+}
+
+function warningLines(situations: readonly TriedSituation[]): string[] {
+  const reasons = [...new Set(situations.flatMap(({ reason }) => reason ?? []))];
+  return reasons.slice(0, maxWarnings).map((reason) => {
+    const [first, ...others] = situations.filter((situation) => situation.reason === reason);
+    return `${first?.name}${others.length === 0 ? '' : ` and ${others.length} more`} ${first?.state}: ${reason}`;
+  });
+}
+
+function slowestWithoutFaults(situations: readonly TriedSituation[]): string[] {
+  const [slowest] = situations
+    .filter(({ hasFaults, slowestDeliveryUs }) => !hasFaults && slowestDeliveryUs > 0)
+    .sort((one, other) => other.slowestDeliveryUs - one.slowestDeliveryUs);
+  return slowest === undefined
+    ? []
+    : [`without faults, slowest delivery ${shortDuration(slowest.slowestDeliveryUs)} (${slowest.name})`];
+}
+
+function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarantees }: PlanTable): Advice[] {
   const withCommand = (text: string, command: CommandCall['command'], options: CommandCall['options']) => ({
     text,
     command: commandLine({ command, file: testCase.file, options: { ...options, set: testCase.sets } }),
   });
-  const leftOut = (seeds: readonly string[], what: string) =>
-    seeds.length > 0 &&
-    withCommand(`The table leaves out ${pluralize(seeds.length, 'run')} ${what}. See why:`, 'run', { seed: seeds[0] });
+  const failed = situations.filter(({ state }) => state === 'failed');
+  const calm = failed.find(({ hasFaults }) => !hasFaults);
+  const undecided = situations.find(({ state }) => state === 'undecided');
+  const vacuous = randomRuns.filter(({ verdict }) => verdict === 'vacuous');
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
-  const untested = [
-    ...(survival.classesNotDrawn.length > 0 ? [`${survival.classesNotDrawn.join(', ')} (too few seeds)`] : []),
-    ...survival.classesWithoutEffect.map((name) => `${name} (no such fault happened)`),
-    ...(isPowerLossHarmless(runs) ? ['recovery from lost writes (no power loss hit unsynced data)'] : []),
-  ];
   const slowness = slownessLines(runs);
+  const isGreen = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
   const advice = [
-    leftOut(seedsWithoutResult, 'without a result'),
-    rows.length > 1 &&
-      rows.some(({ faults, hasFailed }) => faults === noFaults && hasFailed) && {
-        text: `Fix the row "${noFaults}" first: the other rows may have the same cause.`,
+    calm !== undefined &&
+      failed.some(({ hasFaults }) => hasFaults) && {
+        text: `Fix "${kindInWords(calm.kind)}" first: it has no faults, and other rows may have the same cause.`,
       },
     claims.length > 0 && { text: `If these findings are by design, claim ${claims.join(' and ')} in \`guarantees\`.` },
+    undecided !== undefined && withCommand('To see an undecided situation:', 'run', { situation: undecided.name }),
+    vacuous[0] !== undefined &&
+      withCommand(
+        `${pluralize(vacuous.length, 'random run has', 'random runs have')} too little to check. See why:`,
+        'run',
+        { seed: vacuous[0].seed },
+      ),
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
-    leftOut(vacuousSeeds, 'with too little to check'),
-    untested.length > 0 && { text: `Not tested: ${untested.join('; ')}.` },
-    rows.some(({ faults, runs, hasFailed }) => faults !== noFaults && !hasFailed && runs < minConvincingRuns)
-      ? withCommand(`A green row with fewer than ${minConvincingRuns} runs proves little. Search further:`, 'explore', {
-          for: '5m',
-        })
-      : adviceForCi(survival),
+    isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
+    isGreen &&
+      randomRuns.length === 0 &&
+      situations.length - countIn(situations, 'not run') === size &&
+      withCommand('Random runs overlap these situations, and find rarer bugs:', 'explore', { for: '10m' }),
   ];
   return advice.filter((each) => each !== false);
 }
@@ -133,51 +207,23 @@ function isPowerLossHarmless(runs: readonly RunResult[]): boolean {
   return own.length > 0 && own.every(isHarmless);
 }
 
-/** The command that repeats the runs that have held. */
-function adviceForCi({ testCase, rows, passingSettings }: Survival): Advice | false {
-  const hasFailed = rows.some((row) => row.hasFailed);
-  if (
-    passingSettings === undefined ||
-    passingSettings.seeds < minConvincingRuns * Math.max(1, passingSettings.chaos.length)
-  )
-    return false;
-  const { chaos, firstSeed, seeds } = passingSettings;
-  const set =
-    chaos.length === testCase.faultClasses?.length
-      ? testCase.sets
-      : [...testCase.sets.filter((setting) => !/^chaos\b/.test(setting)), `chaos=[${chaos.join(',')}]`];
-  const options = { ...(firstSeed > 1 && { seed: String(firstSeed) }), seeds: String(seeds), set };
-  return {
-    text: hasFailed ? 'Only if the red rows are by design, run in CI:' : 'To keep the table green, run in CI:',
-    command: commandLine({ command: 'explore', file: testCase.file, options }),
-  };
-}
-
-/**
- * Without the title and a final line end. A row has one line for each file. `shownFiles` were printed before, and get
- * no line of their own.
- */
-export function tableText(
-  { columns, rows, facts, advice }: ResultTable,
-  colors: Colors,
-  shownFiles: readonly string[] = [],
-): string {
-  const figure = (text: string) => ({ text, mark: 'faint', file: undefined }) as const;
-  const grid = [
-    { name: '', cells: ['runs', 'faults', ...columns].map(figure) },
-    ...rows.map(({ name, runs, faults, cells }) => ({ name, cells: [figure(runs), figure(faults), ...cells] })),
-  ];
+/** Without the title and a final line end. A row has one line for each of its files. */
+export function tableText({ columns, rows, facts, advice }: ResultTable, colors: Colors): string {
+  const header = { name: '', cells: columns.map((text): TableCell => ({ text, mark: 'faint', files: [] })) };
+  const grid = rows.length === 0 ? [] : [header, ...rows];
   const widths = columnWidths(grid.map(({ name, cells }) => [name, ...cells.map(({ text }) => text)]));
   const widthOf = (column: number) => defined(widths[column], 'the width of a column');
   const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
   const lines = grid.map(({ name, cells }) => {
-    const texts = cells.map(({ text, mark }, column) => colors[mark](text.padStart(widthOf(column + 1))));
-    const files = cells.flatMap(({ file }) => file ?? []);
-    const paths = files.filter((file) => !shownFiles.includes(file)).join(`\n${indent}`) || (files[0] ?? '');
+    const texts = cells.map(
+      ({ text, mark }, column) => ' '.repeat(widthOf(column + 1) - text.length) + (text && colors[mark](text)),
+    );
+    const paths = cells.flatMap(({ files }) => files).join(`\n${indent}`);
     return `  ${[name.padEnd(widthOf(0)), ...texts, paths].join('   ')}`.trimEnd();
   });
   return [
     ...lines,
+    '',
     ...facts.flatMap(({ label, lines }) => section(label, lines, colors.strong)),
     ...(advice.length === 0 ? [] : ['']),
     ...advice.map(({ text, command }) => (command === undefined ? text : `${text} ${command}`)),

@@ -80,7 +80,7 @@ export interface Execution {
   readonly system: SystemUnderTest;
   readonly diagnosis: Diagnosis;
   readonly scenario: Scenario;
-  /** All planned operations, whether or not the run got to them. */
+  /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
 }
@@ -197,7 +197,10 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
   const statistics = new Statistics(clock.nowUs);
   const checking = createChecker(setup, {
     clock,
-    onLatency: (latencyUs) => statistics.latenciesUs.add(latencyUs),
+    onLatency: (latencyUs) => {
+      statistics.latenciesUs.add(latencyUs);
+      phases.situations.onLatency(latencyUs);
+    },
     onEvent: executionOptions.onHistoryEvent,
     isCompressed: options.compressesDeliveries ?? true,
   });
@@ -214,12 +217,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
     setup,
     checking,
     tracer: isTraced ? tracers : undefined,
-    betweenEventBatches: () => {
-      const { onNotice, onProgress } = options;
-      if (onNotice)
-        for (const text of diagnosis.takeNotices(simulator.counters.firstInjectedFaultEvent)) onNotice(text);
-      onProgress?.({ ...progressOf(simulator, checker, diagnosis), isHealed: nemesis.isFrozen });
-    },
+    betweenEventBatches: () => reportProgress(options, { simulator, checker, diagnosis, nemesis }),
     keepGoing,
   });
   clock.follow(simulator);
@@ -229,13 +227,16 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
 
   const requests = new Requests(simulator);
   const nemesis: Nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
-  const phases = new RunPhases({
+  const phases: RunPhases = new RunPhases({
     simulator,
     checker,
     replicas,
     nemesis,
     operations,
     chaosEndUs,
+    situations: setup.situations,
+    latencyLimitUs: scenario.deadlines.deliveryUs,
+    maxOwedBytes: scenario.maxOwedBytes,
     quiescence: system.quiescence,
     diagnosis,
     readBack,
@@ -257,7 +258,8 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
   if (!isEarlyEnd(end)) finishChecks({ setup, checking, simulator, phases });
   if (phases.isFinished) recordPersistence({ simulator, readBack, phases, messages: checker.history });
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
-  return { ...parts, end, keepGoing, system, diagnosis, scenario, operations, chaosEndUs };
+  const outcome = { end, operations: phases.operations, chaosEndUs: phases.chaosEndUs };
+  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario };
 }
 
 /** Whether the run has ended in the middle of an event or at a violation, so that the final checks cannot run. */
@@ -265,14 +267,19 @@ export function isEarlyEnd(end: EndReason): boolean {
   return end === 'violation' || end === 'event-timeout' || end === 'resources';
 }
 
-function progressOf(simulator: Simulator, { messages }: Checker, diagnosis: Diagnosis): Progress {
-  return {
+function reportProgress(
+  { onNotice, onProgress }: RunOptions,
+  { simulator, checker, diagnosis, nemesis }: Pick<Execution, 'simulator' | 'checker' | 'diagnosis' | 'nemesis'>,
+): void {
+  if (onNotice) for (const text of diagnosis.takeNotices(simulator.counters.firstInjectedFaultEvent)) onNotice(text);
+  onProgress?.({
     virtualUs: simulator.nowUs,
     events: simulator.events,
-    deliveries: messages.deliveryCount,
+    deliveries: checker.messages.deliveryCount,
     lastOutput: () => printableOutput(diagnosis.lastOutput()),
     usage: () => diagnosis.usage(),
-  };
+    isHealed: nemesis.isFrozen,
+  });
 }
 
 /** A run that should fail, as with a mutant, goes on to find all violations, unless it is large. */
@@ -346,6 +353,7 @@ function createNemesis(
   const { setup, replicas, simulator, needsEventNames } = parts;
   const { scenario, system } = setup;
   const observes = observationsOf(system);
+  const situationsUs = setup.situations.reduce((sum, { lastStartUs }) => sum + lastStartUs, 0);
   return new Nemesis({
     simulator,
     rules: scenario.faults,
@@ -354,7 +362,7 @@ function createNemesis(
     gatewayOf: replicas && observes.has('connected') ? (client) => replicas.status.gatewayOf(client) : undefined,
     votersOf: replicas && ((shard) => replicas.status.voterSetsOf(shard)),
     badCopies: replicas?.budget,
-    chaosEndUs: setup.chaosEndUs,
+    chaosEndUs: Math.max(setup.chaosEndUs, situationsUs),
     scheduledFaults: faults,
     eventNames: needsEventNames ? new EventNames(setup.nameOf) : undefined,
     translate: setup.translate,

@@ -5,8 +5,6 @@ import type { NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
-import type { Nemesis } from './nemesis/nemesis.ts';
-import type { RecoveryContext } from './recovery/context.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
 import { Probes, probeGapUs } from './recovery/probes.ts';
@@ -14,6 +12,8 @@ import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
+import { Situations, type SituationsOptions } from './situations.ts';
+import { findOversized } from './verdict/size-limit.ts';
 import { explainStranded, explainStuck, type StuckReason, type Symptom } from './verdict/stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
@@ -29,12 +29,10 @@ const briefDrainUs = 5_000_000;
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
 
-export interface RunPhasesOptions extends RecoveryContext {
-  readonly nemesis: Nemesis;
+export interface RunPhasesOptions extends SituationsOptions {
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
-  /** The run ends at this virtual time at the latest. */
-  readonly maxVirtualUs: number;
+  readonly maxOwedBytes: number | undefined;
   /** A control run sends no early probes, and ends once it is known whether a message is stranded. */
   readonly isControl: boolean;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
@@ -50,7 +48,7 @@ export interface RunPhasesOptions extends RecoveryContext {
 type Phase =
   /** Programs start and become ready, and clients log in. */
   | { readonly name: 'startup' }
-  /** Operations and faults. */
+  /** Operations and faults, and the situations. */
   | { readonly name: 'chaos' }
   /** All faults have ended, and pending messages may arrive without the help of new ones. */
   | { readonly name: 'draining' }
@@ -70,6 +68,8 @@ export class RunPhases {
   workloadStartUs: number | undefined;
   /** Defined once the quiet time is over. */
   quietUs: number | undefined;
+  readonly situations: Situations;
+  #healUs: number | undefined;
   /** The moment from which probes no longer waited for pending messages. */
   #earlyProbes: { readonly event: number; readonly atUs: number } | undefined;
   readonly #options: RunPhasesOptions;
@@ -81,6 +81,7 @@ export class RunPhases {
 
   constructor(options: RunPhasesOptions) {
     this.#options = options;
+    this.situations = new Situations(options);
     this.#finalRead = new FinalRead(options, options.readBack);
     this.#progress = new ProgressWatch(options);
     if (options.reportsReads) options.checker.addObserver(this.#finalRead);
@@ -94,6 +95,22 @@ export class RunPhases {
   /** The operations that reached a running node, in order. */
   get performedOperations(): readonly TimedOperation[] {
     return this.#options.requests.performed;
+  }
+
+  /** The planned operations, and those that situations have performed. Times count from the start of the workload. */
+  get operations(): readonly TimedOperation[] {
+    const { workloadStartUs = 0 } = this;
+    const ofSituations = this.situations.operations.map((timed) => ({ ...timed, atUs: timed.atUs - workloadStartUs }));
+    const { operations } = this.#options;
+    return ofSituations.length === 0 ? operations : [...operations, ...ofSituations].sort((a, b) => a.atUs - b.atUs);
+  }
+
+  /** The time of the heal, from the start of the workload. A guess if the run has ended in a situation. */
+  get chaosEndUs(): number {
+    const { simulator, chaosEndUs, situations } = this.#options;
+    if (situations.length === 0 || this.workloadStartUs === undefined) return chaosEndUs;
+    const endUs = this.#healUs ?? Math.max(simulator.nowUs + 1, this.situations.lastStartUs);
+    return Math.max(chaosEndUs, endUs - this.workloadStartUs);
   }
 
   /** Whether the run would pass, although an early probe may have released a stranded message. */
@@ -156,7 +173,7 @@ export class RunPhases {
   }
 
   #startChaos(): void {
-    const { simulator, nemesis, diagnosis, operations, chaosEndUs } = this.#options;
+    const { simulator, nemesis, diagnosis, operations, chaosEndUs, situations } = this.#options;
     const workloadStartUs = simulator.nowUs;
     this.#phase = { name: 'chaos' };
     this.workloadStartUs = workloadStartUs;
@@ -167,7 +184,10 @@ export class RunPhases {
       this.#scheduleFrom(0, workloadStartUs);
     });
     const lastUs = operations.at(-1)?.atUs ?? 0;
-    simulator.schedule(workloadStartUs + Math.max(chaosEndUs, lastUs), () => this.#heal());
+    const healUs = workloadStartUs + Math.max(chaosEndUs, lastUs);
+    const scheduleHeal = () => simulator.schedule(Math.max(healUs, simulator.nowUs), () => this.#heal());
+    if (situations.length === 0) scheduleHeal();
+    else simulator.schedule(workloadStartUs, () => this.situations.start(scheduleHeal));
   }
 
   #scheduleFrom(first: number, workloadStartUs: number): void {
@@ -183,6 +203,7 @@ export class RunPhases {
 
   #heal(): void {
     const { simulator, nemesis, replicas, heal, clients, requests } = this.#options;
+    this.#healUs = simulator.nowUs;
     nemesis.freeze();
     if (heal.mode === 'quorum' && replicas !== undefined) retireOutsideQuorum(simulator, replicas);
     simulator.heal();
@@ -295,7 +316,11 @@ export class RunPhases {
    * missing ones are violations too. Otherwise they stay undecided, because they have not had their time.
    */
   #onStall(awaitsAnswers: boolean): void {
-    const { simulator, checker, expectsFindings } = this.#options;
+    const { simulator, checker, expectsFindings, maxOwedBytes } = this.#options;
+    if (findOversized(this.#options, maxOwedBytes) !== undefined) {
+      simulator.stop();
+      return;
+    }
     const certain = checker.messages.verdict(!this.#awaitsMessages);
     const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.verdict(true));
     if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();

@@ -25,6 +25,7 @@ export function isFailed(verdict: Verdict): boolean {
  * - `recorded-faults`: none of the faults of a failure file happened.
  * - `trigger`: the event that ends a `hold` fault never happened.
  * - `sometimes`: a coverage point was never reached.
+ * - `size`: the service has not answered a size that `chaos` tried. `name` says which.
  * - `refused`: too many messages were refused.
  * - `at-least`: a fault happened fewer than `wanted` times. `ofPpm` is the fraction of seeds that must reach that
  *   count, in parts per million.
@@ -37,6 +38,7 @@ export interface UnmetExpectation {
     | 'echoes'
     | 'undecided'
     | 'persistence'
+    | 'size'
     | 'refused'
     | 'sometimes'
     | 'fault-rule'
@@ -187,12 +189,25 @@ export interface Audit {
   readonly notRestarted: readonly string[];
 }
 
+/** A situation that has begun. */
+export interface SituationResult {
+  readonly name: string;
+  readonly startUs: number;
+  /** By the name of the fault. */
+  readonly faults: ReadonlyMap<string, number>;
+  readonly slowestDeliveryUs: number;
+  /** Whether probes got through after it. */
+  readonly hasRecovered: boolean;
+}
+
 /** The result of one run. Everything except each `wallMs` is a function of code, scenario and seed. */
 export interface RunResult {
   readonly scenario: string;
   readonly protocol: string;
   readonly mutant: string | null;
   readonly seed: string;
+  /** The situations of the plan that the run was to try. Empty for any other run. */
+  readonly planned: readonly string[];
   readonly verdict: Verdict;
   readonly guarantees: Guarantees;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
@@ -236,6 +251,8 @@ export interface RunResult {
   /** By the name of the fault. */
   readonly faults: ReadonlyMap<string, number>;
   readonly bounds: Bounds;
+  /** The scenario's `situations`, as far as the run has come. */
+  readonly situations: readonly SituationResult[];
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */
@@ -252,7 +269,7 @@ export interface RunResult {
   readonly latencyUs: Percentiles;
   /** How often clients were disconnected and missed something, and how long it took them to catch up. */
   readonly reconnects: Percentiles & { readonly count: number };
-  /** The scenario that `chaos` generated for this seed, as the data of a file. Null without `chaos`. */
+  /** The scenario that `chaos` generated for this run, as the data of a file. Null without `chaos`. */
   readonly generatedScenario: Readonly<Record<string, unknown>> | null;
   /** Checks that were not possible, and why. */
   readonly skippedChecks: readonly string[];
@@ -262,6 +279,19 @@ export interface RunResult {
   readonly timeline: readonly TimelineStep[];
   /** Only in a replay of a violation about a message, in a protocol with disk readers. */
   readonly copiesBeforeLoss: CopiesBeforeLoss | null;
+}
+
+export type RunIdentity = Pick<RunResult, 'seed'> & { readonly planned?: readonly string[] | undefined };
+
+/** The seed, or the situations of the plan: `7`, `crashes-in-traffic/db`, `long-silence and 7 more`. */
+export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdentity): string {
+  if (first === undefined) return seed;
+  return others.length === 0 ? first : `${first} and ${others.length} more`;
+}
+
+/** The label, for a sentence: `seed 7`. */
+export function nameOfRun(run: RunIdentity): string {
+  return run.planned?.length ? labelOfRun(run) : `seed ${run.seed}`;
 }
 
 /** The largest values in a run. */

@@ -5,11 +5,19 @@ import type { Violation } from '../contract/index.ts';
 import { clientNumber, formatDuration } from '../scenario/index.ts';
 import { describeSeed } from '../simulator/random/index.ts';
 import { type Execution, type ExecutionOptions, execute, isEarlyEnd, type RunOptions } from './execution.ts';
-import { type Histogram, kindOfFinding, type Percentiles, type RunResult, withViolationKindFirst } from './result.ts';
+import {
+  type Histogram,
+  kindOfFinding,
+  type Percentiles,
+  type RunResult,
+  type RunViolation,
+  withViolationKindFirst,
+} from './result.ts';
 import { SetupError } from './setup/layout.ts';
 import { judgeExits } from './verdict/allowed-exits.ts';
 import { auditOf } from './verdict/audit.ts';
 import { boundsOf } from './verdict/bounds.ts';
+import { findOversized, type UnansweredMessage } from './verdict/size-limit.ts';
 import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
 
 /**
@@ -45,30 +53,36 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const limit = limitReached(execution);
-  const stuck = phases.stuck?.reason;
-  const violations = completeViolations(found.violations, execution, options);
+  const completed = completeViolations(found.violations, execution, options);
+  const oversized = sizeLimitOf(completed, execution);
+  const stuck = oversized === undefined ? phases.stuck?.reason : undefined;
+  const violations = oversized === undefined ? completed : [];
+  const isUnexplained = violations.length === 0 && (limit ?? stuck ?? oversized) === undefined;
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
     broadcasts,
-    isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
-    undecided:
-      violations.length === 0 && (limit ?? stuck) === undefined ? counts.ledger.undecidedConfirmed[0] : undefined,
+    isPersistenceUntestable: persistence === 'untestable' && violations.length === 0 && oversized === undefined,
+    oversized,
+    undecided: isUnexplained ? counts.ledger.undecidedConfirmed[0] : undefined,
     refused: outcomes.refused,
     faults,
     sometimes: sometimesCounts,
     nemesis,
   });
   // The check that a stuck run was still waiting for, such as that a message is accepted. It neither passed nor failed.
-  const undecidedCheck = (limit === undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
+  const undecidedCheck =
+    (limit === undefined && stuck !== undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
   const { warnings, crashes } = execution.diagnosis.remarks();
+  const coveragePoints = system.sometimes ?? system.sometimesInSource ?? [];
   const brokenClient = decided.verdict === 'held' ? undefined : execution.diagnosis.findBrokenClient();
   return {
     scenario: scenario.name,
     protocol: options.system.name,
     mutant: mutant ?? null,
     seed: describeSeed(schedule),
+    planned: [],
     ...decided,
     guarantees: scenario.guarantees,
     deliveryDeadlineUs: scenario.deadlines.hasDeliveryDeadline ? scenario.deadlines.deliveryUs : null,
@@ -79,11 +93,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
     crashes,
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
-    violations: withViolationKindFirst(violations, options.leadingKind).map((each) =>
-      each.kind === 'not-delivered'
-        ? { ...each, missedBy: nameOfReceiver(scenario.guarantees, simulator.nodes[each.nodes[0] ?? 0]?.name) }
-        : each,
-    ),
+    violations: withViolationKindFirst(violations, options.leadingKind).map((each) => withMissedBy(each, execution)),
     failedChecks,
     digest: simulator.digest.hex(),
     events: simulator.events,
@@ -95,10 +105,9 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     outcomes,
     faults,
     bounds: boundsOf(execution),
+    situations: phases.situations.results(),
     sometimes: sometimesCounts,
-    unreachedCoveragePoints: (system.sometimes ?? system.sometimesInSource ?? []).filter(
-      (name) => !sometimesCounts.has(name),
-    ),
+    unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     unmet,
     endedEarly: isEarlyEnd(end),
     beyondBudget: replicas?.budget.exceededBy ?? [],
@@ -111,6 +120,22 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     timeline: [],
     copiesBeforeLoss: null,
   };
+}
+
+function withMissedBy(violation: Violation, { scenario, simulator }: Execution): RunViolation {
+  if (violation.kind !== 'not-delivered') return violation;
+  const node = simulator.nodes[violation.nodes[0] ?? 0];
+  return { ...violation, missedBy: nameOfReceiver(scenario.guarantees, node?.name) };
+}
+
+/** Undefined unless such a message explains all that went wrong. A crash, or harm to a confirmed message, is a finding. */
+function sizeLimitOf(violations: readonly Violation[], execution: Execution): UnansweredMessage | undefined {
+  const { checker, scenario, diagnosis } = execution;
+  const oversized = findOversized(execution, scenario.maxOwedBytes);
+  const isAboutUnconfirmed = ({ messageId = '' }: Violation) =>
+    checker.messages.messages.get(messageId)?.committedSeq === Number.POSITIVE_INFINITY;
+  const hasCrashed = diagnosis.remarks().crashes.length > 0;
+  return !hasCrashed && violations.every(isAboutUnconfirmed) ? oversized : undefined;
 }
 
 /** Adds the exits of programs to the checker's findings. */

@@ -9,11 +9,10 @@ import type { Violation } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import { findDivergence, type TraceEntry } from '../simulator/index.ts';
 import { type Execution, type ExecutionOptions, execute, type RunOptions } from './execution.ts';
-import type { RunResult } from './result.ts';
+import { nameOfRun, type RunIdentity, type RunResult } from './result.ts';
 import { describeEvent } from './trace/describe.ts';
 
-export interface SelfCheck {
-  readonly seed: string;
+export interface SelfCheck extends RunIdentity {
   /** Undefined if both executions were the same. */
   readonly divergence: NonDeterminism | undefined;
 }
@@ -60,11 +59,14 @@ export function checkDeterminism(
   };
 }
 
-export function describeNonDeterminism(seed: string, { cause, firstDifference, likelyCause }: NonDeterminism): string {
+export function describeNonDeterminism(
+  run: RunIdentity,
+  { cause, firstDifference, likelyCause }: NonDeterminism,
+): string {
   const what =
     cause === 'shared'
-      ? `seed ${seed} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
-      : `seed ${seed} gives two different runs: something depends on more than code, scenario and seed`;
+      ? `${nameOfRun(run)} runs differently if each process evaluates the protocol's code: processes share a variable of the module or of layout, or it survives a restart`
+      : `${nameOfRun(run)} gives two different runs: something depends on more than code, scenario and seed`;
   const where = firstDifference && describeDifference(firstDifference);
   return [what, where, likelyCause && `a likely cause is ${likelyCause}`].filter(Boolean).join('; ');
 }

@@ -22,6 +22,7 @@ export interface UncheckedScenario {
   readonly workload: StatedWorkload | undefined;
   readonly limits: Scenario['limits'] | undefined;
   readonly network: NetworkPlan | undefined;
+  readonly situations: readonly string[] | undefined;
   readonly operations: readonly (PlannedOperation | undefined)[];
   readonly faults: readonly (FaultRule | undefined)[];
 }
@@ -33,6 +34,7 @@ export function checkSections(unchecked: UncheckedScenario, source: SourceDocume
   check.checkMembers();
   check.checkWorkload();
   check.checkNetwork();
+  check.checkSituations();
   for (const [index, planned] of unchecked.operations.entries()) {
     if (planned !== undefined) check.checkOperation(planned, ['operations', index]);
   }
@@ -106,8 +108,18 @@ class SectionChecker {
     this.#addError(path, '`straggle-delay` has no effect without straggle', 'add straggle: 1%');
   }
 
+  checkSituations(): void {
+    const { situations = [] } = this.#scenario;
+    for (const [index, name] of situations.entries()) {
+      if (situations.indexOf(name) < index) this.#addError(['situations', index], `"${name}" is listed twice`);
+    }
+    if (situations.length > 0 && this.#source.has(['chaos']))
+      this.#addError(['situations'], '`chaos` chooses its own situations', 'remove one of the two keys');
+  }
+
   checkOperation(planned: PlannedOperation, path: Path): void {
     const { operation } = planned;
+    this.#checkSituation(planned.situation, path);
     this.#checkTime(planned.atUs, [...path, 'at']);
     if (operation.kind === 'command') return;
     if (operation.kind === 'broadcast' && operation.everyUs && operation.count) {
@@ -120,6 +132,7 @@ class SectionChecker {
 
   checkFault(rule: FaultRule, path: Path): void {
     const { timing } = rule;
+    this.#checkSituation(rule.situation, path);
     if (timing.kind === 'at') this.#checkTime(timing.atUs, [...path, 'at']);
     else if (timing.kind === 'every') this.#checkTime(timing.fromUs, [...path, 'from']);
     for (const [target, keyPath] of targetsOf(rule)) {
@@ -140,6 +153,14 @@ class SectionChecker {
     const issue = kindOf(rule).check?.(rule, { hasPrograms: this.#source.has(['programs']) });
     if (issue !== undefined) this.#addError([...path, issue.key], issue.problem, issue.remedy);
     if ('cut' in rule && rule.cut.kind === 'zone') this.#checkZone(rule.cut.zone, [...path, rule.verb, 'zone']);
+  }
+
+  /** Skipped if the list of situations is invalid. */
+  #checkSituation(name: string | undefined, path: Path): void {
+    const { situations } = this.#scenario;
+    if (name === undefined || situations === undefined || situations.includes(name)) return;
+    const message = `there is no situation "${name}"${didYouMean(name, situations)}`;
+    this.#addError([...path, 'in'], message, 'list each name under `situations`');
   }
 
   #checkTarget(target: Target, path: Path): void {

@@ -1,6 +1,7 @@
 /** Reads and checks scenario files. */
 
 export { faultClasses } from '../faults/index.ts';
+export { defaultGraceUs } from '../faults/kinds/program.ts';
 export { formatDuration, formatFraction } from '../values/units.ts';
 export { nearest } from '../values/wording.ts';
 export { allowedClasses } from './chaos.ts';

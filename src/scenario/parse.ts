@@ -152,6 +152,7 @@ function readParts(data: unknown) {
     topology: read('topology', sections.topology),
     settings: read('settings', sections.settings) ?? {},
     workload: read('workload', sections.workload),
+    situations: read('situations', sections.situations),
     operations: entries('operations', operationSchema),
     faults: entries('faults', faultSchema).map((rule) => rule && resolveTargets(rule, programs ?? [])),
     mayLose: read('may-lose', sections['may-lose']) ?? [],

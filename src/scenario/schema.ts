@@ -113,13 +113,18 @@ export const sections = {
   disk: diskSchema.prefault({}).describe('Latency and random faults of the disks.'),
   clocks: clocksSchema.prefault({}).describe('Errors of the clocks.'),
   workload: workloadSchema.prefault({}).describe('Generated operations: broadcasts, reads, joins and leaves.'),
+  situations: list('names', text())
+    .prefault([])
+    .describe(
+      'Parts of the run, one after another. Operations and faults name theirs with `in`. Each begins when the system has recovered from the one before.',
+    ),
   operations: list('operations', operationSchema)
     .prefault([])
     .describe('Scripted operations. Scripted broadcasts replace the default of workload.broadcasts.'),
   faults: list('faults', faultSchema).prefault([]).describe('Planned faults. See tutti list faults.'),
   chaos: chaosSchema
     .optional()
-    .describe(`Each seed draws workload and faults: everything, or a list of ${faultClasses.join(', ')}.`),
+    .describe(`The faults that the plan and random runs may use: everything, or a list of ${faultClasses.join(', ')}.`),
   'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),

@@ -18,7 +18,7 @@ export type { Expectation } from './expect.ts';
 export type { ProgramPlan } from './programs.ts';
 export type { Dependency, ReadyCheck } from './readiness.ts';
 export type { TopologyPlan } from './topology.ts';
-export type { PlannedOperation, WorkloadPlan } from './workload.ts';
+export type { Alphabet, PlannedOperation, WorkloadPlan } from './workload.ts';
 
 type Sections = Readonly<z.output<typeof fileSchema>>;
 
@@ -36,4 +36,6 @@ export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'm
   readonly atLeast: Sections['at-least'];
   /** `chaos` has drawn this scenario from a seed. */
   readonly isDrawn?: true;
+  /** `chaos` has chosen larger sizes that the user has not stated. The service need not answer such a message. */
+  readonly maxOwedBytes?: number;
 }

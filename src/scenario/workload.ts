@@ -19,6 +19,7 @@ import {
   verbSchema,
 } from '../values/fields.ts';
 import { nodeName } from '../values/targets.ts';
+import { situationKey } from '../values/timing.ts';
 import { duration, fraction, size } from '../values/units.ts';
 import { quoteValue } from '../values/wording.ts';
 import { clientNumber, clientSchema } from './clients.ts';
@@ -40,6 +41,8 @@ export interface WorkloadPlan extends Omit<StatedWorkload, 'senders'> {
 /** A scripted operation. `node` is a node's name. */
 export interface PlannedOperation {
   readonly atUs: number;
+  /** The situation from whose start `atUs` counts. Undefined: from the start of the workload. */
+  readonly situation?: string;
   readonly node: string;
   readonly operation:
     | PlannedBroadcasts
@@ -59,9 +62,14 @@ export interface PlannedBroadcasts {
   readonly room: string;
   readonly text: string;
   readonly sizeBytes?: number | undefined;
+  readonly alphabet?: Alphabet;
   readonly count?: number | undefined;
   readonly everyUs?: number | undefined;
 }
+
+const alphabets = ['ascii', 'unicode', 'punctuation', 'multiline'] as const;
+
+export type Alphabet = (typeof alphabets)[number];
 
 const sendersWord: z.ZodType<Senders> = keyword<'even' | 'skewed'>(['even', 'skewed']);
 const sendersList: z.ZodType<Senders> = list('clients', clientSchema()).refine(
@@ -79,7 +87,7 @@ export const workloadSchema = mapping({
     .prefault('even')
     .describe('Who broadcasts: even, skewed (a few clients send most messages), or a list of clients or programs.'),
   size: quantityRange(size).prefault('16B..200B').describe("Size of a message's body."),
-  alphabet: keyword(['ascii', 'unicode', 'punctuation', 'multiline'])
+  alphabet: keyword(alphabets)
     .prefault('ascii')
     .describe(
       'Of generated bodies. Each adds to the one before: ascii, unicode (up to four bytes in UTF-8), punctuation (quotes, backslashes, equal bodies), multiline.',
@@ -125,60 +133,71 @@ export function completeWorkload(source: SourceDocument): void {
     setDefault(source.document, ['workload', 'broadcasts'], 0);
 }
 
-const at = quantity(duration).describe('Virtual time of the operation.');
+const timeKeys = { in: situationKey, at: quantity(duration).describe('Virtual time of the operation.') };
+
+interface StatedTime {
+  readonly in?: string | undefined;
+  readonly at: number;
+}
+
+function timeOf({ in: situation, at: atUs }: StatedTime): Pick<PlannedOperation, 'atUs' | 'situation'> {
+  return situation === undefined ? { atUs } : { atUs, situation };
+}
+
 const client = clientSchema().describe('The client that does it.');
 
 const broadcast: z.ZodType<PlannedOperation> = mapping({
-  at,
+  ...timeKeys,
   client,
   broadcast: anyRoomName().describe('The room to broadcast in.'),
   text: text().optional().describe("The message's body."),
   size: quantity(size).optional().describe('In place of text: the size of a generated body.'),
+  alphabet: keyword(alphabets).optional().describe('With size. Default: workload.alphabet.'),
   count: count(1, 100_000).optional().describe('Number of messages. Default: 1.'),
   every: quantity(duration).optional().describe('With count: the time between two messages. Default: 0s.'),
 }).transform((input, context) => {
   if (input.text !== undefined && input.size !== undefined) {
     addIssue(context, { problem: '"size" beside "text"', remedy: 'remove one of them' }, ['size'], true);
   }
-  const { broadcast: room, text = '', size: sizeBytes, count, every: everyUs } = input;
+  const { broadcast: room, text = '', size: sizeBytes, alphabet, count, every: everyUs } = input;
   return {
-    atUs: input.at,
+    ...timeOf(input),
     node: input.client,
-    operation: { kind: 'broadcast', room, text, sizeBytes, count, everyUs },
+    operation: { kind: 'broadcast', room, text, sizeBytes, count, everyUs, ...(alphabet && { alphabet }) },
   };
 });
 
 /** An operation that only names a room. */
 function roomOperation(kind: 'join' | 'leave', description: string) {
   const schema: z.ZodType<PlannedOperation> = mapping({
-    at,
+    ...timeKeys,
     client,
     [kind]: anyRoomName().describe(description),
   }).transform((input) => {
-    const values = input as { at: number; client: string } & Record<typeof kind, string>;
-    return { atUs: values.at, node: values.client, operation: { kind, room: values[kind] } };
+    const values = input as StatedTime & { client: string } & Record<typeof kind, string>;
+    return { ...timeOf(values), node: values.client, operation: { kind, room: values[kind] } };
   });
   return [kind, schema] as const;
 }
 
 const connect: z.ZodType<PlannedOperation> = mapping({
-  at,
+  ...timeKeys,
   connect: clientSchema().describe('The client that connects.'),
-}).transform((input) => ({ atUs: input.at, node: input.connect, operation: { kind: 'connect' } }));
+}).transform((input) => ({ ...timeOf(input), node: input.connect, operation: { kind: 'connect' } }));
 
 const disconnect: z.ZodType<PlannedOperation> = mapping({
-  at,
+  ...timeKeys,
   disconnect: clientSchema().describe('The client that disconnects.'),
-}).transform((input) => ({ atUs: input.at, node: input.disconnect, operation: { kind: 'disconnect' } }));
+}).transform((input) => ({ ...timeOf(input), node: input.disconnect, operation: { kind: 'disconnect' } }));
 
 const read: z.ZodType<PlannedOperation> = mapping({
-  at,
+  ...timeKeys,
   client,
   read: anyRoomName().describe('The room whose history is read.'),
   from: count(1, Number.MAX_SAFE_INTEGER).prefault(1).describe('The first position.'),
   limit: count(1, 1_000_000).prefault(10).describe('Largest number of messages.'),
 }).transform((input) => ({
-  atUs: input.at,
+  ...timeOf(input),
   node: input.client,
   operation: { kind: 'read', room: input.read, from: input.from, limit: input.limit },
 }));
@@ -192,14 +211,14 @@ const argument = scalar<string | number | boolean>(
 );
 
 const command: z.ZodType<PlannedOperation> = mapping({
-  at,
+  ...timeKeys,
   node: nodeName().describe('The node that gets the command.'),
   command: textMatching('the name of a command, of the form [a-z][a-z0-9-]*', commandNamePattern).describe(
     'Name of the command.',
   ),
   arguments: mapOf('arguments', argument).prefault({}).describe('Arguments of the command, by name.'),
 }).transform((input) => ({
-  atUs: input.at,
+  ...timeOf(input),
   node: input.node,
   operation: { kind: 'command', name: input.command, arguments: input.arguments },
 }));

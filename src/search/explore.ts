@@ -1,31 +1,21 @@
 /**
  * The driver of `tutti run`, `tutti explore` and `explore()`: runs scenarios with many seeds on all workers.
  *
- * Regressions run first. Then all scenarios run with the first seed, all with the second, and so on. Failures are saved
+ * Regressions run first. Then all scenarios do their first job, all their second, and so on. Failures are saved
  * and shown as they are found. Only then are the shown ones executed again, to shrink them or to check that they
- * repeat. With a fixed number of seeds, the runs and their failures do not depend on the number of workers.
+ * repeat. With a fixed number of jobs, the runs and their failures do not depend on the number of workers.
  */
 
-import { defined } from '../base/assert.ts';
 import { type Regression, regressionExpectation } from '../failures/file.ts';
 import { nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
 import { toolVersion } from '../installation/version.ts';
-import {
-  type ExplorationResults,
-  isInShard,
-  type PlannedRun,
-  type Shard,
-  type TestCase,
-  testCaseOf,
-  unsharded,
-} from './results.ts';
-import { type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
-import { runsToLearnFrom, SeedOrder } from './seed-order.ts';
+import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
+import { type ExplorationResults, isInShard, type Shard, type TestCase, testCaseOf, unsharded } from './results.ts';
+import { isSameJob, type Job, type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
-import type { RunRequest } from './workers/seed-tasks.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
 
 export interface ExploredScenario {
@@ -38,25 +28,21 @@ export interface ExplorePlan {
   readonly scenarios: readonly ExploredScenario[];
 }
 
-export interface ExplorationOptions extends PoolOptions, SeedLoopOptions {
-  /** The number of seeds to choose for each scenario, or exactly these runs. Undefined: as many as fit into `forMs`. */
-  readonly seeds: number | readonly PlannedRun[] | undefined;
-  /** Default: 1. */
-  readonly firstSeed?: number | undefined;
+export interface ExplorationOptions extends PoolOptions, SeedLoopOptions, JobOptions {
   /** Shortens the deadline. Includes shrinking. A run that has not healed by then is aborted. */
   readonly forMs: number | undefined;
   /** Whether a run that has healed may finish after `forMs`. */
   readonly finishesIfHealed: boolean;
-  /** The part of the seeds that this machine runs. Undefined: all. */
+  /** The part of the jobs that this machine runs. Undefined: all. */
   readonly shard: Shard | undefined;
   /** The most runs for shrinking one failure; 0 does not shrink. */
   readonly shrinkRuns: number;
-  readonly listener: SeedListener & ShrinkListener;
+  readonly listener: SeedListener & ShrinkListener & PlanListener;
 }
 
 export const defaultOptions = {
   toolVersion,
-  seeds: 100,
+  seeds: 'default',
   forMs: undefined,
   finishesIfHealed: true,
   shard: undefined,
@@ -90,36 +76,39 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   const loop = new SeedLoop(testCases, pool, options);
   // `forMs` ends no regression.
   const untimed = given.deadline;
+  const searches = plan.scenarios.map(
+    ({ prepared }, nth) => new Jobs(plan.regressions.length + nth, prepared, options),
+  );
   try {
-    const regressions = plan.regressions.map((_, testCase) => ({
-      testCase,
-      seedIndex: 0,
-      seed: '',
-      deadline: untimed,
-    }));
+    const regressions = plan.regressions.map((_, testCase): Job => {
+      const request = { testCase, jobIndex: 0, seed: '', deadline: untimed };
+      return { ...request, run: (runner) => runner.runSeed(request) };
+    });
     if (isFirstShard) await loop.run(regressions.values());
-    await runSeeds(loop, options);
+    await loop.run(jobsOf(searches, loop, options));
     const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
     if (options.shrinkRuns > 0) await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
-    // Shrinking has repeated the others.
-    await loop.selfCheck(loop.shown.filter(({ failure }) => failure.counterexample === undefined));
+    await loop.selfCheck(runsToRepeat(loop, searches, options));
   } finally {
     await pool.close();
   }
   const { runs, runsWithoutResult, runsCutOff, bug, setupErrors } = loop;
-  const missing = missingRuns(plan, options, loop);
+  const missing = missingJobs(searches, options, loop);
   const ended = loop.isInterrupted ? 'interrupted' : loop.isStoppedByFailure ? 'first-failure' : 'done';
   const hasError = bug !== undefined || setupErrors.size > 0;
   return {
     toolVersion: options.toolVersion,
-    plan: explorationFingerprint(plan, options),
+    fingerprint: explorationFingerprint(plan, options),
     testCases,
-    seeds: missing > 0 ? undefined : seedCount(options),
+    isTimeLimited: missing > 0 || options.seeds === undefined,
+    plans: searches
+      .flatMap((jobs) => jobs.results() ?? [])
+      .map((each) => ({ ...each, outcomes: loop.counted(each.outcomes) })),
     shard: options.shard,
     runs,
     runsWithoutResult,
     runsCutOff,
-    runsNotStarted: missing > 0 && ended === 'done' && !hasError ? missing - runsCutOff.length : 0,
+    runsNotStarted: missing > 0 && ended === 'done' && !hasError ? Math.max(0, missing - runsCutOff.length) : 0,
     recorded: loop.recorded,
     errors: [...setupErrors].sort(([one], [other]) => one - other).map(([, error]) => error),
     testCasesEndedByError: [...setupErrors.keys()].sort((one, other) => one - other),
@@ -141,23 +130,39 @@ function sourcesOf({ regressions, scenarios }: ExplorePlan, workers: number): re
   ];
 }
 
-function seedCount({ seeds }: ExplorationOptions): number | undefined {
-  return typeof seeds === 'object' ? seeds.length : seeds;
+/** The runs of shown failures that shrinking has not repeated, and the first run of each plan without a self-check. */
+function runsToRepeat({ runs, shown }: SeedLoop, searches: readonly Jobs[], { selfCheckPpm }: ExplorationOptions) {
+  const unshrunk = shown.filter(({ failure }) => failure.counterexample === undefined);
+  const failed = unshrunk.flatMap(
+    (found) =>
+      runs.find((ran) => isSameJob(ran, found) && ran.result.digest === (found.failure.digest ?? ran.result.digest)) ??
+      [],
+  );
+  const firsts = searches.flatMap(({ testCase, sharesFirstJob }) => {
+    const own = runs.filter((ran) => ran.testCase === testCase);
+    const isUnchecked = own.every((ran) => ran.selfCheck === undefined && !failed.includes(ran));
+    return sharesFirstJob && selfCheckPpm > 0 && isUnchecked ? own.slice(0, 1) : [];
+  });
+  return [...failed, ...firsts];
 }
 
-/** With `forMs`, the number of requested runs that were cut off or never started. */
-function missingRuns(plan: ExplorePlan, options: ExplorationOptions, { runs, runsWithoutResult }: SeedLoop): number {
-  const { forMs, shard = unsharded } = options;
-  const seeds = seedCount(options);
+/** With `forMs`, the number of requested jobs that were cut off or never started. */
+function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loop: SeedLoop): number {
+  const { forMs, seeds, shard = unsharded } = options;
   if (seeds === undefined || forMs === undefined) return 0;
-  const made = [...runs, ...runsWithoutResult].filter(({ testCase }) => testCase >= plan.regressions.length).length;
-  return Math.ceil((seeds - shard.index + 1) / shard.of) * plan.scenarios.length - made;
+  const made = [...loop.runs, ...loop.runsWithoutResult];
+  const missing = searches.map((jobs) => {
+    const done = new Set(made.filter(({ testCase }) => testCase === jobs.testCase).map(({ jobIndex }) => jobIndex));
+    const shared = jobs.sharesFirstJob && !isInShard(0, shard) ? 1 : 0;
+    return Math.ceil((jobs.count - shard.index + 1) / shard.of) + shared - done.size;
+  });
+  return missing.reduce((sum, count) => sum + count, 0);
 }
 
 /** A hash of scenarios, code and options. Shards with the same hash belong together. */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
-  const { seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
-  const optionsText = JSON.stringify({ seeds, firstSeed, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
+  const { seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
+  const optionsText = JSON.stringify({ seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
   const texts = [
     ...regressions.map(({ failureFile, prepared }) => [failureFile.text, prepared.fingerprint]),
     ...scenarios.map(({ input, prepared }) => [
@@ -186,53 +191,27 @@ function testCasesOf({ regressions, scenarios }: ExplorePlan): readonly TestCase
   ];
 }
 
-/** The choice of seeds for one test case. `order` has learned from the first `learnedRuns` of the `requests`. */
-interface Search {
-  readonly testCase: number;
-  readonly order: SeedOrder;
-  readonly requests: RunRequest[];
-  learnedRuns: number;
-}
-
-/** Learns from the runs that choose the next seed. Yields a promise while one of them is in progress. */
-function* learn(search: Search, loop: SeedLoop): Generator<Promise<unknown>> {
-  for (; search.learnedRuns < runsToLearnFrom(search.requests.length); search.learnedRuns++) {
-    const request = defined(search.requests[search.learnedRuns], 'an earlier request');
-    // Each idle worker resumes this generator, so a single `yield` is not enough.
-    for (let end = loop.endOf(request); end !== undefined; end = loop.endOf(request)) yield end;
-    const result = loop.resultOf(request);
-    if (result !== undefined) search.order.learn(result);
-  }
-}
-
-async function runSeeds(loop: SeedLoop, options: ExplorationOptions): Promise<void> {
-  const { testCases } = loop;
-  const { firstSeed = 1, shard = unsharded, forMs, deadline, shrinkRuns, finishesIfHealed } = options;
-  const seeds = seedCount(options) ?? Number.POSITIVE_INFINITY;
-  const givenRuns = typeof options.seeds === 'object' ? options.seeds : undefined;
-  const searches = testCases.flatMap((explored, testCase): Search[] =>
-    explored.isRegression
-      ? []
-      : [{ testCase, order: new SeedOrder(explored, firstSeed, shard), requests: [], learnedRuns: 0 }],
-  );
+function* jobsOf(
+  searches: readonly Jobs[],
+  loop: SeedLoop,
+  options: ExplorationOptions,
+): Generator<Job | Promise<unknown>> {
+  const { shard = unsharded, forMs, deadline, shrinkRuns, finishesIfHealed } = options;
   // Reserves time for shrinking the failures found so far.
   const leftMs = () =>
     deadline.leftMs - (forMs && shrinkRuns > 0 ? Math.min(forMs / 3, loop.shown.length * shrinkMs) : 0);
-  function* requests(): Generator<RunRequest | Promise<unknown>> {
-    for (let seedIndex = 0; seedIndex < seeds; seedIndex++) {
-      if (!isInShard(seedIndex, shard)) continue;
-      if (searches.every(({ testCase }) => loop.setupErrors.has(testCase))) return;
-      for (const search of searches) {
-        const { testCase } = search;
-        yield* learn(search, loop);
-        const allowedMs = seedIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
+  let open = searches;
+  for (let jobIndex = 0; open.length > 0; jobIndex++) {
+    for (const jobs of open) {
+      // Each idle worker resumes this generator, so a single `yield` is not enough.
+      while (jobs.profiling !== undefined) yield jobs.profiling;
+      const isOwn = isInShard(jobIndex, shard) || (jobIndex === 0 && jobs.sharesFirstJob);
+      if (jobIndex >= jobs.count || loop.setupErrors.has(jobs.testCase)) open = open.filter((other) => other !== jobs);
+      else if (isOwn) {
+        const allowedMs = jobIndex < shard.of ? Math.max(leftMs(), firstRunMs) : leftMs();
         if (allowedMs <= 0) return;
-        const run = givenRuns?.[seedIndex] ?? { seed: search.order.next() };
-        const request = { ...run, testCase, seedIndex, finishesIfHealed, deadline: deadline.endingIn(allowedMs) };
-        if (givenRuns === undefined && search.order.learnsFromResults) search.requests.push(request);
-        yield request;
+        yield jobs.jobAt(jobIndex, { finishesIfHealed, deadline: deadline.endingIn(allowedMs) });
       }
     }
   }
-  await loop.run(requests());
 }

@@ -1,14 +1,18 @@
 /**
- * Chooses the failures that a search keeps. It saves the first failure of each kind of finding in each row of a test
- * case's table, and shows the first of each kind. First means first in the order of seeds, whichever worker is faster.
+ * Chooses the failures that a search keeps. It saves the first failure of each kind of finding in each cell of the
+ * plan's table and among the seeds, and shows the first of each kind. First means first in the order of jobs, whichever
+ * worker is faster.
  */
 
-import { isFailure, kindOfFinding, type RunResult, signatureOf } from '../run/index.ts';
+import { isFailure, kindOfFinding, type RunResult, signatureOf, withEachKindFirst } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import type { RecordedFailure, TestCase } from './results.ts';
-import { cellOf, resultsByFinding } from './survival.ts';
 
-export type FailureGroup = Pick<RecordedFailure, 'kind' | 'cell'>;
+/** One copy of the result for each kind of finding in it, with that kind first. */
+export function resultsByFinding(result: RunResult): readonly RunResult[] {
+  // The run of a mutant goes on after its one bug, and all later findings follow from that.
+  return result.mutant === null ? withEachKindFirst(result) : [result];
+}
 
 /** The unexpected findings of a run, each as a result in which it comes first. A regression has its file already. */
 export function unexpectedResults(result: RunResult, { isRegression, expect }: TestCase): readonly RunResult[] {
@@ -20,21 +24,13 @@ export function unexpectedResults(result: RunResult, { isRegression, expect }: T
   );
 }
 
-export function groupOf(failed: RunResult, testCase: TestCase): FailureGroup {
-  return {
-    kind: failed.verdict === 'cut-short' ? failed.verdict : kindOfFinding(failed.violations[0]),
-    cell: failed.violations.some(isAllowedExit) ? undefined : cellOf(failed, testCase),
-  };
+export function kindOfFailed({ verdict, violations }: RunResult): string {
+  return verdict === 'cut-short' ? verdict : kindOfFinding(violations[0]);
 }
 
-/** Identifies a group within its test case. */
-export function groupKeyOf({ kind, cell }: FailureGroup): string {
-  return `${cell?.row ?? ''} ${kind}`;
-}
-
-/** In order of test case and seed. */
+/** In order of test case and job. */
 export function savedFailures(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
-  return firstOfEach(found, groupKeyOf);
+  return firstOfEach(found, ({ kind, cell }) => `${cell?.kind} ${cell?.program} ${kind}`);
 }
 
 export function shownFailures(found: readonly RecordedFailure[]): readonly RecordedFailure[] {
@@ -45,7 +41,7 @@ export function shownFailures(found: readonly RecordedFailure[]): readonly Recor
 function firstOfEach(found: readonly RecordedFailure[], keyOf: (failure: RecordedFailure) => string) {
   const first = new Map<string, RecordedFailure>();
   for (const failure of found.toSorted(
-    (one, other) => one.testCase - other.testCase || one.seedIndex - other.seedIndex,
+    (one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex,
   )) {
     const key = `${failure.testCase} ${keyOf(failure)}`;
     if (!first.has(key)) first.set(key, failure);

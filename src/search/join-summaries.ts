@@ -3,7 +3,6 @@ import { toolVersion } from '../installation/version.ts';
 import type { ExplorationResults } from './results.ts';
 import { coverageOf, type ExplorationSummary } from './summary.ts';
 
-/** The result has no survival tables, because their advice assumes that the search has chosen the seeds. */
 export function joinSummaries(
   summaries: readonly ExplorationSummary[],
   { ended, timing }: Pick<ExplorationResults, 'ended' | 'timing'>,
@@ -16,9 +15,10 @@ export function joinSummaries(
   }
   const results: ExplorationResults = {
     toolVersion,
-    plan: parts.map((part) => part.plan).join(),
+    fingerprint: parts.map((part) => part.fingerprint).join(),
     testCases: parts.flatMap((part) => part.testCases),
-    seeds: parts.at(-1)?.seeds,
+    isTimeLimited: false,
+    plans: [],
     shard: undefined,
     runs: parts.flatMap((part) => part.runs),
     runsWithoutResult: parts.flatMap((part) => part.runsWithoutResult),
@@ -37,7 +37,7 @@ export function joinSummaries(
     failures: summaries.flatMap(({ failures }) => failures),
     allowedExits: summaries.flatMap(({ allowedExits }) => allowedExits),
     coverage: coverageOf(results),
-    survival: [],
+    tables: [],
   };
 }
 

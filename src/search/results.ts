@@ -1,12 +1,19 @@
 /** The results of an exploration as data, from one machine or merged from several. `summary.ts` evaluates them. */
 
-import { classesForSeeds } from '../chaos/index.ts';
+import type { GeneratedScenario, PlanEntry } from '../chaos/index.ts';
 import type { ExplainedFailure } from '../failures/failure.ts';
 import { inputHashOf } from '../failures/failure.ts';
 import { formatSyncPoint, type SyncPoint } from '../failures/sync-points.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
-import type { RunResult, RunUsage, SelfCheck, Stuck } from '../run/index.ts';
-import type { Expectation, FaultClass, ScenarioError } from '../scenario/index.ts';
+import {
+  labelOfRun,
+  type RunIdentity,
+  type RunResult,
+  type RunUsage,
+  type SelfCheck,
+  type Stuck,
+} from '../run/index.ts';
+import type { Expectation, ScenarioError } from '../scenario/index.ts';
 import type { RunCost } from '../simulator/index.ts';
 
 /** A scenario or a regression that is explored. */
@@ -30,8 +37,7 @@ export interface TestCase {
   readonly sometimes: readonly string[];
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
-  /** The rows of the table of results. Null without `chaos`, and unless the expected verdict is `held`. */
-  readonly faultClasses: readonly FaultClass[] | null;
+  readonly hasChaos: boolean;
   readonly hasPrograms: boolean;
   readonly cost: RunCost;
 }
@@ -52,40 +58,43 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
     sometimes: scenario.sometimes,
     cost: system.cost,
     reachable: system.sometimes ?? system.sometimesInSource ?? [],
-    faultClasses: scenario.chaos && scenario.expect.kind === 'held' ? classesForSeeds(scenario) : null,
+    hasChaos: scenario.chaos !== undefined,
     hasPrograms: scenario.programs !== undefined,
   };
 }
 
-export interface PlannedRun {
-  readonly seed: string;
+export interface PlannedRun extends RunIdentity {
+  /** Under `chaos`. Default: the random run of the seed. */
+  readonly generated?: GeneratedScenario | undefined;
   /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
   readonly syncPoint?: SyncPoint | undefined;
 }
 
 /** The name of a run in reports. */
-export function runLabel({ seed, syncPoint }: PlannedRun): string {
-  return syncPoint === undefined ? seed : `${seed} ${formatSyncPoint(syncPoint)}`;
+export function runLabel(run: PlannedRun): string {
+  return run.syncPoint === undefined ? labelOfRun(run) : `${run.seed} ${formatSyncPoint(run.syncPoint)}`;
 }
 
 export function labelOfRecord({ result, syncPoint }: RunRecord): string {
-  return runLabel({ seed: result.seed, syncPoint });
+  return runLabel({ seed: result.seed, planned: result.planned, syncPoint });
 }
 
-/** `testCase` is an index into the test cases. `seedIndex` orders the runs of a test case. */
-export interface RunRecord extends Pick<PlannedRun, 'syncPoint'> {
+/** A seed, or a group of the plan with all runs that its findings need. Workers and shards take whole jobs. */
+export interface JobId {
+  /** An index into the test cases. */
   readonly testCase: number;
-  readonly seedIndex: number;
+  /** Orders the jobs of a test case. */
+  readonly jobIndex: number;
+}
+
+export interface RunRecord extends JobId, Pick<PlannedRun, 'syncPoint'> {
   readonly result: RunResult;
   /** Set if the run was repeated to check that it is deterministic. */
   readonly selfCheck: SelfCheck | undefined;
 }
 
 /** A run without a result, because its worker died or it ran out of real time. */
-export interface RunWithoutResult {
-  readonly testCase: number;
-  readonly seedIndex: number;
-  readonly seed: string;
+export interface RunWithoutResult extends JobId, RunIdentity {
   /** Such as `out of memory, with 512 MB of heap`. */
   readonly why: string;
   /** The last lines that its programs printed. */
@@ -94,20 +103,44 @@ export interface RunWithoutResult {
   readonly spent?: RunUsage;
 }
 
-export interface Cell {
-  readonly row: string;
-  readonly column: string;
+/** A cell of the plan's table. */
+export type Cell = Pick<PlanEntry, 'kind' | 'program'>;
+
+/** `undecided`: its run proved nothing, or had no result. */
+export type SituationState = 'held' | 'failed' | 'without effect' | 'undecided';
+
+export interface SituationOutcome extends JobId {
+  readonly name: string;
+  readonly state: SituationState;
+  /** If it has failed: the kinds of its findings, such as `lost`. */
+  readonly findings: readonly string[];
+  /** Why it is undecided, or that its failure is that of a shared run. */
+  readonly reason: string | null;
+  /** Its run has delivered nothing. */
+  readonly isSilent?: true;
+  readonly slowestDeliveryUs: number;
+  /** Its share of the real time of the run that decided it. */
+  readonly wallMs: number;
+}
+
+export interface PlanResults {
+  readonly testCase: number;
+  readonly entries: readonly PlanEntry[];
+  /** A situation without an outcome has not run. */
+  readonly outcomes: readonly SituationOutcome[];
+  /** The number of situations in the whole plan, of which `entries` may be a choice. Undefined without a profile. */
+  readonly size: number | undefined;
 }
 
 /** A failure with its report, which has a timeline. Shrinking replaces the failure, and at its end the report. */
-export interface RecordedFailure extends ExplainedFailure {
-  readonly testCase: number;
-  readonly seedIndex: number;
-  /** The label of the run. */
+export interface RecordedFailure extends ExplainedFailure, JobId {
+  /** The seed with its sync point. */
   readonly seed: string;
+  /** The situations of the plan in its run. The one that has failed comes first. */
+  readonly planned: readonly string[];
   /** The kind of its finding. */
   readonly kind: string;
-  /** Its place in the table of results. Undefined if the test case has no table. */
+  /** Its place in the table of results. Undefined for a run of a seed, and for an allowed exit. */
   readonly cell: Cell | undefined;
 }
 
@@ -121,10 +154,12 @@ export interface ExplorationResults {
   /** The name and version of tutti. */
   readonly toolVersion: string;
   /** A hash of scenarios, code and options, equal for all shards of an exploration. */
-  readonly plan: string;
+  readonly fingerprint: string;
   readonly testCases: readonly TestCase[];
-  /** Seeds per scenario. Undefined if a time limit decided their number. */
-  readonly seeds: number | undefined;
+  /** Whether a time limit decided the number of runs. */
+  readonly isTimeLimited: boolean;
+  /** One for each test case under `chaos`, unless the runs were given. */
+  readonly plans: readonly PlanResults[];
   /** Undefined if all seeds were run. */
   readonly shard: Shard | undefined;
   /** In order of test case and seed index. */
@@ -133,7 +168,7 @@ export interface ExplorationResults {
   readonly runsWithoutResult: readonly RunWithoutResult[];
   /** Runs that the end of `--for` has aborted. They count as not run. */
   readonly runsCutOff: readonly RunWithoutResult[];
-  /** The number of runs that `--seeds` asks for, and that `--for` left no time to start. */
+  /** The number of jobs that `--seeds` asks for, and that `--for` left no time to start. */
   readonly runsNotStarted: number;
   /** The failures that have a file, in order of test case and seed index. */
   readonly recorded: readonly RecordedFailure[];
@@ -146,7 +181,7 @@ export interface ExplorationResults {
   readonly timing: Timing;
 }
 
-/** The part of an exploration that one machine runs: every `of`-th seed, starting with number `index`. */
+/** The part of an exploration that one machine runs: every `of`-th job, starting with number `index`. */
 export interface Shard {
   /** From 1. */
   readonly index: number;
@@ -155,6 +190,6 @@ export interface Shard {
 
 export const unsharded: Shard = { index: 1, of: 1 };
 
-export function isInShard(seedIndex: number, { index, of }: Shard): boolean {
-  return seedIndex % of === index - 1;
+export function isInShard(jobIndex: number, { index, of }: Shard): boolean {
+  return jobIndex % of === index - 1;
 }

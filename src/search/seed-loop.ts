@@ -1,39 +1,45 @@
 /**
- * The loop over the runs of an exploration. It hands runs to workers, passes on their failures, repeats some runs to
+ * The loop over the runs of an exploration. It hands jobs to workers, passes on their failures, repeats some runs to
  * check that they are deterministic, and stops at an interrupt or a bug. Its results do not depend on the workers'
  * speed.
  */
 
 import { defined } from '../base/assert.ts';
+import type { Profile } from '../chaos/index.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
+import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
 import { formatDuration, type ScenarioError } from '../scenario/index.ts';
-import { groupKeyOf, savedFailures, shownFailures, unexpectedResults } from './failure-groups.ts';
+import { savedFailures, shownFailures, unexpectedResults } from './failure-groups.ts';
 import {
-  labelOfRecord,
+  type JobId,
+  type PlannedRun,
   type RecordedFailure,
   type RunRecord,
   type RunWithoutResult,
+  runLabel,
   type TestCase,
 } from './results.ts';
 import type { Pool } from './workers/pool.ts';
-import type { RunRequest, SeedReply } from './workers/seed-tasks.ts';
+import type { RanReply, RunRequest, SeedReply } from './workers/seed-tasks.ts';
 
 export interface SeedListener {
   onRunStart?(request: RunRequest, testCase: TestCase): void;
   /** Called also if the run has no result. */
   onRunEnd?(request: RunRequest, testCase: TestCase): void;
   onRun?(ran: RunRecord): void;
+  /** A program has failed at its start, or a client keeps failing. Called during the run, once for each text. */
+  onNotice?(text: string, testCase: TestCase): void;
   /** A failure needs a file, or was shrunk. */
   onFailure?(recorded: RecordedFailure, testCase: TestCase): void;
-  /** The first failure of a kind, after its `onFailure`. It waits for the runs of earlier seeds that are in progress. */
+  /** The first failure of a kind, after its `onFailure`. It waits for the earlier jobs that are in progress. */
   onShow?(recorded: RecordedFailure, testCase: TestCase): void;
 }
 
 export interface SeedLoopOptions {
   /** Name and version, for failure files. */
   readonly toolVersion: string;
-  /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first seed. */
+  /** The fraction of runs to repeat and compare, in parts per million. Any fraction above 0 includes the first run. */
   readonly selfCheckPpm: number;
   readonly stopOnFirst: boolean;
   /** Whether every run keeps its trace, and every failed result gets its timeline. Regressions always do. */
@@ -45,7 +51,33 @@ export interface SeedLoopOptions {
   readonly listener: SeedListener;
 }
 
-type RunId = Pick<RunRecord, 'testCase' | 'seedIndex'>;
+/** A run whose failures are not recorded yet. */
+export interface Attempt extends Pick<RanReply, 'failures'> {
+  readonly request: RunRequest;
+  /** Undefined if the run has reached its timeout, or its worker has died. */
+  readonly result: RunResult | undefined;
+  /** Why it has no result. */
+  readonly why?: string;
+  readonly profile?: Profile | undefined;
+}
+
+/** Makes the runs of one job on its worker. */
+export interface JobRunner {
+  /** Undefined if the search has ended before or during the run. */
+  attempt(request: RunRequest): Promise<Attempt | undefined>;
+  record(attempt: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void;
+  /** `attempt`, and `record`. */
+  runSeed(request: RunRequest): Promise<void>;
+  /** Ends the runs of the test case. */
+  reject(error: ScenarioError): void;
+}
+
+export interface Job extends JobId {
+  readonly deadline: Deadline;
+  /** It is the first job of a plan. */
+  readonly measuresProfile?: boolean;
+  run(runner: JobRunner): Promise<unknown>;
+}
 
 export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
@@ -58,17 +90,21 @@ export class SeedLoop {
   /** Runs without a result, because their worker died or they reached their timeout. */
   readonly #runsWithoutResult: RunWithoutResult[] = [];
   readonly #runsCutOff: RunWithoutResult[] = [];
-  /** The place of the first failure in the order of runs (by seed, then test case), if `stopOnFirst` is set. */
+  /** The place of the first failure in the order of jobs (by index, then test case), if `stopOnFirst` is set. */
   #firstFailure = Number.POSITIVE_INFINITY;
-  /** By test case, the index of the seed that has its setup error. */
-  readonly #setupErrorSeeds = new Map<number, number>();
+  /** By test case, the index of the job that has its setup error. */
+  readonly #setupErrorJobs = new Map<number, number>();
   /** The first result of each test case. */
   readonly #firstResults = new Map<number, RunResult>();
   /** The first failure of each group so far. */
   #recorded: readonly RecordedFailure[] = [];
-  /** The place of the latest shown failure in the order of runs. */
+  /** The place of the latest shown failure in the order of jobs. */
   #lastShown = -1;
-  readonly #inProgress = new Map<RunRequest, Promise<unknown>>();
+  readonly #shownKinds = new Set<string>();
+  readonly #notices = new Set<string>();
+  readonly #inProgress = new Set<Job>();
+  /** The scenarios of the runs that a worker cannot generate from their seed. */
+  readonly #generated = new WeakMap<RunResult, PlannedRun['generated']>();
 
   constructor(testCases: readonly TestCase[], pool: Pool, options: SeedLoopOptions) {
     this.testCases = testCases;
@@ -76,7 +112,7 @@ export class SeedLoop {
     this.#options = options;
   }
 
-  /** In order of test case and seed. Leaves out runs after the first failure if that ended the loop. */
+  /** In order of test case and job. Leaves out runs after the first failure if that ended the loop. */
   get runs(): readonly RunRecord[] {
     return this.#inOrder(this.#runs);
   }
@@ -106,36 +142,33 @@ export class SeedLoop {
     return shownFailures(this.recorded);
   }
 
-  /** Makes the requested runs. A worker that gets a promise instead of a request waits for it, and asks again. */
-  async run(requests: Iterator<RunRequest | Promise<unknown>>): Promise<void> {
+  /** Leaves out the jobs after the first failure if that ended the loop. */
+  counted<Item extends JobId>(items: readonly Item[]): readonly Item[] {
+    return items.filter((item) => this.#orderOf(item) <= this.#firstFailure);
+  }
+
+  /** Does the jobs. A worker that gets a promise instead of a job waits for it, and asks again. */
+  async run(jobs: Iterator<Job | Promise<unknown>>): Promise<void> {
     await onEachWorker(this.#pool.size, (worker) => {
-      const request = this.isInterrupted || this.bug !== undefined ? undefined : this.#nextOf(requests);
-      return request === undefined || request instanceof Promise ? request : this.#runAndCheck(worker, request);
+      const job = this.isInterrupted || this.bug !== undefined ? undefined : this.#nextOf(jobs);
+      return job === undefined || job instanceof Promise ? job : this.#runAndCheck(worker, job);
     });
   }
 
-  /** Resolves at the end of the run. Undefined unless the run is in progress. */
-  endOf(request: RunRequest): Promise<unknown> | undefined {
-    return this.#inProgress.get(request);
-  }
-
-  resultOf(id: RunId): RunResult | undefined {
-    return this.#runs.findLast((ran) => isSameRun(ran, id))?.result;
-  }
-
   /** Repeats those of the runs that were not repeated yet. */
-  async selfCheck(ids: readonly RunId[]): Promise<void> {
+  async selfCheck(runs: readonly RunRecord[]): Promise<void> {
     const { deadline } = this.#options;
-    const queue = this.runs.filter((ran) => ran.selfCheck === undefined && ids.some((id) => isSameRun(ran, id)));
+    const queue = [...new Set(runs)].filter((ran) => ran.selfCheck === undefined);
     await onEachWorker(this.#pool.size, (worker) => {
       const ran = deadline.hasPassed || this.bug !== undefined ? undefined : queue.shift();
       return ran && this.#selfCheck(worker, ran, deadline);
     });
   }
 
-  /** Adds a failure, or replaces it with a shrunk one. Ignores it if an earlier seed has failed in the same way. */
+  /** Adds a failure, or replaces it with a shrunk one. Ignores it if an earlier job has failed in the same way. */
   store(found: RecordedFailure): void {
-    const isReplaced = (known: RecordedFailure) => isSameRun(known, found) && known.kind === found.kind;
+    const isReplaced = (known: RecordedFailure) =>
+      isSameJob(known, found) && known.kind === found.kind && known.planned[0] === found.planned[0];
     const all = this.#recorded.map((known) => (isReplaced(known) ? found : known));
     this.#recorded = savedFailures([...all, found]);
     if (this.#recorded.includes(found)) this.#options.listener.onFailure?.(found, this.#testCaseAt(found.testCase));
@@ -145,68 +178,142 @@ export class SeedLoop {
     return defined(this.testCases[index], 'the test case of a run');
   }
 
-  #nextOf(requests: Iterator<RunRequest | Promise<unknown>>): RunRequest | Promise<unknown> | undefined {
+  #nextOf(jobs: Iterator<Job | Promise<unknown>>): Job | Promise<unknown> | undefined {
     while (!this.isStoppedByFailure) {
-      const step = requests.next();
+      const step = jobs.next();
       if (step.done === true) break;
       if (step.value instanceof Promise || !this.setupErrors.has(step.value.testCase)) return step.value;
     }
     return undefined;
   }
 
-  async #runAndCheck(worker: number, request: RunRequest): Promise<void> {
-    const running = this.#run(worker, request).finally(() => this.#inProgress.delete(request));
-    this.#inProgress.set(request, running);
-    const ran = await running;
+  async #runAndCheck(worker: number, job: Job): Promise<void> {
+    this.#inProgress.add(job);
+    await job.run(this.#runnerOf(worker, job)).finally(() => this.#inProgress.delete(job));
     this.#showFailures();
-    if (ran === undefined || this.#testCaseAt(ran.testCase).isRegression) return;
-    if (isSelfChecked(ran.seedIndex, this.#options.selfCheckPpm)) await this.#selfCheck(worker, ran, request.deadline);
+    if (this.#testCaseAt(job.testCase).isRegression || !isSelfChecked(job.jobIndex, this.#options.selfCheckPpm)) return;
+    const ran = this.#runs.findLast((each) => isSameJob(each, job));
+    // The first run of a plan is repeated at the end of the search, so that it delays no finding.
+    if (ran === undefined || job.measuresProfile) return;
+    await this.#selfCheck(worker, ran, job.deadline);
   }
 
-  async #run(worker: number, request: RunRequest): Promise<RunRecord | undefined> {
-    const { testCase, seedIndex, seed } = request;
+  #runnerOf(worker: number, job: Job): JobRunner {
+    let runs = 0;
+    const hasEnded = () =>
+      job.deadline.hasPassed ||
+      this.bug !== undefined ||
+      this.setupErrors.has(job.testCase) ||
+      this.#orderOf(job) >= this.#firstFailure;
+    return {
+      attempt: async (request) => (runs++ > 0 && hasEnded() ? undefined : this.#attempt(worker, request)),
+      record: (attempt, place) => this.#record(attempt, place),
+      runSeed: async (request) => {
+        const attempt = await this.#attempt(worker, request);
+        const [name] = request.planned ?? [];
+        if (attempt !== undefined) this.#record(attempt, { planned: name ? [name] : [], cell: undefined });
+      },
+      reject: (error) => this.#addSetupError(job, error),
+    };
+  }
+
+  async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
+    const { testCase, jobIndex, seed, planned } = request;
     const explored = this.#testCaseAt(testCase);
     const { toolVersion, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
     const buildsTimeline = buildsTimelines || explored.isRegression;
-    const knownGroups = this.#recorded.filter((known) => known.testCase === testCase).map(groupKeyOf);
-    const task = { ...request, buildsTimeline, timeoutMs, recording: { toolVersion, knownGroups } };
+    const recording = { toolVersion, knownKinds: this.#knownKindsFor(request) };
     listener.onRunStart?.(request, explored);
-    const reply = await this.#pool.run({ kind: 'run', ...task }, worker);
+    const reply = await this.#pool.run(
+      { kind: 'run', ...request, buildsTimeline, timeoutMs, recording },
+      worker,
+      (status) => {
+        if (status.kind === 'notice') this.#notify(status.text, explored);
+      },
+    );
     listener.onRunEnd?.(request, explored);
+    const withoutResult = this.#runsWithoutResult.length;
+    if (reply.kind === 'ran') return this.#addRun(request, reply);
     if (reply.kind === 'setup-error') this.#addSetupError(request, reply.error);
     else if (reply.kind === 'bug') this.bug = reply;
-    else if (reply.kind === 'worker-died') this.#addRunWithoutResult({ testCase, seedIndex, seed, why: reply.why });
+    else if (reply.kind === 'worker-died')
+      this.#addRunWithoutResult({ testCase, jobIndex, seed, planned, why: reply.why });
     else if (reply.kind === 'timed-out') this.#addTimedOut(request, reply, timeoutMs);
-    return reply.kind === 'ran' ? this.#addRun(request, reply) : undefined;
+    const why = this.#runsWithoutResult[withoutResult]?.why;
+    return why === undefined ? undefined : { request, result: undefined, why, failures: [] };
   }
 
-  #addRun({ testCase, seedIndex, syncPoint }: RunRequest, reply: Extract<SeedReply, { kind: 'ran' }>): RunRecord {
-    const explored = this.#testCaseAt(testCase);
+  /** The findings of the run that would get no file. The cell of a situation is not known before its run. */
+  #knownKindsFor({ testCase, jobIndex, planned = [] }: RunRequest): readonly string[] {
+    return this.#recorded
+      .filter((known) => known.testCase === testCase && known.jobIndex <= jobIndex && known.cell === undefined)
+      .filter(({ failure }) => planned.length === 0 || isAllowedExit(failure.violation))
+      .map(({ kind }) => kind);
+  }
+
+  #notify(text: string, testCase: TestCase): void {
+    const key = `${testCase.file} ${text}`;
+    if (!this.#notices.has(key)) this.#options.listener.onNotice?.(text, testCase);
+    this.#notices.add(key);
+  }
+
+  #addRun(request: RunRequest, reply: RanReply): Attempt {
+    const { testCase, jobIndex, syncPoint, generated, seed, planned: [name] = [] } = request;
     const result = shareEqualLists(reply.result, this.#firstResults.get(testCase));
     if (!this.#firstResults.has(testCase)) this.#firstResults.set(testCase, result);
-    const ran = { testCase, seedIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
+    if (generated !== undefined) this.#generated.set(result, generated);
+    const ran = { testCase, jobIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
     this.#runs.push(ran);
-    for (const found of reply.failures) this.store({ testCase, seedIndex, seed: labelOfRecord(ran), ...found });
+    const exits = reply.failures.filter(({ failure }) => isAllowedExit(failure.violation));
+    for (const exit of exits) {
+      const during = result.situations.findLast(({ startUs }) => startUs <= exit.failure.violation.atUs)?.name;
+      this.store({
+        testCase,
+        jobIndex,
+        seed: runLabel({ seed, syncPoint }),
+        planned: name ? [during ?? name] : [],
+        cell: undefined,
+        ...exit,
+      });
+    }
     this.#options.listener.onRun?.(ran);
-    if (explored.isRegression ? !result.asExpected : unexpectedResults(result, explored).length > 0) this.#stopAt(ran);
-    return ran;
+    return {
+      request,
+      result,
+      failures: reply.failures.filter((each) => !exits.includes(each)),
+      profile: reply.profile,
+    };
   }
 
-  /** Shows the failures that no run in progress can precede. Runs start in order, so no later run can either. */
+  #record({ request, result, failures }: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void {
+    if (result === undefined) return;
+    const { testCase, jobIndex, seed, syncPoint } = request;
+    const explored = this.#testCaseAt(testCase);
+    for (const found of failures)
+      this.store({ testCase, jobIndex, seed: runLabel({ seed, syncPoint }), ...place, ...found });
+    if (explored.isRegression ? !result.asExpected : unexpectedResults(result, explored).length > 0)
+      this.#stopAt(request);
+    this.#showFailures();
+  }
+
+  /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */
   #showFailures(): void {
-    const oldest = Math.min(...Array.from(this.#inProgress.keys(), (request) => this.#orderOf(request)));
-    const due = this.shown.filter((found) => this.#orderOf(found) > this.#lastShown && this.#orderOf(found) < oldest);
+    const oldest = Math.min(...Array.from(this.#inProgress, (job) => this.#orderOf(job)));
+    const keyOf = ({ testCase, kind }: RecordedFailure) => `${testCase} ${kind}`;
+    const due = this.shown.filter((found) => !this.#shownKinds.has(keyOf(found)) && this.#orderOf(found) <= oldest);
     for (const found of due.sort((one, other) => this.#orderOf(one) - this.#orderOf(other))) {
+      this.#shownKinds.add(keyOf(found));
       this.#lastShown = this.#orderOf(found);
       this.#options.listener.onShow?.(found, this.#testCaseAt(found.testCase));
     }
   }
 
   async #selfCheck(worker: number, ran: RunRecord, deadline: Deadline): Promise<void> {
-    const { testCase, seedIndex, syncPoint } = ran;
-    const { seed, digest, violations, verdict, endedEarly } = ran.result;
+    const { testCase, jobIndex, syncPoint } = ran;
+    const { seed, planned, digest, violations, verdict, endedEarly } = ran.result;
     const { timeoutMs = this.#testCaseAt(testCase).cost.timeoutMs } = this.#options;
-    const task = { testCase, seedIndex, seed, syncPoint, digest, violations, verdict, endedEarly, deadline, timeoutMs };
+    const run = { testCase, jobIndex, seed, planned, syncPoint, generated: this.#generated.get(ran.result) };
+    const task = { ...run, digest, violations, verdict, endedEarly, deadline, timeoutMs };
     const reply = await this.#pool.run({ kind: 'self-check', ...task }, worker);
     if (reply.kind === 'bug') this.bug = reply;
     if (reply.kind !== 'checked') return;
@@ -220,38 +327,37 @@ export class SeedLoop {
   }
 
   #addTimedOut(
-    { testCase, seedIndex, seed }: RunRequest,
+    { testCase, jobIndex, seed, planned }: RunRequest,
     { wallMs, virtualUs, events, usage, output }: Extract<SeedReply, { kind: 'timed-out' }>,
     timeoutMs = Number.POSITIVE_INFINITY,
   ): void {
     const seconds = (ms: number) => `${Math.round(ms / 1000)}s`;
     const reached = formatDuration(virtualUs - (virtualUs % 1000));
     const why = `unfinished after ${seconds(wallMs)}, at ${reached} of virtual time`;
-    const run = { testCase, seedIndex, seed, why, spent: { wallMs, events, usage } };
+    const run = { testCase, jobIndex, seed, planned, why, spent: { wallMs, events, usage } };
     if (wallMs >= timeoutMs) this.#addRunWithoutResult({ ...run, why: `${why}; --timeout sets this limit`, output });
     else this.#runsCutOff.push(run);
   }
 
-  /** Keeps the error of the earliest seed, whichever worker is faster. */
-  #addSetupError({ testCase, seedIndex }: RunId, error: ScenarioError): void {
-    if (seedIndex > (this.#setupErrorSeeds.get(testCase) ?? seedIndex)) return;
-    this.#setupErrorSeeds.set(testCase, seedIndex);
+  /** Keeps the error of the earliest job, whichever worker is faster. */
+  #addSetupError({ testCase, jobIndex }: JobId, error: ScenarioError): void {
+    if (jobIndex > (this.#setupErrorJobs.get(testCase) ?? jobIndex)) return;
+    this.#setupErrorJobs.set(testCase, jobIndex);
     this.setupErrors.set(testCase, error);
   }
 
   /** A failure that was shown stays in the results. */
-  #stopAt(run: RunId): void {
+  #stopAt(run: JobId): void {
     if (!this.#options.stopOnFirst) return;
     this.#firstFailure = Math.max(this.#lastShown, Math.min(this.#firstFailure, this.#orderOf(run)));
   }
 
-  #orderOf({ testCase, seedIndex }: RunId): number {
-    return seedIndex * this.testCases.length + testCase;
+  #orderOf({ testCase, jobIndex }: JobId): number {
+    return jobIndex * this.testCases.length + testCase;
   }
 
-  #inOrder<Item extends RunId>(items: readonly Item[]): Item[] {
-    const counted = items.filter((item) => this.#orderOf(item) <= this.#firstFailure);
-    return counted.sort((one, other) => one.testCase - other.testCase || one.seedIndex - other.seedIndex);
+  #inOrder<Item extends JobId>(items: readonly Item[]): Item[] {
+    return this.counted(items).toSorted((one, other) => one.testCase - other.testCase || one.jobIndex - other.jobIndex);
   }
 }
 
@@ -267,10 +373,10 @@ export async function onEachWorker(
 }
 
 /** Whether a run is repeated: always the first one, then the given fraction, spread evenly. */
-export function isSelfChecked(seedIndex: number, fractionPpm: number): boolean {
+export function isSelfChecked(jobIndex: number, fractionPpm: number): boolean {
   if (fractionPpm === 0) return false;
   const upTo = (count: number) => Math.floor((count * fractionPpm) / 1_000_000);
-  return seedIndex === 0 || upTo(seedIndex) > upTo(seedIndex - 1);
+  return jobIndex === 0 || upTo(jobIndex) > upTo(jobIndex - 1);
 }
 
 /** Runs of a scenario have equal lists. Sharing them saves most of the memory. */
@@ -287,6 +393,6 @@ function shareEqualLists(result: RunResult, first: RunResult | undefined): RunRe
   };
 }
 
-function isSameRun(one: RunId, other: RunId): boolean {
-  return one.testCase === other.testCase && one.seedIndex === other.seedIndex;
+export function isSameJob(one: JobId, other: JobId): boolean {
+  return one.testCase === other.testCase && one.jobIndex === other.jobIndex;
 }

@@ -1,15 +1,25 @@
 /**
- * Merges the results of several machines, each of which has run one shard of the seeds. Each machine writes a blob: one
+ * Merges the results of several machines, each of which has run one shard of the jobs. Each machine writes a blob: one
  * line with everything but the runs, one line for each run, because all runs together may exceed the maximum string
  * length, and a checksum. Only the same version of tutti reads it.
  */
 
 import { createHash } from 'node:crypto';
+import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
 import { failureText, readFailure } from '../failures/file.ts';
 import { errorAt } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { savedFailures } from './failure-groups.ts';
-import type { ExplorationResults, RecordedFailure, RunRecord, RunWithoutResult, Shard } from './results.ts';
+import type {
+  ExplorationResults,
+  JobId,
+  PlanResults,
+  RecordedFailure,
+  RunRecord,
+  RunWithoutResult,
+  Shard,
+} from './results.ts';
 
 export interface ShardFile {
   readonly file: string;
@@ -53,22 +63,23 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
 
 function joinResults(
   all: readonly ExplorationResults[],
-  { testCases, toolVersion, plan, seeds }: ExplorationResults,
+  { testCases, toolVersion, fingerprint }: ExplorationResults,
   isPartial: boolean,
 ): ExplorationResults {
   const endings = new Set(all.map(({ ended }) => ended));
   const ended = (['interrupted', 'first-failure'] as const).find((one) => endings.has(one)) ?? 'done';
   const byTestCaseAndSeed = (one: RunRecord | RunWithoutResult, other: RunRecord | RunWithoutResult) =>
-    one.testCase - other.testCase || one.seedIndex - other.seedIndex;
+    one.testCase - other.testCase || one.jobIndex - other.jobIndex;
   const errors = new Map(all.flatMap((one) => one.errors).map((error) => [JSON.stringify(error), error]));
   return {
     toolVersion,
-    plan,
+    fingerprint,
     testCases,
-    seeds,
+    isTimeLimited: all.some(({ isTimeLimited }) => isTimeLimited),
+    plans: joinPlans(all.flatMap(({ plans }) => plans)),
     shard: undefined,
-    runs: all.flatMap(({ runs }) => runs).sort(byTestCaseAndSeed),
-    runsWithoutResult: all.flatMap(({ runsWithoutResult }) => runsWithoutResult).sort(byTestCaseAndSeed),
+    runs: onceEach(all.map(({ runs }) => runs)).sort(byTestCaseAndSeed),
+    runsWithoutResult: onceEach(all.map(({ runsWithoutResult }) => runsWithoutResult)).sort(byTestCaseAndSeed),
     runsCutOff: all.flatMap(({ runsCutOff }) => runsCutOff).sort(byTestCaseAndSeed),
     runsNotStarted: all.reduce((total, { runsNotStarted }) => total + runsNotStarted, 0),
     recorded: savedFailures(all.flatMap(({ recorded }) => recorded)),
@@ -83,18 +94,35 @@ function joinResults(
   };
 }
 
+/** Each shard does the first job of a plan. Keeps the items of the first shard that has a job. */
+function onceEach<Item extends JobId>(byShard: readonly (readonly Item[])[]): Item[] {
+  const owners = new Map<string, readonly Item[]>();
+  return byShard.flatMap((items) =>
+    items.filter(({ testCase, jobIndex }) => getOrCreate(owners, `${testCase} ${jobIndex}`, () => items) === items),
+  );
+}
+
+function joinPlans(all: readonly PlanResults[]): readonly PlanResults[] {
+  return [...new Set(all.map(({ testCase }) => testCase))].map((testCase) => {
+    const own = all.filter((plan) => plan.testCase === testCase);
+    const plan = own.find(({ size }) => size !== undefined) ?? itemAt(own, 0);
+    const outcomes = onceEach(own.map((each) => each.outcomes));
+    return { ...plan, outcomes: plan.entries.flatMap(({ name }) => outcomes.filter((each) => each.name === name)) };
+  });
+}
+
 function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): ShardFile {
   const sameExploration = (one: ShardFile) =>
     files.filter((other) => explorationKey(other) === explorationKey(one)).length;
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
-function explorationKey({ results: { plan, toolVersion, shard } }: ShardFile): string {
-  return `${toolVersion} ${plan} ${shard?.of ?? 1}`;
+function explorationKey({ results: { fingerprint, toolVersion, shard } }: ShardFile): string {
+  return `${toolVersion} ${fingerprint} ${shard?.of ?? 1}`;
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 11;
+const blobFormat = 12;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

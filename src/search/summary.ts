@@ -1,29 +1,31 @@
 /**
  * Summarizes the raw results of an exploration: the batch of each test case, its failures, the coverage points that
- * were reached, and the survival tables.
+ * were reached, and the tables of plans.
  */
 
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
-import { type Batch, evaluateBatch, type FailureReport } from '../run/index.ts';
+import { type Batch, evaluateBatch, type FailureReport, nameOfRun, type RunIdentity } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
-import { groupOf, shownFailures, unexpectedResults } from './failure-groups.ts';
+import { kindOfFailed, resultsByFinding, shownFailures, unexpectedResults } from './failure-groups.ts';
+import { type PlanTable, planTableOf } from './plan-table.ts';
 import {
   type Cell,
   type ExplorationResults,
   labelOfRecord,
   type RecordedFailure,
   type RunRecord,
+  runLabel,
+  type SituationOutcome,
   type TestCase,
 } from './results.ts';
-import { resultsByFinding, type Survival, survivalOf } from './survival.ts';
 
 /** An unexpected failure that has a file. */
 export interface FoundFailure {
   readonly testCase: TestCase;
   readonly signature: string;
-  /** Its cell in the survival table. Undefined if the test case has no table. */
+  /** Its cell in the table of the plan. Undefined for the run of a seed. */
   readonly cell: Cell | undefined;
   /** The first of its kind in its test case: printed when it was found, and shrunk. Others are cells of the table. */
   readonly isShown: boolean;
@@ -31,7 +33,8 @@ export interface FoundFailure {
   /** With its timeline; after shrinking, that of the shrunk run. */
   readonly report: FailureReport;
   readonly seed: string;
-  /** All seeds of the test case with this kind of finding. */
+  readonly planned: RecordedFailure['planned'];
+  /** The labels of all runs of the test case with this kind of finding. */
   readonly seeds: readonly string[];
   readonly file: { readonly name: string; readonly recorded: RecordedFailure };
 }
@@ -46,8 +49,8 @@ export interface ExplorationSummary {
   /** They have files like failures, but fail no run. */
   readonly allowedExits: readonly FoundFailure[];
   readonly coverage: Coverage;
-  /** One for each batch of programs under `chaos`, unless it was aborted. */
-  readonly survival: readonly Survival[];
+  /** One for each batch with a plan, unless it was aborted. */
+  readonly tables: readonly PlanTable[];
 }
 
 /** Returns the name of the file, which differs from the preferred name if another failure has that. */
@@ -57,30 +60,31 @@ type SaveFailure = (preferredName: string, failure: Failure) => string;
 export function summarize(results: ExplorationResults, save: SaveFailure = (name) => name): ExplorationSummary {
   const { testCases, runs, ended, shard, testCasesEndedByError } = results;
   const isPartial = ended !== 'done' || shard !== undefined || results.bug !== undefined;
-  const seedsWithoutResult = (testCase: TestCase) =>
-    results.runsWithoutResult.flatMap((run) => (testCases[run.testCase] === testCase ? run.seed : []));
   const batches = testCases.flatMap((testCase, index) => {
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
     const batch = batchOf(testCase, own, (isPartial || isAborted) && !testCase.isRegression);
-    return isAborted && batch.asExpected
-      ? []
-      : [{ testCase, batch: withUnfinished(batch, seedsWithoutResult(testCase)) }];
+    if (isAborted && batch.asExpected) return [];
+    const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index);
+    const outcomes = results.plans.flatMap((plan) => (plan.testCase === index ? plan.outcomes : []));
+    return { testCase, batch: withSilent(withUnfinished(batch, unfinished), outcomes) };
   });
   const saved = failuresOf(results, save);
   const allowedExits = saved.filter(({ file }) => isAllowedExit(file.recorded.failure.violation));
   const failures = saved.filter((each) => !allowedExits.includes(each));
-  const survival = batches.flatMap(({ testCase, batch }) => {
-    if (testCasesEndedByError.includes(testCases.indexOf(testCase))) return [];
+  const tables = results.plans.flatMap((plan) => {
+    const { testCase, batch } = batches.find((each) => each.testCase === testCases[plan.testCase]) ?? {};
+    if (testCase === undefined || batch === undefined || testCasesEndedByError.includes(plan.testCase)) return [];
     const own = failures.filter((failure) => failure.testCase === testCase);
-    const fileOf = ({ row, column }: Cell) =>
-      own.find(({ cell }) => cell?.row === row && cell.column === column)?.file.name;
-    return testCase.faultClasses === null || testCase.isRegression
-      ? []
-      : survivalOf(testCase, batch.runs, fileOf, seedsWithoutResult(testCase));
+    const fileOf = (kind: string, cell?: Cell) =>
+      own.find(
+        (each) =>
+          each.file.recorded.kind === kind && each.cell?.kind === cell?.kind && each.cell?.program === cell?.program,
+      )?.file.name;
+    return planTableOf(testCase, plan, batch.runs, fileOf);
   });
-  return { results, batches, failures, allowedExits, coverage: coverageOf(results), survival };
+  return { results, batches, failures, allowedExits, coverage: coverageOf(results), tables };
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
@@ -88,17 +92,29 @@ function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: b
   const runs = records.map((ran) => (ran.syncPoint ? { ...ran.result, seed: labelOfRecord(ran) } : ran.result));
   return evaluateBatch(testCase, runs, {
     isPartial,
-    unit: records[0]?.syncPoint === undefined ? 'seed' : 'sync',
-    selfChecks: records.flatMap((ran) => (ran.selfCheck ? { ...ran.selfCheck, seed: labelOfRecord(ran) } : [])),
+    unit: records[0]?.syncPoint ? 'sync' : records[0]?.result.planned.length ? 'run' : 'seed',
+    selfChecks: records.flatMap((ran) =>
+      ran.selfCheck
+        ? { ...ran.selfCheck, seed: runLabel({ ...ran, seed: ran.result.seed }), planned: ran.result.planned }
+        : [],
+    ),
     byFinding: resultsByFinding,
   });
 }
 
-/** A scenario has not passed while one of its seeds has no result. */
-function withUnfinished(batch: Batch, seeds: readonly string[]): Batch {
-  if (seeds.length === 0) return batch;
-  const description = `no result for ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}`;
+/** A scenario has not passed while one of its runs has no result. */
+function withUnfinished(batch: Batch, runs: readonly RunIdentity[]): Batch {
+  if (runs.length === 0) return batch;
+  const description = `no result for ${runs.map(nameOfRun).join(', ')}`;
   return { ...batch, asExpected: false, problems: [...batch.problems, { kind: 'unfinished', description }] };
+}
+
+/** No other run makes up for a situation that has delivered nothing. */
+function withSilent(batch: Batch, outcomes: readonly SituationOutcome[]): Batch {
+  const silent = outcomes.find(({ isSilent }) => isSilent);
+  if (silent === undefined || !batch.asExpected) return batch;
+  const description = `${silent.name} proved nothing: ${silent.reason}`;
+  return { ...batch, asExpected: false, problems: [{ kind: 'vacuous', description }] };
 }
 
 export function savedFileNames({ failures, allowedExits }: ExplorationSummary): readonly string[] {
@@ -107,10 +123,10 @@ export function savedFileNames({ failures, allowedExits }: ExplorationSummary): 
 
 /** The name of the failure file. */
 export function recordedFileName(
-  { failure, seed }: RecordedFailure,
+  { failure, seed, planned }: RecordedFailure,
   { protocol, inputHash }: Pick<TestCase, 'protocol' | 'inputHash'>,
 ): string {
-  return failureFileName(failure, protocol, { inputHash, seed });
+  return failureFileName(failure, protocol, { inputHash, seed: planned[0] ?? seed });
 }
 
 function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: SaveFailure): readonly FoundFailure[] {
@@ -118,16 +134,16 @@ function failuresOf({ testCases, runs, recorded }: ExplorationResults, save: Sav
   for (const ran of runs) {
     const testCase = defined(testCases[ran.testCase], 'the test case of a run');
     for (const failed of unexpectedResults(ran.result, testCase))
-      getOrCreate(seedsByKind, `${ran.testCase} ${groupOf(failed, testCase).kind}`, () => []).push(labelOfRecord(ran));
+      getOrCreate(seedsByKind, `${ran.testCase} ${kindOfFailed(failed)}`, () => []).push(labelOfRecord(ran));
   }
   const shown = shownFailures(recorded);
   return recorded.map((one) => {
-    const { failure, report, kind, cell, seed } = one;
+    const { failure, report, kind, cell, seed, planned } = one;
     const { signature, description } = failure.violation;
     const testCase = defined(testCases[one.testCase], 'the test case of a failure');
     const seeds = seedsByKind.get(`${one.testCase} ${kind}`) ?? [seed];
     const file = { name: save(recordedFileName(one, testCase), failure), recorded: one };
-    return { testCase, signature, cell, isShown: shown.includes(one), description, report, seed, seeds, file };
+    return { testCase, signature, cell, isShown: shown.includes(one), description, report, seed, planned, seeds, file };
   });
 }
 

@@ -1,6 +1,6 @@
 /** The keys that every fault has: when it happens, and how often it must. */
 import { NEVER, z } from 'zod';
-import { addIssue, count, mapping, oneOf, quantity, quantityRange } from './fields.ts';
+import { addIssue, count, mapping, oneOf, quantity, quantityRange, text } from './fields.ts';
 import { type EventPattern, eventSchema } from './targets.ts';
 import { duration, fraction, type Range } from './units.ts';
 import { quoteValue } from './wording.ts';
@@ -22,6 +22,8 @@ export interface TriggeredTiming {
   readonly event: EventPattern;
   /** Earlier events do not count. */
   readonly fromUs?: number;
+  /** Nor do later ones. */
+  readonly untilUs?: number;
   /** Which of the matching events, from 1. */
   readonly nth: number;
   /** How many consecutive matching events trigger the fault, beginning with the nth. */
@@ -55,14 +57,19 @@ export const atLeastSchema = oneOf<AtLeast>([inEverySeed, inSomeSeeds], (value) 
   typeof value === 'object' && value !== null ? inSomeSeeds : inEverySeed,
 ).meta({ id: 'at-least' });
 
+export const situationKey = text().optional().describe('One of the situations. Times then count from its start.');
+
 export const timingKeys = {
+  in: situationKey,
   at: quantity(duration).optional().describe('Once, at this virtual time.'),
   every: quantityRange(duration)
     .refine((gap) => gap.min > 0, 'expected a gap of at least 1us')
     .optional()
     .describe('Repeatedly: the time between one fault and the next, such as 400ms..900ms.'),
   from: quantity(duration).optional().describe('With every or after: not before this time. Default: 0s.'),
-  until: quantity(duration).optional().describe('With every: not after this time. Default: the end of the chaos.'),
+  until: quantity(duration)
+    .optional()
+    .describe('With every or after: not after this time. Default: the end of the chaos.'),
   between: z
     .tuple([eventSchema, eventSchema], {
       error: ({ input }) =>
@@ -85,13 +92,13 @@ export type TimingInput = z.output<z.ZodObject<typeof timingKeys>>;
 const allowedWith = {
   at: [],
   every: ['from', 'until', 'between'],
-  after: ['from', 'nth', 'times', 'wait'],
+  after: ['from', 'until', 'nth', 'times', 'wait'],
 } as const;
 
 const remedies = {
   at: 'at means once, every repeatedly, after means after an event',
   every: 'every goes with from, until and between',
-  after: 'after goes with from, nth, times and wait',
+  after: 'after goes with from, until, nth, times and wait',
 };
 
 export function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>): Timing {
@@ -111,14 +118,15 @@ export function timingOf(input: TimingInput, context: z.RefinementCtx<unknown>):
     checkCount(input, 1, 'a fault with at: happens once', context);
     return { kind: 'at', atUs: input.at };
   }
-  if (input.after !== undefined) {
-    const { nth = 1, times = 1, wait = { min: 0, max: 0 } } = input;
-    checkCount(input, times, `this fault happens at most ${times} times`, context);
-    return { kind: 'after', event: input.after, nth, times, delayUs: wait, ...(input.from && { fromUs: input.from }) };
-  }
   const fromUs = input.from ?? 0;
   if (input.until !== undefined && input.until <= fromUs) {
     addIssue(context, { problem: '"until" is not later than "from"' }, ['until']);
+  }
+  if (input.after !== undefined) {
+    const { nth = 1, times = 1, wait = { min: 0, max: 0 } } = input;
+    checkCount(input, times, `this fault happens at most ${times} times`, context);
+    const window = { ...(fromUs && { fromUs }), ...(input.until && { untilUs: input.until }) };
+    return { kind: 'after', event: input.after, nth, times, delayUs: wait, ...window };
   }
   return { kind: 'every', everyUs: input.every as Range, fromUs, untilUs: input.until, between: input.between };
 }

@@ -2,9 +2,6 @@
 import type { FindingKind } from '../../src/contract/index.ts';
 import type { FaultClass } from '../../src/scenario/index.ts';
 
-/** A row of the table of `explore`. */
-type Row = FaultClass | 'no faults' | 'mixed';
-
 export interface Bug {
   readonly name: string;
   /** The folder of its `tutti.yaml`. Default: the name. */
@@ -17,8 +14,10 @@ export interface Bug {
   readonly fixed?: readonly string[];
   /** The findings that the bug can cause. Default: all. */
   readonly kinds?: readonly FindingKind[];
-  /** The classes in which such a finding can have no other cause. Default: all. */
-  readonly classes?: readonly Row[];
+  /** With faults of another class, such a finding may have another cause. */
+  readonly only?: readonly FaultClass[];
+  /** The bug needs a fault of one of these classes. */
+  readonly needs?: readonly FaultClass[];
 }
 
 function fixedIn(...programs: string[]): string[] {
@@ -26,7 +25,7 @@ function fixedIn(...programs: string[]): string[] {
 }
 
 /** These classes restart no server. */
-const withoutRestarts: readonly Row[] = ['no faults', 'network', 'disconnects'];
+const withoutRestarts: readonly FaultClass[] = ['network', 'disconnects'];
 
 /** Public bugs of npm packages. */
 const packages: readonly Bug[] = [
@@ -35,7 +34,7 @@ const packages: readonly Bug[] = [
     reference: 'https://github.com/moscajs/aedes/issues/1060',
     fixed: fixedIn('server'),
     kinds: ['late', 'stuck'],
-    classes: withoutRestarts,
+    only: withoutRestarts,
   },
   {
     name: 'eventsource-89',
@@ -60,15 +59,15 @@ const packages: readonly Bug[] = [
     reference: 'https://github.com/louischatriot/nedb/issues/235',
     fixed: fixedIn('server'),
     kinds: ['lost', 'not-delivered'],
-    classes: ['power-loss', 'posix-power-loss', 'mixed'],
+    needs: ['power-loss', 'posix-power-loss'],
   },
   {
     name: 'new-aedes-qos2',
     fixed: fixedIn('server'),
     kinds: ['duplicated', 'lost', 'not-delivered'],
-    classes: withoutRestarts,
+    only: withoutRestarts,
   },
-  { name: 'new-redis-recovery', kinds: ['not-delivered'], classes: withoutRestarts },
+  { name: 'new-redis-recovery', kinds: ['not-delivered'], only: withoutRestarts },
   {
     name: 'sio-5258',
     reference: 'https://github.com/socketio/socket.io/issues/5258',
@@ -205,14 +204,14 @@ const servers: readonly Bug[] = [
     reference: 'https://github.com/eclipse-mosquitto/mosquitto/issues/2604',
     fixed: fixedIn('edge'),
     kinds: ['lost', 'not-delivered'],
-    classes: ['deploys', 'mixed'],
+    needs: ['deploys'],
   },
   {
     name: 'nats-5729',
     reference: 'https://github.com/nats-io/nats-server/pull/5729',
     fixed: fixedIn('nats'),
     kinds: ['stuck', 'lost'],
-    classes: ['power-loss', 'posix-power-loss', 'mixed'],
+    needs: ['power-loss', 'posix-power-loss'],
   },
   {
     name: 'nats-5827',
@@ -231,7 +230,7 @@ const servers: readonly Bug[] = [
     reference: 'https://github.com/redis/redis/pull/10737',
     fixed: fixedIn('redis'),
     kinds: ['lost', 'not-delivered', 'stuck'],
-    classes: ['power-loss', 'posix-power-loss', 'mixed'],
+    needs: ['power-loss', 'posix-power-loss'],
   },
 ];
 
@@ -240,6 +239,6 @@ const servers: readonly Bug[] = [
  * `tuned` once a change of the generator has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
-  tuned: { packages, planted, limits, timers },
-  unseen: { servers },
+  tuned: { packages, planted, limits, timers, servers },
+  unseen: {},
 };

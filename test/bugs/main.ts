@@ -6,10 +6,11 @@
  * `--seconds 60` limits each search, `--first 1` is the first seed.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { commandLine, repeatCall } from '../../src/report/index.ts';
 import { type Bug, catalogue } from './catalogue.ts';
-import { attempts, findingsOf, folderOf } from './search.ts';
+import { type Find, folderOf, search } from './search.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,14 +21,8 @@ const { values, positionals } = parseArgs({
   },
 });
 
-/** Runs begin small again after so many seeds. */
+/** The distance between the first seeds of two starts. */
 const stride = 1_700;
-
-interface Search {
-  /** Infinite if the bug was missed. */
-  readonly seconds: number;
-  readonly seed?: number;
-}
 
 const entries = Object.entries(catalogue).flatMap(([section, groups]) =>
   Object.entries(groups).flatMap(([group, bugs]) => bugs.map((bug) => ({ bug, names: [section, group, bug.name] }))),
@@ -57,48 +52,16 @@ function installPrograms(folder: string): void {
   }
 }
 
-/** Of all threads, and on Linux also of the child processes that have ended. */
-function usedSeconds(): number {
-  const { user, system } = process.cpuUsage();
-  const own = (user + system) / 1e6;
-  if (process.platform !== 'linux') return own;
-  // Fields 16 and 17 of proc_pid_stat(5), in hundredths of a second. Field 2 ends with the last parenthesis.
-  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ');
-  return own + (Number(fields[13]) + Number(fields[14])) / 100;
-}
-
-async function search(bug: Bug, first: number): Promise<Search> {
-  const log = (text: string) => console.error(`${bug.name}: ${text}`);
-  const runs = attempts(bug, first);
-  for (let seconds = 0, count = 1; ; count++) {
-    const since = usedSeconds();
-    const attempt = runs.next().value;
-    // Node frees the threads of ended processes only in its event loop.
-    await new Promise(setImmediate);
-    seconds += usedSeconds() - since;
-    const { seed, kinds, row } = attempt;
-    if (seconds > Number(values.seconds)) {
-      log(`missed in ${count} seeds from ${first}`);
-      return { seconds: Infinity };
-    }
-    const found = findingsOf(bug, attempt);
-    if (found.length === 0) {
-      if (kinds.length > 0) log(`seed ${seed} is ${kinds.join(', ')} under ${row}, with another cause`);
-      continue;
-    }
-    log(`${found.join(', ')} under ${row} after ${seconds.toFixed(1)} s, with seed ${seed}`);
-    return { seconds, seed };
-  }
-}
-
-function rowOf(bug: Bug, searches: readonly Search[]): string {
+function rowOf(bug: Bug, finds: readonly (Find | undefined)[]): string {
   const reference = bug.reference?.replace(/^https:\/\/github.com\/(.+)\/\w+\/(\d+)$/, '[$1#$2]($&)') ?? '';
-  const times = searches.map(({ seconds }) => (Number.isFinite(seconds) ? `${seconds.toFixed(1)} s` : 'missed'));
-  const seed = searches.find((each) => each.seed !== undefined)?.seed;
+  const times = finds.map((find) => (find === undefined ? 'missed' : `${find.seconds.toFixed(1)} s`));
   const file = `${folderOf(bug)}/tutti.yaml`;
-  const command = seed === undefined ? `explore ${file}` : `run ${file} --seed ${seed}`;
-  const settings = (bug.buggy ?? []).map((setting) => ` --set ${setting}`).join('');
-  return `| ${bug.name} | ${reference} | ${times.join(', ')} | \`npx tutti ${command}${settings}\` |`;
+  const run = finds.find((find) => find !== undefined)?.run;
+  const options = { set: bug.buggy };
+  const command = commandLine(
+    run === undefined ? { command: 'explore', file, options } : repeatCall(file, run, options),
+  );
+  return `| ${bug.name} | ${reference} | ${times.join(', ')} | \`${command}\` |`;
 }
 
 async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
@@ -108,10 +71,10 @@ async function measure(section: string, bugs: readonly Bug[]): Promise<void> {
   for (const bug of bugs) {
     installPackages(folderOf(bug));
     installPrograms(folderOf(bug));
-    const searches: Search[] = [];
-    for (const first of starts) searches.push(await search(bug, first));
-    console.log(rowOf(bug, searches));
-    if (searches.filter(({ seconds }) => Number.isFinite(seconds)).length > starts.length / 2) found++;
+    const finds: (Find | undefined)[] = [];
+    for (const first of starts) finds.push(await search(bug, first, Number(values.seconds)));
+    console.log(rowOf(bug, finds));
+    if (finds.filter((find) => find !== undefined).length > starts.length / 2) found++;
   }
   console.log(`\n${found} of ${bugs.length} ${section} bugs found within ${values.seconds} s, from most starts\n`);
 }

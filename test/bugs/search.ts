@@ -1,63 +1,100 @@
-/** The benchmark's use of tutti: the findings of one seed after another, and a second look at a finding. */
+/** The benchmark's use of tutti: a search as `tutti explore --no-shrink` makes it, and a second look at each finding. */
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type RunResult, type ScenarioData, simulate } from '../../src/api/index.ts';
 import { prepareScenario } from '../../src/api/inputs.ts';
-import { executePrepared } from '../../src/harness/prepare.ts';
-import { testCaseOf, unsharded } from '../../src/search/results.ts';
-import { runsToLearnFrom, SeedOrder } from '../../src/search/seed-order.ts';
-import { rowOf } from '../../src/search/survival.ts';
-import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
+import { Deadline } from '../../src/harness/deadline.ts';
+import { nameOfRun } from '../../src/run/index.ts';
+import { classOfFault } from '../../src/scenario/fault-catalogue.ts';
+import { defaultOptions, explore } from '../../src/search/explore.ts';
+import type { RecordedFailure } from '../../src/search/results.ts';
 import type { Bug } from './catalogue.ts';
 
-interface Attempt {
-  readonly seed: number;
-  /** The kind of each finding, or its property if it has no kind. */
-  readonly kinds: readonly string[];
-  /** Its row in the table of `explore`. */
-  readonly row: string;
-  readonly drawn: ScenarioData;
+export interface Find {
+  /** Processor time from the loading of the scenario, without the second looks. */
+  readonly seconds: number;
+  readonly run: RunResult;
 }
 
 export function folderOf(bug: Bug): string {
   return `test/bugs/${bug.folder ?? bug.name}`;
 }
 
-/** The runs of `tutti explore --no-shrink`, in its order. Never ends. */
-export function* attempts(bug: Bug, firstSeed: number): Generator<Attempt, never> {
+/** Of all threads, and on Linux also of the child processes that have ended. */
+function usedSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  const own = (user + system) / 1e6;
+  if (process.platform !== 'linux') return own;
+  // Fields 16 and 17 of proc_pid_stat(5), in hundredths of a second. Field 2 ends with the last parenthesis.
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ');
+  return own + (Number(fields[13]) + Number(fields[14])) / 100;
+}
+
+/** Undefined if the time ends first. A finding counts when the search reports it, so after its situation has run alone. */
+export async function search(bug: Bug, firstSeed: number, maxSeconds: number): Promise<Find | undefined> {
+  const log = (text: string) => console.error(`${bug.name}: ${text}`);
+  let startSeconds = usedSeconds();
   const prepared = prepareScenario(`${folderOf(bug)}/tutti.yaml`, { set: bug.buggy ?? [] });
-  const testCase = testCaseOf(prepared);
-  const order = new SeedOrder(testCase, firstSeed, unsharded);
-  const results: RunResult[] = [];
-  for (let learned = 0; ; ) {
-    while (learned < runsToLearnFrom(results.length)) order.learn(results[learned++]!);
-    const seed = order.next();
-    const { result } = executePrepared(prepared, scheduleOfSeed(seed), { keepsTrace: false });
-    results.push(result);
-    yield {
-      seed: Number(seed),
-      kinds: kindsOf(result),
-      row: rowOf(result, testCase),
-      drawn: result.generatedScenario!,
-    };
-  }
+  const deadline = new Deadline();
+  const runs: RunResult[] = [];
+  let find: Find | undefined;
+  const examine = (run: RunResult) => {
+    const seconds = usedSeconds() - startSeconds;
+    if (find !== undefined || seconds > maxSeconds || kindsOf(run).length === 0) return;
+    const found = findingsOf(bug, run);
+    startSeconds = usedSeconds() - seconds;
+    if (found.length === 0) return log(`${nameOfRun(run)} is ${kindsOf(run).join(', ')}, with another cause`);
+    log(`${found.join(', ')} after ${seconds.toFixed(1)} s, in ${nameOfRun(run)}`);
+    find = { seconds, run };
+    deadline.interrupt();
+  };
+  const listener = {
+    onRun({ result }: { readonly result: RunResult }) {
+      runs.push(result);
+      if (result.planned.length <= 1) examine(result);
+      if (usedSeconds() - startSeconds > maxSeconds) deadline.interrupt();
+    },
+    onFailure({ planned, failure }: RecordedFailure) {
+      if (planned.length > 1) examine(runs.findLast(({ digest }) => digest === failure.digest) ?? runs.at(-1)!);
+    },
+  };
+  const options = {
+    ...defaultOptions,
+    seeds: undefined,
+    firstSeed,
+    shrinkRuns: 0,
+    selfCheckPpm: 0,
+    deadline,
+    listener,
+  };
+  const { errors, bug: ownBug } = await explore(
+    { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
+    options,
+  );
+  for (const { message } of [...errors, ...(ownBug ? [ownBug] : [])]) log(message);
+  if (find === undefined) log(`missed in ${runs.length} runs from ${firstSeed}`);
+  return find;
 }
 
 /** The findings that the bug can cause, and that go away with its fix. */
-export function findingsOf(bug: Bug, attempt: Attempt): readonly string[] {
-  const { kinds, classes, fixed } = bug;
-  if (classes?.every((row) => row !== attempt.row)) return [];
-  const possible = attempt.kinds.filter((kind) => kinds?.some((each) => each === kind) ?? true);
-  const remaining = fixed === undefined || possible.length === 0 ? [] : kindsWith(folderOf(bug), fixed, attempt);
+function findingsOf(bug: Bug, run: RunResult): readonly string[] {
+  const { kinds, only, needs, fixed } = bug;
+  const classes = Array.from(run.faults.keys(), classOfFault).filter((name) => name !== undefined);
+  if (only !== undefined && !classes.every((name) => only.includes(name))) return [];
+  if (needs !== undefined && !classes.some((name) => needs.includes(name))) return [];
+  const possible = kindsOf(run).filter((kind) => kinds?.some((each) => each === kind) ?? true);
+  if (fixed === undefined || possible.length === 0) return possible;
+  const remaining = kindsWith(folderOf(bug), fixed, run.generatedScenario!, run.seed);
   return possible.filter((kind) => !remaining.includes(kind));
 }
 
-/** The findings of the same drawn scenario and seed with other settings. */
-function kindsWith(folder: string, set: readonly string[], { drawn, seed }: Attempt): readonly string[] {
+/** The findings of the same generated scenario and seed with other settings. */
+function kindsWith(folder: string, set: readonly string[], generated: ScenarioData, seed: string): readonly string[] {
   // The paths of a scenario without a file start at the working directory.
   const previous = resolve();
   process.chdir(folder);
   try {
-    return kindsOf(simulate(drawn, { set, seed }));
+    return kindsOf(simulate(generated, { set, seed }));
   } finally {
     process.chdir(previous);
   }

@@ -16,15 +16,15 @@ function seedsAndDigests(runs: readonly { seed: string; digest: string }[] = [])
   return runs.map(({ seed, digest }) => `${seed} ${digest}`);
 }
 
-it('explore() has the seeds, the table and the failures of the command', async () => {
-  const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
-  const report = await reportOf(folder, 'explore', 'chat.yaml', '--seeds', '2', '--workers', '1');
-  const { asExpected, batches, tables, failures } = await explore(join(folder, 'chat.yaml'), { seeds: 2 });
+it('explore() has the runs, the plan and the failures of the command', async () => {
+  const folder = chaosChat('double no-dedupe', { chaos: [], workload: { size: '40B' } });
+  const report = await reportOf(folder, 'explore', 'chat.yaml', '--situation', 'long-silence', '--workers', '1');
+  const options = { situations: ['long-silence'] };
+  const { asExpected, batches, plans, failures } = await explore(join(folder, 'chat.yaml'), options);
 
-  // Seeds of other classes of faults are skipped.
-  expect(report.runs.map(({ seed }) => seed)).not.toEqual(['1', '2']);
   expect(seedsAndDigests(batches[0]?.runs)).toEqual(seedsAndDigests(report.runs));
-  expect(report.survival).toMatchObject(tables);
+  expect(plans[0]?.situations.map(({ name }) => name)).toContain('long-silence');
+  expect(report.plans).toMatchObject(plans);
   expect([asExpected, report.asExpected]).toEqual([false, false]);
   const saved = report.failures?.map(({ file }) => loadFailure(join(folder, file ?? ''))) ?? [];
   expect(saved[0]?.counterexample).toBeDefined();

@@ -24,7 +24,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
     expect(result.reason).toMatch(new RegExp(`^main .*thread \\d+.*${description}`));
   });
 
-  it('has a column of its own at a limit, and the exit code of a run that proves nothing', () => {
+  it('leaves its situation undecided at a limit, with the exit code of a run that proves nothing', () => {
     const programs = { main: { exec: './main fork' }, client: { exec: 'sleep 9', role: 'client' } };
     const files = { 'tutti.yaml': JSON.stringify({ programs, chaos: ['crashes'] }) };
     const command = [resolve('dist/cli/main.js'), 'explore', 'tutti.yaml', '--seeds=1', '--workers=1', '--no-shrink'];
@@ -32,7 +32,7 @@ describeLinux('a Linux guest', ['gcc'], () => {
       cwd: compile('misbehave.c', { files }),
       encoding: 'utf8',
     });
-    expect(stdout).toMatch(/crashed +cut short\n[^\n]*· +1 /);
+    expect(stdout).toMatch(/\n +warning +single-messages undecided: .* more than 256 processes\n/);
     expect(stdout).not.toContain('violated');
     expect(status).toBe(3);
   });

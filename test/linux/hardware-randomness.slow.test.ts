@@ -38,7 +38,7 @@ if (process.arch === 'x64')
     it('cannot hide rdrand from code that does not ask, and the report names that cause', ({ skip }) => {
       skip(!processor.untrapped() || !readFileSync('/proc/cpuinfo', 'utf8').includes(' rdrand'));
       const { runOptions, result } = runScript(compile('cpuid.c'), './main rdrand');
-      expect(describeNonDeterminism('1', checkDeterminism(runOptions, result)!.divergence!)).toContain(
+      expect(describeNonDeterminism(result, checkDeterminism(runOptions, result)!.divergence!)).toContain(
         'hardware randomness',
       );
     });

@@ -7,7 +7,7 @@ import { invariants } from '../../src/checker/invariants/index.ts';
 import { completeGuarantees, type FindingKind, type StatedGuarantees } from '../../src/contract/index.ts';
 import { runOptionsOf } from '../../src/harness/prepare.ts';
 import { type RunOptions, runWithDetails } from '../../src/run/index.ts';
-import { weakerGuarantees } from '../../src/search/survival.ts';
+import { weakerGuarantees } from '../../src/search/weaker-guarantees.ts';
 import { scheduleOfSeed } from '../../src/simulator/random/index.ts';
 import { Choices } from './oracle/choices.ts';
 import { combinations, verdictOf, withAnomalies } from './oracle/messages/histories.ts';

@@ -19,7 +19,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     expect: { kind: 'held' },
     seed: '1',
     sometimes: [],
-    faultClasses: null,
+    hasChaos: false,
     hasPrograms: true,
     reachable: [],
     cost: { timeoutMs: undefined, keepsTrace: false, needsCodeCache: false },
@@ -28,8 +28,8 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
 }
 
 /** A run at a place, whose seed is the next number. */
-export function ranAt(seedIndex: number, given: Partial<RunResult> = {}, testCase = 0): RunRecord {
-  return { testCase, seedIndex, result: resultWith({ seed: String(seedIndex + 1), ...given }), selfCheck: undefined };
+export function ranAt(jobIndex: number, given: Partial<RunResult> = {}, testCase = 0): RunRecord {
+  return { testCase, jobIndex, result: resultWith({ seed: String(jobIndex + 1), ...given }), selfCheck: undefined };
 }
 
 /** One that fails by `property/check` at an event. */
@@ -37,12 +37,21 @@ export function failingAt(place: number, signature: string, event: number, testC
   return ranAt(place, { violations: [{ ...violationOf(signature), event }] }, testCase);
 }
 
+/** The situations of a run, a second apart. The run ends in `failing`. */
+export function situationsOf(planned: readonly string[], failing?: string): RunResult['situations'] {
+  const begun = failing === undefined ? planned : planned.slice(0, planned.indexOf(failing) + 1);
+  return begun.map((name, place) => {
+    return { name, startUs: place * 1e6, faults: new Map(), slowestDeliveryUs: 0, hasRecovered: name !== failing };
+  });
+}
+
 export function explorationWith(given: Partial<ExplorationResults> = {}): ExplorationResults {
   return {
     toolVersion: 'tutti 0.1.0',
-    plan: '0123456789abcdef',
+    fingerprint: '0123456789abcdef',
     testCases: [testCaseWith()],
-    seeds: 4,
+    isTimeLimited: false,
+    plans: [],
     shard: undefined,
     runs: [ranAt(0)],
     runsWithoutResult: [],
@@ -60,7 +69,7 @@ export function explorationWith(given: Partial<ExplorationResults> = {}): Explor
 
 /** The recorded failure of a run. With `acts` it was shrunk to these faults. */
 export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFailure {
-  const { result, testCase, seedIndex } = ran;
+  const { result, testCase, jobIndex } = ran;
   const { property = '', check = '', description = '', event = 0, atUs = 0 } = result.violations[0] ?? {};
   const signature = `${property}/${check}`;
   const shrunk = acts && {
@@ -78,8 +87,9 @@ export function recordedAt(ran: RunRecord, acts?: readonly string[]): RecordedFa
   };
   return {
     testCase,
-    seedIndex,
+    jobIndex,
     seed: result.seed,
+    planned: result.planned,
     kind: kindOfFinding(result.violations[0]),
     cell: undefined,
     report: result,

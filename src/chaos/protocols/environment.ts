@@ -2,8 +2,9 @@
  * Draws the quality of links, disks and clocks. Each seed concentrates on a few kinds of faults
  * (`SwarmConfig.features`). Those are frequent, and the others mostly off, because faults mask each other.
  */
-import { metro } from '../outages.ts';
+
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { metro } from './outages.ts';
 import type { Profile } from './profile.ts';
 import type { Feature, SwarmConfig } from './swarm.ts';
 

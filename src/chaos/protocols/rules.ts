@@ -4,8 +4,8 @@
  */
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { type OutageKind, outageKinds } from '../outages.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import { type OutageKind, outageKinds } from './outages.ts';
 import type { Phase, Profile } from './profile.ts';
 import { type Feature, featureSpecs, type SwarmConfig, type TargetRole } from './swarm.ts';
 import type { FrequentCommand } from './workload.ts';
@@ -269,14 +269,14 @@ export class RuleGenerator {
     const random = this.#random;
     const { usesDisks, failoverUs, scenario } = this.#profile;
     const timerUs = random.logUniform(failoverUs / 10, failoverUs);
-    const outage = { random, clients: 'clients', timerUs, maxStepUs: scenario.limits.clockStepUs, hasOwnGrace: false };
+    const outage = { random, clients: 'clients', timerUs, maxStepUs: scenario.limits.clockStepUs };
     return faultClasses
       .flatMap((name) => outageKinds[name])
       .flatMap((kind) => {
         const length = lengthOf(kind);
         if (!length || (!usesDisks && (kind.hits === 'disk' || kind.losesUnsyncedData))) return [];
         const target = kind.hits === 'client' ? 'client' : server;
-        return [[kind.weights[1], kind.rule({ ...outage, target, cut: this.#cut(target), length })] as const];
+        return [[kind.weight, kind.rule({ ...outage, target, cut: this.#cut(target), length })] as const];
       });
   }
 

@@ -4,9 +4,9 @@
  */
 import { buildNodeLayout, SetupError, topologyOf } from '../../run/index.ts';
 import { checkNodeNames, nodesByRegionOf } from '../../run/setup/layout.ts';
-import type { SeedClasses } from '../classes.ts';
 import { type ChaosInput, withDrawn } from '../input.ts';
 import { duration, type RandomStream, type ScenarioFragment } from '../random-stream.ts';
+import type { SeedClasses } from './classes.ts';
 import { drawSettings, drawTopology } from './cluster.ts';
 import { drawClocks, drawDisk, drawLatencies, drawNetwork } from './environment.ts';
 import { drawFaults } from './faults.ts';

@@ -2,9 +2,8 @@
 import { type CommandSpec, type ObservationName, roles } from '../../contract/index.ts';
 import { classOfFault } from '../../scenario/fault-catalogue.ts';
 import type { SystemUnderTest } from '../../simulator/index.ts';
-import type { SeedClasses } from '../classes.ts';
 import type { RandomStream } from '../random-stream.ts';
-import { drawFeatures } from '../swarm.ts';
+import type { SeedClasses } from './classes.ts';
 
 export type TargetRole = (typeof roles)[number];
 
@@ -114,10 +113,24 @@ export function drawSwarmConfig(
     return (faults?.some(allows) ?? true) && (observes === undefined || protocol.observes?.includes(observes) === true);
   };
   const possibleSets = sets[role].filter(([first]) => isPossible(first));
-  const drawn = drawFeatures(random, possibleSets, seedsBefore, extraPercent);
+  const drawn = drawFeatures(random, possibleSets, seedsBefore);
   const features = new Set([...drawn].filter(isPossible));
   const commands = features.has('commands') ? drawCommands(random.fork('frequent commands'), protocol, role) : [];
   return { role, features, commands, allows };
+}
+
+/**
+ * A bug that needs three independent features is rarely hit, so related features form sets, and seeds take the sets in
+ * turn. Each seed gets a few more features in addition to its set.
+ */
+function drawFeatures(
+  random: RandomStream,
+  possible: readonly (readonly Feature[])[],
+  turn: number,
+): ReadonlySet<Feature> {
+  const features = Object.keys(extraPercent).sort() as Feature[];
+  const extras = features.filter((feature) => random.fork(feature).chance(extraPercent[feature]));
+  return new Set([...(possible[turn % possible.length] ?? []), ...extras]);
 }
 
 /** One or two commands, mostly for the role. Commands with arguments are preferred, because they can conflict. */

@@ -1,13 +1,15 @@
 /**
- * `tutti explore`: replays regressions, runs scenarios with many seeds on all cores, and shrinks the failures. In CI,
+ * `tutti explore`: replays regressions, runs the plan and many seeds on all cores, and shrinks the failures. In CI,
  * each machine may run one shard of the seeds.
  */
 
 import { availableParallelism } from 'node:os';
 import { ExplorationProgress, runLine } from '../../report/index.ts';
+import { nameOfRun } from '../../run/index.ts';
 import { formatError } from '../../scenario/index.ts';
 import { defaultOptions, type ExplorationOptions, explore } from '../../search/explore.ts';
-import { type TestCase, unsharded } from '../../search/results.ts';
+import { defaultSeeds } from '../../search/jobs.ts';
+import { isInShard, type TestCase, unsharded } from '../../search/results.ts';
 import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import { fraction } from '../../values/units.ts';
@@ -40,6 +42,7 @@ import {
   reportFiles,
   type ShardOption,
 } from '../reporters.ts';
+import { requireChaos } from '../run-plan.ts';
 import { stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
@@ -47,9 +50,12 @@ import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts'
 const exploreOptions = {
   ...runAndExploreOptions,
   ...optionGroup('Seeds:', {
-    for: { value: 'time', help: 'run as many seeds as fit in this time, and shrink what fails, for example --for 30s' },
+    for: {
+      value: 'time',
+      help: 'search and shrink for this time, such as 10m; under chaos, random runs follow the plan',
+    },
     stopOnFirst: { help: 'end with the first failure' },
-    shard: { value: 'i/n', help: 'run only the i-th of n parts of the seeds (default: TUTTI_SHARD)' },
+    shard: { value: 'i/n', help: 'run only the i-th of n parts of the plan and the seeds (default: TUTTI_SHARD)' },
     selfCheck: { value: 'fraction', help: 'fraction of the runs to repeat and compare (default: 2%)' },
     shrink: { isNegated: true, help: 'do not shrink failures' },
   }),
@@ -57,7 +63,7 @@ const exploreOptions = {
   ...optionGroup('Workers:', {
     workers: workersOption,
     memory: { value: 'mb', help: 'heap of each worker thread (default: its share of 3/4 of the memory, at most 4096)' },
-    timeout: { value: 'time', help: 'give up a seed that runs for so long (default: 5m for programs)' },
+    timeout: { value: 'time', help: 'give up a run that takes so long (default: 5m for programs)' },
   }),
   ...exhaustiveOptions,
 } as const;
@@ -68,7 +74,9 @@ export const exploreCommand = defineCommand({
   arguments: [scenariosArgument],
   options: exploreOptions,
   example: 'tutti explore scenarios/disk --for 5m',
-  details: `Exit codes:
+  details: `Under chaos, the default is the whole plan. A protocol then gets ${defaultSeeds} random runs.
+
+Exit codes:
   0    as expected
   1    not as expected
   2    wrong options, scenario or protocol, or a report could not be written
@@ -85,12 +93,14 @@ export async function exploreScenarios(
   terminal: Terminal,
   environment: Environment = process.env,
 ): Promise<ExitCode> {
+  const startedMs = performance.now();
   const given = orDefaultScenarios(files);
   if (request.exhaustive === true) return exploreExhaustively(given, request, terminal);
   requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
   const plan = planScenarios(given, request);
+  if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, out = defaultFolder } = request;
   const shardWarning = shardOption === undefined ? missingShardVariable(environment) : undefined;
@@ -106,8 +116,10 @@ export async function exploreScenarios(
   // Without workers the runs block this thread.
   const inMainThread = settings.workers === 0 ? await watchInterruptsDuringRuns() : undefined;
   const interrupts = inMainThread ?? watchInterrupts(stopSignals);
-  const { index, of } = shardOption?.shard ?? unsharded;
-  const seeds = settings.seeds && Math.ceil((settings.seeds - index + 1) / of);
+  const shard = shardOption?.shard ?? unsharded;
+  const hasChaos = plan.scenarios.some(({ prepared }) => prepared.scenario.chaos !== undefined);
+  const total = settings.seeds === 'default' ? (hasChaos ? undefined : defaultSeeds) : settings.seeds;
+  const seeds = total && Math.ceil((total - shard.index + 1) / shard.of);
   const progress = new ExplorationProgress({ ...settings, seeds }, plan.scenarios.length, () => performance.now());
   const show = () => terminal.progress(progress.text());
   // A single run may take minutes.
@@ -121,6 +133,10 @@ export async function exploreScenarios(
       onOutput: (text) => terminal.log(text.trimEnd()),
       listener: {
         ...watchFailures(output, terminal, json),
+        onPlan: (results) => {
+          const isOwn = (group: number) => group === 0 || (isInShard(group, shard) && group < (total ?? Infinity));
+          progress.setPlan({ ...results, entries: results.entries.filter(({ group }) => isOwn(group)) });
+        },
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
         onShrinkRun: () => {
           progress.addShrinkRun();
@@ -137,19 +153,20 @@ export async function exploreScenarios(
     });
     // Pictures take long, and a signal must end them. After an interrupt there are none, and npx repeats the signal.
     if (results.ended !== 'interrupted' && reporters.has('html')) interrupts.stop();
-    return reportExploration(results, { reporters, json, output, terminal, environment });
+    const timing = { ...results.timing, wallMs: performance.now() - startedMs };
+    return reportExploration({ ...results, timing }, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);
     interrupts.stop();
   }
 }
 
-function runName({ seed }: RunRequest, { name, isRegression }: TestCase): string {
-  return isRegression ? name : `${name} seed ${seed}`;
+function runName(run: RunRequest, { name, isRegression }: TestCase): string {
+  return isRegression ? name : `${name} ${nameOfRun(run)}`;
 }
 
 type ExploreSettings = Omit<ExplorationOptions, 'deadline' | 'seeds'> & {
-  readonly seeds: number | undefined;
+  readonly seeds: number | 'default' | undefined;
   readonly shardOption: ShardOption | undefined;
 };
 
@@ -158,13 +175,14 @@ function readExploreOptions(request: ExploreRequest, environment: Environment): 
   const { stopOnFirst = false, shrink = true } = request;
   const shardOption = readShardOption(request.shard, environment);
   const forMs = request.for === undefined ? undefined : parseMs('--for', request.for);
-  const seeds = request.seeds ?? (forMs === undefined ? String(defaultOptions.seeds) : undefined);
+  const unstatedSeeds = forMs === undefined ? 'default' : undefined;
   return {
     ...defaultOptions,
     shardOption,
     forMs,
     firstSeed: request.seed === undefined ? undefined : parseCount('--seed', request.seed, 1, 1e12),
-    seeds: seeds === undefined ? undefined : parseCount('--seeds', seeds, 1, maxSeeds),
+    seeds: request.seeds === undefined ? unstatedSeeds : parseCount('--seeds', request.seeds, 1, maxSeeds),
+    situations: request.situation,
     workers:
       request.workers === undefined ? availableParallelism() : parseCount('--workers', request.workers, 0, maxWorkers),
     selfCheckPpm:

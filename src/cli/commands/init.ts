@@ -12,7 +12,7 @@ import { githubWorkflow } from '../init/workflow.ts';
 import { defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
-const chaosHint = `# Lets each seed of \`npx tutti explore\` draw faults of its own.
+const chaosHint = `# Lets \`npx tutti explore\` choose the faults; \`npx tutti plan\` lists what it tries.
 # chaos: everything
 `;
 

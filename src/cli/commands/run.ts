@@ -17,6 +17,7 @@ import {
   commandLine,
   formatCount,
   pluralize,
+  repeatCall,
   shortDuration,
 } from '../../report/index.ts';
 import { section } from '../../report/sections.ts';
@@ -291,13 +292,10 @@ function rerunOf(
   options: RunRequest,
 ): CommandCall {
   if (regression !== undefined) return { command: 'replay', file };
-  const { seed, syncPoint }: PlannedRun = runs.find((run) => runLabel(run) === result.seed) ?? result;
+  const run: PlannedRun = runs.find((each) => each.syncPoint && runLabel(each) === result.seed) ?? result;
+  const { syncPoint } = run;
   const repeated = Object.entries(options).filter(([name]) => name in scenarioOptions || name === 'keepGoing');
-  return {
-    command: 'run',
-    file,
-    options: { seed, atSync: syncPoint && formatSyncPoint(syncPoint), ...Object.fromEntries(repeated) },
-  };
+  return repeatCall(file, run, { atSync: syncPoint && formatSyncPoint(syncPoint), ...Object.fromEntries(repeated) });
 }
 
 function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, output: OutputFolder, terminal: Terminal) {
@@ -310,7 +308,7 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
         protocol: system.name,
         mutant,
         seeds: runs.map(runLabel),
-        unit: runs[0]?.syncPoint ? 'sync' : 'seed',
+        unit: runs[0]?.syncPoint ? 'sync' : runs[0]?.planned ? 'run' : 'seed',
       };
     }),
   );

@@ -59,7 +59,7 @@ export function composeStart(compose: string, folder: string, wanted: string | u
     ),
     ...ignoreFiles.filter(({ path }) => !exists(path)),
   ];
-  const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore --seeds 20'];
+  const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore'];
   const next = [
     ...ignoreFiles
       .filter(({ path, text }) => exists(path) && !readText(path).split(/\r?\n/).includes(text.trim()))

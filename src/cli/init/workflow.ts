@@ -13,7 +13,7 @@ permissions: { contents: read }
 jobs:
   explore:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     defaults: { run: { working-directory: ${inRepository('.')} } }
     steps:
       - uses: actions/checkout@v4
@@ -23,13 +23,14 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: npm ci${build === undefined ? '' : ` && ${build}`}
-      - run: npx tutti explore tutti.yaml --for 10m
+      # Runs the whole plan. With --for 20m, random runs fill the remaining time.
+      - run: npx tutti explore tutti.yaml
       - uses: actions/upload-artifact@v4
         if: failure()
         with: { name: tutti-failures, path: ${inRepository('failures')} }
 `;
   const path = relative('.', join(root, '.github/workflows/tutti.yml'));
-  return { path, text, about: 'a workflow: it explores for ten minutes, and keeps the failures' };
+  return { path, text, about: 'a workflow: it runs tutti explore, and keeps the failures' };
 }
 
 function repositoryOf(folder: string): string | undefined {

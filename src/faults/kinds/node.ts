@@ -18,7 +18,7 @@ export const nodeFaults = [
     decisions: ['lasts'],
     longestUs: longestOutageUs,
     inject(outage, injection) {
-      const nodes = injection.draw.nodes(outage.target, isRunning);
+      const nodes = injection.draw.nodes(outage.target, (node) => isRunning(node) && !hasFinished(node));
       for (const { id } of nodes) injection.context.simulator.nodeControl.crash(id);
       restartOrRetire(nodes, outage, injection);
       return nodes.length > 0;
@@ -96,6 +96,11 @@ export const nodeFaults = [
 interface Outage {
   readonly target: Target;
   readonly restart: Range | 'never';
+}
+
+/** A one-off job, such as a migration, has no process to kill once it has succeeded. */
+function hasFinished({ spec: { program } }: FaultTarget): boolean {
+  return program?.hasCompleted === true && !program.isRunning;
 }
 
 function restartKey(description: string) {

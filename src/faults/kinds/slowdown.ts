@@ -51,7 +51,8 @@ export const slowdownFaults = [
     verb: 'slow-handler',
     summary: 'A client of defineClient holds each message before it reports and acknowledges it; all else continues.',
     category: 'client',
-    chaosClass: 'network',
+    // `chaos` holds messages only before the crash of the client.
+    chaosClass: 'crashes',
     scenario: 'slow-job',
     keys: { for: durationKey('1s..15s', 'Time until it reports the held messages, in order.') },
     decisions: ['lasts'],

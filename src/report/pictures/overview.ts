@@ -10,7 +10,7 @@ import { colors, terminalText } from './terminal-text.ts';
 export interface Overview {
   /** One batch per scenario. */
   readonly batches: readonly Batch[];
-  /** Only programs under `chaos` have a table. */
+  /** Only a scenario with a plan has a table. */
   readonly tables?: ReadonlyMap<Batch, ResultTable>;
   /** Problems that belong to no scenario, and failures without a picture. */
   readonly notes: readonly string[];
@@ -63,20 +63,20 @@ function problemsOf({ problems }: Batch, table: ResultTable | undefined): Markup
 }
 
 function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup {
-  const body = rows.map(({ name, runs, faults, cells }) => {
-    const findings = cells.map(({ text, mark, file }) => {
-      const link = file && linkTo(file);
+  const body = rows.map(({ name, cells }) => {
+    const findings = cells.map(({ text, mark, files }) => {
+      const link = files.map(linkTo).find((address) => address !== undefined);
       return markup`<td class="${mark}">${link ? markup`<a href="${link}">${text}</a>` : text}`;
     });
-    return markup`<tr><th>${name}<td class="faint">${runs}<td class="faint">${faults}${findings}`;
+    return markup`<tr><th>${name}${findings}`;
   });
-  const titles = ['runs', 'faults', ...columns].map((column) => markup`<th>${column}`);
+  const titles = columns.map((column) => markup`<th>${column}`);
   return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
 }
 
 function factsOf({ columns, rows, facts, advice }: ResultTable, { runs }: Batch): Markup {
   const files = rows.flatMap(({ name, cells }) =>
-    cells.flatMap(({ file }, column) => (file === undefined ? [] : `${name}, ${columns[column]}: ${file}`)),
+    cells.flatMap((cell, column) => cell.files.map((file) => `${name}, ${columns[column]}: ${file}`)),
   );
   const items = advice.map(({ text, command }) => {
     const parts = text.split('`').map((part, nth) => (nth % 2 === 0 ? part : markup`<code>${part}</code>`));

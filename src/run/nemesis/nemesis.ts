@@ -3,6 +3,7 @@
  * `faults:`. Faults of different rules may overlap. Random faults of packets, disks and clocks are decided elsewhere.
  */
 
+import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import type { NodeId } from '../../contract/index.ts';
 import { FaultContext, type FaultContextOptions } from '../../faults/context.ts';
@@ -26,6 +27,11 @@ export interface InjectedFault extends ScheduledFault {
   readonly atUs: number;
   readonly after: number;
   readonly until: number;
+}
+
+interface Period {
+  readonly startUs: number;
+  readonly endUs: number;
 }
 
 export interface NemesisOptions extends FaultContextOptions {
@@ -66,6 +72,8 @@ export class Nemesis {
   readonly #injectedFaults: InjectedFault[] = [];
   /** Injections that run after all other events of this microsecond. */
   #waitingForIdle: (() => void)[] = [];
+  /** By rule, the time from which its times count, and the last time for a fault of an `every` rule. */
+  readonly #periods = new Map<number, Period>();
   #isFrozen = false;
   #workloadStartUs = 0;
 
@@ -104,7 +112,7 @@ export class Nemesis {
   }
 
   /**
-   * Schedules the first fault of every rule. Call it once. The times of rules and of `scheduledFaults` count from
+   * Schedules the first fault of every rule outside situations. Call it once. The times of rules and of `scheduledFaults` count from
    * `workloadStartUs`.
    */
   start(workloadStartUs = 0): void {
@@ -119,13 +127,26 @@ export class Nemesis {
       });
       return;
     }
-    for (const [rule, { timing }] of this.#rules.entries()) {
-      if (timing.kind === 'at')
-        this.#simulator.schedule(Math.max(workloadStartUs + timing.atUs, this.#simulator.nowUs), () =>
-          this.#injectIfDecided(rule, 1),
-        );
-      else if (timing.kind === 'every')
-        this.#scheduleNext(rule, 1, Math.max(workloadStartUs + timing.fromUs, this.#simulator.nowUs));
+    this.#startRules(undefined, { startUs: workloadStartUs, endUs: workloadStartUs + this.#chaosEndUs });
+  }
+
+  /** Schedules the faults of a situation that begins now. Those of `every` rules begin within `lengthUs`. */
+  startSituation(name: string, lengthUs: number): void {
+    const { nowUs } = this.#simulator;
+    if (this.#scheduled === undefined) this.#startRules(name, { startUs: nowUs, endUs: nowUs + lengthUs });
+  }
+
+  get hasActiveFaults(): boolean {
+    return this.#context.hasActiveFaults;
+  }
+
+  #startRules(name: string | undefined, period: Period): void {
+    const timeOf = (us: number) => Math.max(period.startUs + us, this.#simulator.nowUs);
+    for (const [rule, { timing, situation }] of this.#rules.entries()) {
+      if (situation !== name) continue;
+      this.#periods.set(rule, period);
+      if (timing.kind === 'at') this.#simulator.schedule(timeOf(timing.atUs), () => this.#injectIfDecided(rule, 1));
+      else if (timing.kind === 'every') this.#scheduleNext(rule, 1, timeOf(timing.fromUs));
     }
   }
 
@@ -139,7 +160,8 @@ export class Nemesis {
     const scheduledName = this.#translate?.(event, this.#eventNames?.latestSeries ?? '') ?? event;
     this.#context.onEvent(entry);
     if (this.#scheduled === undefined) {
-      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), this.#workloadStartUs);
+      const originOf = (rule: number) => this.#periods.get(rule)?.startUs;
+      this.#triggers.onEvent(entry, (...trigger) => this.#onTriggered(event, ...trigger), originOf);
     } else {
       this.#scheduled.onEvent(scheduledName, entry.node, (...due) => this.#onFaultDue(event, ...due));
     }
@@ -160,7 +182,8 @@ export class Nemesis {
     if (timing.kind !== 'every') return;
     const gapUs = this.#decisionsOf(rule, nth).inRange('gap', timing.everyUs);
     const atUs = sinceUs + Math.max(1, gapUs);
-    if (atUs > this.#workloadStartUs + Math.min(this.#chaosEndUs, timing.untilUs ?? this.#chaosEndUs)) return;
+    const { startUs, endUs } = defined(this.#periods.get(rule), 'the period of a rule');
+    if (atUs > Math.min(endUs, startUs + (timing.untilUs ?? Number.POSITIVE_INFINITY))) return;
     this.#simulator.schedule(atUs, () => {
       this.#runLastInMicrosecond(() => {
         if (this.#isFrozen) return;

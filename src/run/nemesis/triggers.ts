@@ -69,18 +69,21 @@ export class Triggers {
     return timing.kind !== 'every' || timing.between === undefined || this.#openWindows.has(rule);
   }
 
-  /** The times of rules count from `workloadStartUs`. */
-  onEvent(entry: TraceEntry, onTrigger: OnTrigger, workloadStartUs = 0): void {
+  /** `originOf` gives the time from which a rule's times count. It is undefined until the rule's situation begins. */
+  onEvent(entry: TraceEntry, onTrigger: OnTrigger, originOf: (rule: number) => number | undefined = () => 0): void {
     const waiting = this.#rulesByTopic.get(topicOfEntry(entry));
     if (waiting === undefined) return;
     for (const rule of waiting) {
       const { timing } = this.#rules[rule] as FaultRule;
+      const originUs = originOf(rule);
+      if (originUs === undefined) continue;
       if (timing.kind === 'every' && timing.between !== undefined) {
         const [since, until] = timing.between;
         if (matchesEvent(since, entry, this.#matchesTarget)) this.#openWindows.add(rule);
         else if (matchesEvent(until, entry, this.#matchesTarget)) this.#openWindows.delete(rule);
       } else if (timing.kind === 'after' && matchesEvent(timing.event, entry, this.#matchesTarget)) {
-        if (entry.atUs < workloadStartUs + (timing.fromUs ?? 0)) continue;
+        const { fromUs = 0, untilUs = Number.POSITIVE_INFINITY } = timing;
+        if (entry.atUs < originUs + fromUs || entry.atUs > originUs + untilUs) continue;
         this.#matchCounts[rule] = (this.#matchCounts[rule] as number) + 1;
         // The rule triggers `timing.times` times, from match number `timing.nth` on.
         const nth = (this.#matchCounts[rule] as number) - timing.nth + 1;

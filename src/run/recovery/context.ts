@@ -19,7 +19,10 @@ export interface RecoveryContext {
 }
 
 /** Describes the time limit, the state of the room's replicas, and something that they still owe. */
-export function describeStall({ simulator, checker, replicas, heal }: RecoveryContext, room: RoomId): string {
+export function describeStall(
+  { simulator, checker, replicas, heal }: Omit<RecoveryContext, 'requests'>,
+  room: RoomId,
+): string {
   const within = `within ${formatDuration(heal.withinUs)} after heal`;
   if (replicas === undefined) return within;
   const state = describeVoters(room, replicas.status, (id) => simulator.node(id).name);

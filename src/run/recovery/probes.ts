@@ -7,6 +7,7 @@ import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { StuckCause } from '../result.ts';
 import type { Symptom } from '../verdict/stuck.ts';
+import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
 
 /** Between the heal and the first probe, and between two probes of a room, so that they do not race. */
@@ -18,6 +19,8 @@ const firstBackoffUs = 1_000_000;
 const maxProbersPerRoom = 50;
 
 const never = Number.POSITIVE_INFINITY;
+
+type ProbeContext = Omit<RecoveryContext, 'requests'> & { readonly requests: Pick<Requests, 'perform'> };
 
 interface ProbedRoom {
   readonly room: Readonly<Room>;
@@ -39,13 +42,16 @@ interface Waiting {
 }
 
 export class Probes {
-  readonly #context: RecoveryContext;
+  readonly #context: ProbeContext;
+  readonly #label: string;
   #rooms: readonly ProbedRoom[];
   readonly #retries = new Set<MessageId>();
   #round = 0;
   #nextRoundUs = 0;
 
-  constructor(context: RecoveryContext) {
+  /** `label` begins the id of each probe. */
+  constructor(context: ProbeContext, label = 'probe') {
+    this.#label = label;
     this.#context = context;
     this.#rooms = Array.from(context.checker.messages.rooms.values(), (room) => this.#plan(room));
   }
@@ -76,12 +82,17 @@ export class Probes {
     }
   }
 
+  /** Drops the probes that are due and not sent yet. */
+  cancel(): void {
+    this.#rooms = [];
+  }
+
   /** Ends the probing and returns what is stuck. Messages that a stuck client lacks may yet come: no violation. */
   giveUp(): Symptom | undefined {
     const { history, messages } = this.#context.checker;
     const rooms = this.#waiting();
     const symptom = rooms[0] && this.#symptomOf(rooms[0]);
-    this.#rooms = [];
+    this.cancel();
     for (const waiting of rooms) {
       const { probed, cannotSend, cannotReceive } = waiting;
       // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
@@ -113,7 +124,7 @@ export class Probes {
     const { simulator, requests, checker } = this.#context;
     if (!this.#rooms.includes(probed) || this.#waitingIn(probed) === undefined) return;
     const room = probed.room.name;
-    const messageId = `probe-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
+    const messageId = `${this.#label}-${room}-${simulator.node(node).name}${round === 1 ? '' : `.${round}`}`;
     if (round > 1) this.#retries.add(messageId);
     requests.perform(node, { kind: 'broadcast', room, message: makeMessage(messageId, 'still there?'), isProbe: true });
     const probe = checker.messages.messages.get(messageId);

@@ -6,6 +6,7 @@ import { type FaultRule, formatDuration, type Scenario } from '../../scenario/in
 import type { InstanceOptions, SystemUnderTest } from '../../simulator/index.ts';
 import { Decisions, type IdTranslation, type Schedule, type TimedOperation } from '../../simulator/random/index.ts';
 import { planWorkload } from '../workload/index.ts';
+import type { WorkloadOperation } from '../workload/operations.ts';
 import {
   buildNodeLayout,
   checkCommands,
@@ -18,6 +19,14 @@ import {
 } from './layout.ts';
 import { topologyOf } from './simulator-config.ts';
 
+export interface PlannedSituation {
+  readonly name: string;
+  /** Their times count from the start of the situation. */
+  readonly operations: readonly TimedOperation[];
+  /** No operation or fault begins later. */
+  readonly lastStartUs: number;
+}
+
 /** Everything that is decided before the first event. */
 export interface RunSetup {
   readonly system: SystemUnderTest;
@@ -28,9 +37,12 @@ export interface RunSetup {
   readonly nameOf: (id: NodeId) => string;
   readonly decisions: Decisions;
   readonly translate: IdTranslation | undefined;
-  /** The rooms and clients for the probes. */
+  /** Without those of situations. */
   readonly operations: readonly TimedOperation[];
+  /** Situations may put off the heal beyond this time. */
   readonly chaosEndUs: number;
+  /** Empty if the schedule lists the operations, because it then has those of the situations too. */
+  readonly situations: readonly PlannedSituation[];
 }
 
 interface SetupOptions extends InstanceOptions {
@@ -70,7 +82,7 @@ export function setUpRun(
     throw new SetupError(`\`wire: encoded\` needs a codec, and ${system.name} has none`, ['network', 'wire']);
   }
   checkScheduledFaults(schedule, scenario.faults);
-  const planned =
+  const all: readonly WorkloadOperation[] =
     schedule.operations === undefined
       ? planWorkload({
           rooms: topology.rooms,
@@ -78,12 +90,25 @@ export function setUpRun(
           decisions,
           plan: scenario.workload,
           operations: scenario.operations,
+          situations: scenario.situations,
           nodeId: layout.nodeId,
           nameOf,
           retention: topology.retention,
         })
       : resolveOperations(schedule.operations, layout);
-  const endUs = schedule.healAtUs ?? chaosEndOf(planned, scenario.faults, layout);
+  const partOf = (name: string | undefined) => {
+    const operations = all.filter(({ situation }) => situation === name);
+    const faults = scenario.faults.filter(({ situation }) => situation === name);
+    return { operations, faults };
+  };
+  const { operations: planned, faults } = partOf(undefined);
+  const situations = (schedule.operations === undefined ? scenario.situations : []).map((name) => {
+    const part = partOf(name);
+    return { name, operations: part.operations, lastStartUs: chaosEndOf(part.operations, part.faults, () => 1) };
+  });
+  // A heal in the same microsecond would come first, and cancel a fault that takes no time.
+  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
+  const endUs = schedule.healAtUs ?? chaosEndOf(planned, faults, lastsUs);
   checkFaultCounts(scenario.faults, endUs);
   const operations = planned.filter(({ atUs }) => atUs <= endUs);
   return {
@@ -97,16 +122,22 @@ export function setUpRun(
     translate,
     operations,
     chaosEndUs: endUs,
+    situations,
   };
 }
 
-/** The chaos ends after the last operation, and after the last fault with a fixed time has ended. */
-function chaosEndOf(operations: readonly TimedOperation[], faults: readonly FaultRule[], layout: Layout): number {
-  // A heal in the same microsecond would come first, and cancel a fault that takes no time.
-  const lastsUs = (rule: FaultRule) => Math.max(1, longestFaultUs(rule, layout.nodes));
+/** The chaos ends after the last operation, and after each fault with a fixed time or window has ended. */
+function chaosEndOf(
+  operations: readonly TimedOperation[],
+  faults: readonly FaultRule[],
+  lastsUs: (rule: FaultRule) => number,
+): number {
   let endUs = operations.at(-1)?.atUs ?? 0;
   for (const rule of faults) {
-    if (rule.timing.kind === 'at') endUs = Math.max(endUs, rule.timing.atUs + lastsUs(rule));
+    const { timing } = rule;
+    if (timing.kind === 'at') endUs = Math.max(endUs, timing.atUs + lastsUs(rule));
+    if (timing.kind === 'after' && timing.untilUs !== undefined)
+      endUs = Math.max(endUs, timing.untilUs + timing.delayUs.max + lastsUs(rule));
   }
   return endUs;
 }

@@ -3,7 +3,7 @@
  * protocol marks, a violation) must by default happen in at least one run. No run may have an unexpected violation.
  */
 import type { Expectation, Scenario } from '../../scenario/index.ts';
-import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
+import { isFailed, labelOfRun, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { describeNonDeterminism, type SelfCheck } from '../self-check.ts';
 import type { BatchProblem } from './batch-problem.ts';
 import { nameOfFinding, showsFinding, unexpectedFindings } from './expected-findings.ts';
@@ -27,8 +27,8 @@ export interface Batch {
   readonly runs: readonly RunResult[];
 }
 
-/** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. */
-export type BatchDimension = 'seed' | 'sync';
+/** The runs of a batch differ by their `seed`, or by the disk `sync` after which a node loses power. `run`: some are of a plan. */
+export type BatchDimension = 'seed' | 'sync' | 'run';
 
 export interface BatchOptions {
   readonly unit?: BatchDimension;
@@ -82,7 +82,7 @@ function divergenceProblems(selfChecks: readonly SelfCheck[]): BatchProblem[] {
   const [first] = diverging;
   if (first?.divergence === undefined) return [];
   const others = diverging.length === 1 ? '' : ` (and ${diverging.length - 1} more of ${selfChecks.length} seeds)`;
-  return [{ kind: 'diverged', description: `${describeNonDeterminism(first.seed, first.divergence)}${others}` }];
+  return [{ kind: 'diverged', description: `${describeNonDeterminism(first, first.divergence)}${others}` }];
 }
 
 function singleRunProblems(scenario: BatchExpectation, run: RunResult): BatchProblem[] {
@@ -113,7 +113,7 @@ function batchProblems(
     for (const expectation of unmet) problems.push({ kind: 'vacuous', description: expectation });
   }
   // Other seeds may miss the expected violation, but the scenario's own `seed:` must show it.
-  const own = expect.kind === 'violated' ? runs.find(({ seed }) => seed === scenario.seed) : undefined;
+  const own = expect.kind === 'violated' ? runs.find((run) => labelOfRun(run) === scenario.seed) : undefined;
   if (own !== undefined && problems.length === 0) {
     for (const { kind, description } of singleRunProblems(scenario, own)) {
       problems.push({ kind, description: `its own seed ${own.seed} alone: ${description}` });
@@ -135,7 +135,7 @@ function unexpectedVerdicts(
     const [violation] = run.violations;
     const name = violation === undefined ? describeVerdict(run) : `violated (${nameOfFinding(violation)})`;
     const group = seedsByVerdict.get(name) ?? { vacuous: provesNothing(run), seeds: [] };
-    group.seeds.push(run.seed);
+    group.seeds.push(labelOfRun(run));
     seedsByVerdict.set(name, group);
   }
   return [...seedsByVerdict].map(([name, { vacuous, seeds }]) => ({
@@ -162,7 +162,7 @@ function missingViolations(
 function unexpectedViolations(expect: Expectation, runs: readonly RunResult[], unit: BatchDimension): BatchProblem[] {
   const namesIn = (run: RunResult) => unexpectedFindings(expect, run).map(nameOfFinding);
   return [...new Set(runs.flatMap(namesIn))].map((name) => {
-    const seeds = runs.filter((run) => namesIn(run).includes(name)).map(({ seed }) => seed);
+    const seeds = runs.filter((run) => namesIn(run).includes(name)).map(labelOfRun);
     return {
       kind: 'verdict',
       description: `not expected: violated (${name}) with ${describeSeeds(seeds, runs.length, unit)}`,
@@ -181,7 +181,7 @@ function describeUndecidedRuns(runs: readonly RunResult[], unit: BatchDimension)
   const undecided = runs.filter(isUndecided);
   const [first] = undecided;
   if (first === undefined) return [];
-  const seeds = undecided.map(({ seed }) => seed);
+  const seeds = undecided.map(labelOfRun);
   return [`proved nothing with ${describeSeeds(seeds, runs.length, unit)}: ${first.reason}`];
 }
 

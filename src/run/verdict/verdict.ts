@@ -11,6 +11,7 @@ import { type Schedule, seedOf } from '../../simulator/random/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { isFailed, type RunResult, type UnmetExpectation, type Verdict } from '../result.ts';
 import { findingsOf, unexpectedFindings } from './expected-findings.ts';
+import type { UnansweredMessage } from './size-limit.ts';
 
 interface VerdictInput {
   readonly violations: readonly Violation[];
@@ -76,6 +77,7 @@ export interface RunCounts {
   readonly isPersistenceUntestable?: boolean;
   /** A confirmed message that the ledger of a finished run leaves undecided. */
   readonly undecided?: LedgerEntry | undefined;
+  readonly oversized?: UnansweredMessage | undefined;
   readonly faults: ReadonlyMap<string, number>;
   readonly sometimes: ReadonlyMap<string, number>;
   readonly nemesis: Pick<Nemesis, 'faultCounts' | 'labels' | 'neverTriggered'>;
@@ -101,6 +103,7 @@ export function unmetExpectations(scenario: Scenario, runCounts: RunCounts): rea
   if (!runCounts.hasDelivered) require(runCounts.deliveries > 0 ? 'echoes' : 'deliveries', 'deliveries', 0);
   if (runCounts.isPersistenceUntestable) require('persistence', 'history', 0);
   if (runCounts.undecided !== undefined) require('undecided', describeUndecided(runCounts.undecided), 0);
+  if (runCounts.oversized !== undefined) require('size', `${runCounts.oversized.sizeBytes} bytes`, 0);
   const refusedAtMost = Math.floor((runCounts.broadcasts * scenario.workload.refusedPpm) / 1_000_000);
   if (runCounts.refused > refusedAtMost) {
     const counts = { found: runCounts.refused, wanted: refusedAtMost };
@@ -204,6 +207,8 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return 'senders got only their own messages, which may be local echoes';
     case 'persistence':
       return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`)';
+    case 'size':
+      return `a message of ${name} was neither confirmed nor refused (state the largest size that must work in \`workload.size\`)`;
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;
     case 'sometimes':

@@ -15,6 +15,7 @@ export interface WorkloadOptions {
   readonly plan: WorkloadPlan;
   /** The scripted operations. */
   readonly operations: readonly PlannedOperation[];
+  readonly situations?: readonly string[];
   readonly rooms: readonly RoomSpec[];
   /** `clients[0]` is client 1. */
   readonly clients: readonly NodeId[];
@@ -23,6 +24,11 @@ export interface WorkloadOptions {
   readonly decisions: Decisions;
   /** Messages kept per room. */
   readonly retention: number;
+}
+
+/** With `situation`, `atUs` counts from the start of that situation. */
+export interface WorkloadOperation extends TimedOperation {
+  readonly situation?: string;
 }
 
 /**
@@ -40,20 +46,23 @@ interface WorkloadSoFar {
 }
 
 /**
- * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves.
+ * All operations in order of time. At equal times: listed ones, broadcasts, reads, joins and leaves. The operations of
+ * each situation follow.
  *
  * Ids: `c3-17` is broadcast 17, sent by c3. `c3-join-2` or `c3-leave-2` is the second change of membership. Operations
  * that the scenario lists have `c3-s1` and `c3-join-s2`.
  *
  * @throws Error when a listed operation names an unknown node.
  */
-export function planWorkload(options: WorkloadOptions): readonly TimedOperation[] {
-  const { plan, rooms, clients } = options;
-  const scripted = scriptedOperations(options.operations, {
+export function planWorkload(options: WorkloadOptions): readonly WorkloadOperation[] {
+  const { plan, rooms, clients, situations = [] } = options;
+  const listed = scriptedOperations(options.operations, {
+    situations,
     nodeId: options.nodeId,
     firstRead: plan.reads + 1,
     alphabet: plan.alphabet,
   });
+  const scripted = listed.filter(({ situation }) => situation === undefined);
   const generated = rooms.length > 0 && clients.length > 0 ? generatedIntents(options, scripted.at(-1)?.atUs ?? 0) : [];
   const intents = [...scripted.map(({ atUs, ...rest }): Intent => ({ atUs, resolve: () => rest })), ...generated];
   intents.sort((a, b) => a.atUs - b.atUs);
@@ -70,7 +79,7 @@ export function planWorkload(options: WorkloadOptions): readonly TimedOperation[
     }
     operations.push({ atUs, node, operation });
   }
-  return operations;
+  return [...operations, ...listed.filter(({ situation }) => situation !== undefined)];
 }
 
 /** Broadcasts follow each other. The other operations are spread over the same time. */
@@ -191,8 +200,9 @@ function nodeOf({ clients }: WorkloadOptions, client: number): NodeId {
  */
 function scriptedOperations(
   scripted: readonly PlannedOperation[],
-  options: Pick<WorkloadOptions, 'nodeId'> & Pick<WorkloadPlan, 'alphabet'> & { readonly firstRead: number },
-): readonly TimedOperation[] {
+  options: Required<Pick<WorkloadOptions, 'nodeId' | 'situations'>> &
+    Pick<WorkloadPlan, 'alphabet'> & { readonly firstRead: number },
+): readonly WorkloadOperation[] {
   const counts = new Map<string, number>();
   let read = options.firstRead;
   const count = (stem: string): string => {
@@ -203,9 +213,9 @@ function scriptedOperations(
   const asOperation = (name: string, operation: PlannedOperation['operation']): Operation => {
     switch (operation.kind) {
       case 'broadcast': {
-        const { room, text, sizeBytes } = operation;
+        const { room, text, sizeBytes, alphabet = options.alphabet } = operation;
         const messageId = count(name);
-        const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, options.alphabet);
+        const body = sizeBytes === undefined ? text : messageBody(hashText(messageId), sizeBytes, alphabet);
         return { kind: 'broadcast', room, message: makeMessage(messageId, body) };
       }
       case 'join':
@@ -217,11 +227,12 @@ function scriptedOperations(
         return operation;
     }
   };
-  const byTime = scripted.flatMap(repetitionsOf).sort((a, b) => a.atUs - b.atUs);
-  return byTime.map(({ atUs, node, operation }) => {
+  const placeOf = ({ situation }: PlannedOperation) => (situation ? options.situations.indexOf(situation) : -1);
+  const byTime = scripted.flatMap(repetitionsOf).sort((a, b) => placeOf(a) - placeOf(b) || a.atUs - b.atUs);
+  return byTime.map(({ node, operation, ...time }) => {
     const id = options.nodeId(node);
     if (id === undefined) throw new Error(`a scripted operation needs a node of the layout, none is named '${node}'`);
-    return { atUs, node: id, operation: asOperation(node, operation) };
+    return { ...time, node: id, operation: asOperation(node, operation) };
   });
 }
 

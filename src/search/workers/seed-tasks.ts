@@ -4,10 +4,12 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import type { Profile } from '../../chaos/index.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
 import type { Regression } from '../../failures/file.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
+import { withGenerated } from '../../harness/generated.ts';
 import {
   type ExtraRunOptions,
   executePrepared,
@@ -28,15 +30,13 @@ import { resultsOfAllowedExits } from '../../run/verdict/allowed-exits.ts';
 import { withVerdictOfRecordedRun } from '../../run/verdict/verdict.ts';
 import type { ScenarioError } from '../../scenario/index.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
-import { type FailureGroup, groupKeyOf, groupOf, unexpectedResults } from '../failure-groups.ts';
-import { type PlannedRun, testCaseOf } from '../results.ts';
+import { kindOfFailed, unexpectedResults } from '../failure-groups.ts';
+import { type JobId, type PlannedRun, testCaseOf } from '../results.ts';
 
 /** A regression ignores the seed: it has its own schedule. */
-export interface RunRequest extends PlannedRun {
-  /** An index into the test cases of the loop. */
-  readonly testCase: number;
-  /** The number of this run among those of the test case. */
-  readonly seedIndex: number;
+export interface RunRequest extends PlannedRun, JobId {
+  /** It is the first run of a plan. */
+  readonly measuresProfile?: boolean;
   readonly deadline: Deadline;
   /** Shortens the deadline. Counts from the start of the run, so that starting a worker does not use it up. */
   readonly timeoutMs?: number | undefined;
@@ -51,8 +51,8 @@ interface RunTask extends RunRequest {
   readonly kind: 'run';
   /** Whether the run keeps its trace, and a failed result gets its timeline. */
   readonly buildsTimeline?: boolean;
-  /** Asks for the failures of the run, except those of groups that have one already. */
-  readonly recording?: { readonly toolVersion: string; readonly knownGroups: readonly string[] };
+  /** Asks for the failures of the run, except those of the known kinds. */
+  readonly recording?: { readonly toolVersion: string; readonly knownKinds: readonly string[] };
 }
 
 interface SelfCheckTask extends RunRequest, CheckedResult {
@@ -64,12 +64,16 @@ export type SeedTask = RunTask | SelfCheckTask;
 /** The state of a run that was ended early. */
 type Reached = Pick<RunResult, 'virtualUs' | 'events' | 'usage'> & { readonly output: Stuck['output'] };
 
+export interface RanReply {
+  readonly kind: 'ran';
+  readonly result: RunResult;
+  /** Each with the kind of its finding. */
+  readonly failures: readonly (ExplainedFailure & { readonly kind: string })[];
+  readonly profile?: Profile | undefined;
+}
+
 export type SeedReply =
-  | {
-      readonly kind: 'ran';
-      readonly result: RunResult;
-      readonly failures: readonly (ExplainedFailure & FailureGroup)[];
-    }
+  | RanReply
   | { readonly kind: 'checked'; readonly selfCheck: SelfCheck | undefined }
   /** The time of the deadline has come. */
   | ({ readonly kind: 'timed-out'; readonly wallMs: number } & Reached)
@@ -96,8 +100,8 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   const startedMs = nowMs();
   const timeout = task.deadline.endingIn(task.timeoutMs ?? Number.POSITIVE_INFINITY);
   let deadline = task.deadline.within(task.timeoutMs);
-  const { seed, syncPoint } = task;
-  const testCase = syncPoint === undefined ? loaded : { prepared: scenarioOfRun(loaded.prepared, { seed, syncPoint }) };
+  const isGiven = task.syncPoint !== undefined || task.generated !== undefined;
+  const testCase = isGiven ? { prepared: scenarioOfRun(loaded.prepared, task) } : loaded;
   let reached: Reached = { virtualUs: 0, events: 0, usage: [], output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
@@ -115,17 +119,24 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   return deadline.isInterrupted ? { kind: 'given-up' } : { kind: 'timed-out', wallMs: nowMs() - startedMs, ...reached };
 }
 
-/** The scenario of one run: with the faults that `chaos` picks for the seed, and the power loss at the sync point. */
-export function scenarioOfRun(prepared: PreparedScenario, { seed, syncPoint }: PlannedRun): PreparedScenario {
-  const generated = scenarioForSchedule(prepared, scheduleOfSeed(seed));
-  return syncPoint === undefined ? generated : withPowerLossAt(generated, syncPoint);
+/** The scenario of one run: as `chaos` has generated it, and the power loss at the sync point. */
+export function scenarioOfRun(
+  prepared: PreparedScenario,
+  { seed, generated, syncPoint }: PlannedRun,
+): PreparedScenario {
+  const own = generated ? withGenerated(prepared, generated) : scenarioForSchedule(prepared, scheduleOfSeed(seed));
+  return syncPoint === undefined ? own : withPowerLossAt(own, syncPoint);
 }
 
-function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
+function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
+  const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
   const regression = 'failureFile' in testCase ? testCase : undefined;
   const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
-  const ran = executePrepared(testCase.prepared, schedule, { ...hooks, keepsTrace: buildsTimeline || undefined });
-  const result = buildsTimeline ? { ...ran.result, timeline: ran.timelineOf(ran.result) } : ran.result;
+  const ran = executePrepared(testCase.prepared, schedule, {
+    ...hooks,
+    keepsTrace: buildsTimeline || measuresProfile || undefined,
+  });
+  const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
   if (regression !== undefined) {
     const judged = withVerdictOfRecordedRun(result, schedule, ran.execution.nemesis);
     const asExpected = judged.verdict === 'held';
@@ -135,15 +146,15 @@ function run({ seed, buildsTimeline, recording }: RunTask, testCase: LoadedTestC
   const unexpected = result.asExpected ? [] : unexpectedResults(result, testCaseOf(testCase.prepared));
   const toRecord = unexpected.length > 0 ? unexpected : resultsOfAllowedExits(result, ran.execution);
   const failures = toRecord.flatMap((failed) => {
-    const group = groupOf(failed, testCaseOf(testCase.prepared));
-    if (recording.knownGroups.includes(groupKeyOf(group))) return [];
+    const kind = kindOfFailed(failed);
+    if (recording.knownKinds.includes(kind)) return [];
     const failure = failureOfRun(ran.prepared, schedule, recording.toolVersion, { ...ran, result: failed });
     assert(failure !== undefined, 'an unexpected result has a failure');
     const hasTimeline = buildsTimeline && failed.violations[0] === result.violations[0];
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
-    return { ...group, failure, report: failureReportOf({ ...failed, timeline }) };
+    return { kind, failure, report: failureReportOf({ ...failed, timeline }) };
   });
-  return { kind: 'ran', result, failures };
+  return { kind: 'ran', result, failures, profile: measuresProfile ? ran.profile() : undefined };
 }
 
 function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {

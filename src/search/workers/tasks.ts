@@ -3,6 +3,7 @@
  * themselves, so only text and results pass between threads. Errors are results too.
  */
 
+import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
@@ -14,6 +15,7 @@ import {
   type ChosenProtocol,
   chooseProtocol,
   prepare,
+  prepareWith,
   type ScenarioInput,
 } from '../../harness/prepare.ts';
 import { SetupError } from '../../run/index.ts';
@@ -120,7 +122,9 @@ function shrink(task: ShrinkTask, { prepared }: LoadedTestCase, report: (status:
     reportedRuns = runs;
   };
   const limits = { runs: task.runs, enoughElements: task.enoughElements, deadline: task.deadline, onRunProgress };
-  const shrunk = shrinkAndSave(prepared, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));
+  // `chaos` or earlier shrinking may have made the scenario of the failure.
+  const own = defined(prepareWith(prepared, task.failure.scenario), 'the scenario of a failure');
+  const shrunk = shrinkAndSave(own, task.failure, limits, (failure) => report({ kind: 'smaller', failure }));
   return { kind: 'shrunk', shrunk };
 }
 

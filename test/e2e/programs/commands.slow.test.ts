@@ -1,7 +1,7 @@
 /** A planted bug that needs a command and a fault: a compaction that rewrites the log in place. */
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
+import { explore, simulate } from '../../../src/api/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const program = (name: string, traits: string) => ({
@@ -18,17 +18,21 @@ function scenarioOf(traits: string, keys: object = {}, commands: object = { comp
   return join(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), 'tutti.yaml');
 }
 
-it('chaos finds a compaction that a crash must interrupt', () => {
-  const broken = scenarioOf('compacts in-place');
-  const seeds = Array.from({ length: 40 }, (_, nth) => nth + 1);
-  const seed = seeds.find((each) => simulate(broken, { seed: each }).verdict === 'violated');
-  expect(seed).toBeDefined();
-  const controls = [
-    scenarioOf('compacts'),
-    scenarioOf('compacts in-place', {}, {}),
-    scenarioOf('compacts in-place', { chaos: [] }),
-  ];
-  expect(controls.map((file) => simulate(file, { seed }).verdict)).toEqual(['held', 'held', 'held']);
+it('the plan finds a compaction that a crash must interrupt', async () => {
+  const stateOf = async (traits: string) => {
+    const { plans } = await explore(scenarioOf(traits), { situations: ['crashes-during-a-command'] });
+    return plans[0]?.situations.at(-1)?.state;
+  };
+  expect([await stateOf('compacts in-place'), await stateOf('compacts')]).toEqual(['failed', 'held']);
+});
+
+it('the plan gives each command, also before a crash', async () => {
+  const situations = ['runs-a-command', 'crashes-after-a-command'];
+  const { plans, batches } = await explore(scenarioOf('compacts'), { situations });
+  expect(plans[0]?.situations.slice(-2)).toMatchObject(
+    situations.map((kind) => ({ name: `${kind}/server/compact`, state: 'held' })),
+  );
+  expect(JSON.stringify(batches[0]?.runs.at(-1)?.generatedScenario?.operations)).toContain('"command":"compact"');
 });
 
 it('a line needs exec', () => {

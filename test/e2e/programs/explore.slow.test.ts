@@ -1,67 +1,66 @@
 /** `tutti explore` on programs: the table of findings, its failure files, and the time limit. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-it('explore ends with a table, a file for each red cell, and settings that pass', async () => {
-  const folder = chaosChat('memory', { chaos: ['disconnects', 'crashes'], heal: { within: '20s' } });
-  const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
-  const words = ['explore', 'chat.yaml', '--seeds', '6', '--no-shrink', '--reporter', 'json,html'];
-  const { code, out } = await tutti(folder, words, { environment });
-  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
-  const [{ rows, passingSettings }] = JSON.parse(read('failures/report.json')).survival;
-  const crashes = rows.find(({ faults }: { faults: string }) => faults === 'crashes');
-  expect(code).toBe(1);
-  expect(crashes.findings).not.toEqual([]);
-  for (const { file } of crashes.findings) {
-    expect(existsSync(join(folder, file))).toBe(true);
-    for (const text of [out, read('summary.md')]) expect(text).toContain(file);
-  }
-  expect(out).toMatch(/\n {2}disconnects +\d+ +\d+( +·)+\n/);
-  expect(read('failures/report.html')).toMatch(/<th>crashes<td.*<a href="#run-0">/);
+/** Without large messages, the first run of a plan without faults has one situation. */
+const small = { workload: { size: '40B' }, heal: { within: '20s' } };
 
-  const { chaos, seeds } = passingSettings;
-  expect(chaos).toEqual(['disconnects']);
-  expect((await tutti(folder, ['explore', 'chat.yaml', '--seeds', `${seeds}`, '--set', `chaos=[${chaos}]`])).code).toBe(
-    0,
-  );
+it('explore ends with a table, and each report names the file of a red cell', async () => {
+  const folder = chaosChat('memory', { ...small, chaos: ['disconnects', 'power-loss'] });
+  const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
+  const words = ['explore', 'chat.yaml', '--situation', 'loses-power-when-idle', '--no-shrink'];
+  const { code, out } = await tutti(folder, [...words, '--reporter', 'json,junit,html'], { environment });
+  const read = (file: string) => readFileSync(join(folder, file), 'utf8');
+  const situations = reportSchema.parse(JSON.parse(read('failures/report.json'))).plans?.[0]?.situations ?? [];
+  const { files = [] } = situations.find(({ name }) => name === 'loses-power-when-idle/server') ?? {};
+  expect(code).toBe(1);
+  expect(files).not.toEqual([]);
+  for (const file of files) {
+    expect(existsSync(join(folder, file))).toBe(true);
+    for (const text of [out, read('summary.md'), read('failures/junit.xml')]) expect(text).toContain(file);
+  }
+  expect(out).toMatch(/\n {2}reconnects +✓\n/);
+  expect(read('failures/report.html')).toMatch(/<th>loses power when idle<td.*<a href="#run-0">/);
 });
 
-it('a run with two kinds of findings makes two cells red, each with a shrunk failure that replays', async () => {
-  const folder = chaosChat('double no-dedupe skip', { chaos: [] });
-  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seeds', '1', '--json']);
-  const { survival, failures } = JSON.parse(out);
-  const cells: { kind: string; file: string }[] = survival[0].rows[0].findings;
-  expect(cells.map(({ kind }) => kind)).toEqual(['not-delivered', 'duplicated']);
-  for (const failure of failures) expect(failure.counterexample.elements.length).toBeLessThan(10);
-  for (const { kind, file } of cells) {
-    expect((await tutti(folder, ['replay', file])).out).toMatch(
+it('a run with two kinds of findings has two shrunk failures that replay', async () => {
+  const folder = chaosChat('double no-dedupe skip', { ...small, chaos: [] });
+  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'single-messages', '--json']);
+  const { plans, failures = [] } = reportSchema.parse(JSON.parse(out));
+  const { findings = [], files = [] } = plans?.[0]?.situations[0] ?? {};
+  expect(findings.toSorted()).toEqual(['duplicated', 'not-delivered']);
+  for (const failure of failures) expect(failure.counterexample?.elements.length).toBeLessThan(10);
+  for (const [index, kind] of findings.entries()) {
+    expect((await tutti(folder, ['replay', files[index]!])).out).toMatch(
       new RegExp(`reproduced.*✗ ${kind.replace('-', ' ')} `, 's'),
     );
   }
 });
 
-it('a finding that needs no fault is shrunk and printed once, and saved for each row', async () => {
-  const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
-  const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--seeds', '2', '--for', '10m']);
+it('a finding is shrunk and printed once, and saved for each row', async () => {
+  const folder = chaosChat('double no-dedupe', { ...small, chaos: [] });
+  const { out, err } = await tutti(folder, ['explore', 'chat.yaml', '--situation', 'long-silence']);
+  const failureOf = (row: string) => {
+    const [, file = ''] = new RegExp(`\\n {2}${row} .* (failures/\\S+)`).exec(out) ?? [];
+    return JSON.parse(readFileSync(join(folder, file), 'utf8'));
+  };
   expect(err).not.toContain('✗');
   expect(out.match(/✗ duplicated/g)).toHaveLength(1);
-  const [, file = ''] = /\n {2}clocks .* (failures\/\S+)/.exec(out) ?? [];
-  expect(JSON.parse(readFileSync(join(folder, file), 'utf8'))).not.toHaveProperty('counterexample');
+  expect(failureOf('long silence')).not.toHaveProperty('counterexample');
+  // The random decisions count as one element.
+  expect(failureOf('single messages').counterexample.sizeBeforeShrinking).toBeLessThan(100);
 });
 
-it('`run` keeps the shrunk file of its failure', async () => {
-  const folder = chaosChat('double no-dedupe', { chaos: ['clocks'] });
-  const { out } = await tutti(folder, ['explore', 'chat.yaml', '--seed', '8', '--seeds', '1']);
-  const [, name = ''] = /\n {2}clocks .* failures\/(\S+)/.exec(out) ?? [];
-  await tutti(folder, ['run', 'chat.yaml', '--seed', '8']);
-  expect(readdirSync(join(folder, 'failures')).filter((each) => !each.startsWith('.'))).toEqual([name]);
-  const { counterexample } = JSON.parse(readFileSync(join(folder, 'failures', name), 'utf8'));
-  // The random decisions count as one element.
-  expect(counterexample.sizeBeforeShrinking).toBeLessThan(100);
+it('a server that fails at its start is shown with its error, after one run', async () => {
+  const folder = chaosChat('boot-error', { heal: { within: '1s' } });
+  const { code, out, err } = await tutti(folder, ['explore', 'chat.yaml', '--workers', '1', '--no-shrink']);
+  expect(err).toContain('server failed at its start: Error: no configuration');
+  expect([code, out]).toEqual([1, expect.stringContaining('not run, in 1 run;')]);
 });
 
 it('a failure with large messages in its schedule replays', async () => {

@@ -1,24 +1,16 @@
 import { expect, it } from 'vitest';
+import { reportSchema } from '../../../src/report/index.ts';
 import { tutti } from '../../support/command.ts';
 import { chaosChat } from '../../support/fixture-chat.ts';
 
 it('explore finds that a chat in memory survives no crash, and the failure replays', async () => {
-  const folder = chaosChat('memory', { chaos: ['crashes'], heal: { within: '20s' } });
-  const search = await tutti(folder, [
-    'explore',
-    'chat.yaml',
-    '--seeds',
-    '3',
-    '--workers',
-    '1',
-    '--no-shrink',
-    '--json',
-  ]);
+  const folder = chaosChat('memory', { chaos: ['crashes'], heal: { within: '20s' }, workload: { size: '40B' } });
+  const words = ['explore', 'chat.yaml', '--situation', 'all-servers-crash', '--workers', '1', '--no-shrink', '--json'];
+  const search = await tutti(folder, words);
+  const situations = reportSchema.parse(JSON.parse(search.out)).plans?.[0]?.situations ?? [];
   expect(search.code).toBe(1);
-  const [withoutFaults, withCrashes] = JSON.parse(search.out).survival[0].rows;
-  expect(withoutFaults.findings).toEqual([]);
-  expect(withCrashes.findings).not.toEqual([]);
+  expect(situations.find(({ name }) => name === 'single-messages')?.state).toBe('held');
+  const [file = ''] = situations.find(({ name }) => name === 'all-servers-crash')?.files ?? [];
 
-  const replay = await tutti(folder, ['replay', withCrashes.findings[0].file]);
-  expect(replay).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
+  expect(await tutti(folder, ['replay', file])).toMatchObject({ code: 1, out: expect.stringContaining('reproduced') });
 });

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/api/index.ts';
+import { explore, simulate } from '../../../src/api/index.ts';
 import { describeLinux } from '../compare.ts';
 
 interface Client {
@@ -13,8 +13,6 @@ interface Client {
   readonly seeds: number;
   /** The setting, and the class of faults, with which the server loses a message. */
   readonly unsafe: readonly [setting: string, faults: string];
-  /** Faults of each unsafe run, if the drawn ones rarely find a message waiting. */
-  readonly faults?: string;
 }
 
 const clients: readonly Client[] = [
@@ -29,13 +27,12 @@ const clients: readonly Client[] = [
     binary: 'rabbitmq-server',
     seeds: 8,
     unsafe: ['rabbit.tmpfs=[/var/lib/rabbitmq/mnesia]', 'power-loss'],
-    faults: '[{ at: 500ms, disconnect: c2, for: 10s }, { at: 5s, power-loss: rabbit, restart: 200ms }]',
   },
 ];
 const options = { timeout: 3_600_000 };
 
 describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
-  for (const { name, binary, seeds: count, unsafe, faults } of clients) {
+  for (const { name, binary, seeds: count, unsafe } of clients) {
     const file = join(import.meta.dirname, 'clients', `${name}.yaml`);
     const seeds = Array.from({ length: count }, (_, nth) => nth + 1);
 
@@ -45,11 +42,13 @@ describe.runIf(process.env.TUTTI_ALL_SERVERS)('the shipped client', () => {
         expect({ verdict, reason, violations }).toEqual({ verdict: 'held', reason: null, violations: [] });
       });
 
-      it('catches a loss under unsafe settings', options, () => {
-        const set = [`programs.${unsafe[0]}`, `chaos=[${unsafe[1]}]`, ...(faults ? [`faults=${faults}`] : [])];
-        const loses = (seed: number) =>
-          simulate(file, { seed, set }).violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered');
-        expect(seeds.some(loses)).toBe(true);
+      it('catches a loss under unsafe settings', options, async () => {
+        const [setting, faultClass] = unsafe;
+        const set = [`programs.${setting}`, `chaos=[${faultClass}, disconnects]`];
+        const situations = [`${faultClass === 'deploys' ? 'is-deployed' : 'loses-power'}-with-a-backlog`];
+        const { batches } = await explore(file, { set, situations });
+        const violations = batches.flatMap(({ runs }) => runs.flatMap((run) => run.violations));
+        expect(violations.some(({ kind }) => kind === 'lost' || kind === 'not-delivered')).toBe(true);
       });
     });
   }

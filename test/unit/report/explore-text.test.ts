@@ -14,7 +14,7 @@ import {
 import type { ExplorationResults } from '../../../src/search/results.ts';
 import { summarize } from '../../../src/search/summary.ts';
 import { explorationWith, failingAt, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
-import { resultWith, violationOf } from '../../support/results.ts';
+import { resultWith } from '../../support/results.ts';
 
 const failing = failingAt(1, 'exactly-once/twice', 90);
 
@@ -25,7 +25,7 @@ const bad: Partial<ExplorationResults> = {
   testCases: [testCaseWith({ reachable }), testCaseWith({ name: 'steady', file: 's/steady.yaml', reachable })],
   runs: [ranAt(0), failing, ranAt(0, { scenario: 'steady' }, 1)],
   recorded: [recordedAt(failing, ['crash-leader #1'])],
-  runsWithoutResult: [{ testCase: 1, seedIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
+  runsWithoutResult: [{ testCase: 1, jobIndex: 1, seed: '2', why: 'out of memory, with 64 MB of heap' }],
 };
 const strange = summarize(explorationWith(bad));
 const fine = summarize(explorationWith());
@@ -57,23 +57,6 @@ describe('an exploration as text', () => {
     expect(text(summarize(explorationWith({ runs: [failing], recorded: [{ ...recorded, failure }] })))).toMatch(
       /needs at most 40 elements\n.* npx tutti shrink failures\//,
     );
-  });
-
-  it('ends with the table and its advice, and names each file', () => {
-    const testCases = [testCaseWith({ faultClasses: ['disconnects', 'crashes'] })];
-    const recorded = (['disconnects', 'crashes'] as const).flatMap((row, at) =>
-      (['lost', 'duplicated'] as const).map((kind) => {
-        const violations = [{ ...violationOf(`${kind}/x`), kind }];
-        const faults = new Map([[at === 0 ? 'disconnect' : 'crash', 1]]);
-        const ran = ranAt((kind === 'lost' ? 2 : 19) + 2 * at, { violations, faults });
-        return { ...recordedAt(ran), ran, kind, cell: { row, column: kind } };
-      }),
-    );
-    const summary = summarize(explorationWith({ testCases, runs: recorded.map(({ ran }) => ran), recorded }));
-    const told = text(summary);
-    expect(told.match(/^ {2}✗ \w+/gm)).toEqual(['  ✗ lost', '  ✗ duplicated']);
-    for (const { file } of summary.failures) expect(told).toContain(file.name);
-    expect(told).toMatch(/\n {2}crashes +2 +2 +1 +1 .*\n.*\.json\n {2}checked .*\n +ledger .*\n {2}waits .*$/);
   });
 
   it('has a line for each scenario, each failure with its counterexample and command, and the coverage', () => {
@@ -210,7 +193,7 @@ describe('progress', () => {
     expect(progress.text()).toBe('50 of 200 runs  25/s  6s left  leader-crash seed 25');
     for (const verdict of ['violated', 'stuck'] as const)
       progress.addResult(resultWith({ verdict, asExpected: false }));
-    expect(progress.text()).toContain('  2 failures  ');
+    expect(progress.text()).toContain('  2 failed runs  ');
     progress.setShrunk(1, 2);
     for (let nth = 0; nth < 40; nth++) progress.addShrinkRun();
     expect(progress.text()).toBe(

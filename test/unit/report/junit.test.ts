@@ -34,8 +34,8 @@ const everything: Partial<ExplorationResults> = {
   runs: [ranAt(0), failing, ranAt(0, {}, 1), failingAt(1, 'ordered/gap', 7, 1)],
   recorded: [{ ...told, failure: { ...told.failure, violation: { ...told.failure.violation, description: hostile } } }],
   runsWithoutResult: [
-    { testCase: 1, seedIndex: 2, seed: '3', why: hostile },
-    { testCase: 2, seedIndex: 0, seed: '1', why: 'out of memory' },
+    { testCase: 1, jobIndex: 2, seed: '3', why: hostile },
+    { testCase: 2, jobIndex: 0, seed: '1', why: 'out of memory' },
   ],
 };
 const errors = [{ file: hostile, line: 3, column: 7, message: hostile, remedy: null }];

@@ -146,9 +146,9 @@ describe('a divergence', () => {
   it('is described in a sentence', () => {
     const first = { atUs: 1500, text: 'c1 boots' };
     const told = (second: typeof first | null) =>
-      describeNonDeterminism('7', { cause: 'unrepeatable', firstDifference: { event: 12, first, second } });
+      describeNonDeterminism({ seed: '7' }, { cause: 'unrepeatable', firstDifference: { event: 12, first, second } });
     const what = 'seed 7 gives two different runs: something depends on more than code, scenario and seed';
-    expect(describeNonDeterminism('7', { cause: 'unrepeatable', firstDifference: undefined })).toBe(what);
+    expect(describeNonDeterminism({ seed: '7' }, { cause: 'unrepeatable', firstDifference: undefined })).toBe(what);
     expect(told({ ...first, text: 'c2 boots' })).toBe(
       `${what}; at event 12, c1 boots (1.5ms); in the other run, c2 boots (1.5ms)`,
     );

@@ -297,7 +297,7 @@ describe('a fault', () => {
     ['{ every: 1s, from: 2s, until: 2s, crash: leader }', '4:35: "until" is not later than "from"'],
     ['{ every: 0s, crash: leader }', '4:14: expected a gap of at least 1us'],
     ['{ at: 1s, crash: leader, at-least: 2 }', '4:40: a fault with at: happens once, not 2 times'],
-    ['{ after: { observed: becameLeader }, until: 1s, crash: it }', '4:42: "until" beside "after"'],
+    ['{ after: { observed: becameLeader }, from: 1s, until: 1s, crash: it }', '4:59: "until" is not later than "from"'],
     ['{ every: 1s, nth: 2, crash: leader }', '4:18: "nth" beside "every"'],
     [
       '{ every: 1s, crash: it }',

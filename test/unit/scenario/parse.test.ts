@@ -34,6 +34,7 @@ describe('a scenario file', () => {
         retention: Number.POSITIVE_INFINITY,
       },
       settings: {},
+      situations: [],
       network: {
         'client-server': link,
         'gateway-replica': link,

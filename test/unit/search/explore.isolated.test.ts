@@ -53,8 +53,8 @@ describe('an exploration', () => {
   it('runs every scenario with every seed, and reports in this order', async () => {
     const heard: string[] = [];
     const listener = {
-      onRun: ({ testCase, seedIndex }: { testCase: number; seedIndex: number }) =>
-        heard.push(`${testCase}:${seedIndex + 1}`),
+      onRun: ({ testCase, jobIndex }: { testCase: number; jobIndex: number }) =>
+        heard.push(`${testCase}:${jobIndex + 1}`),
     };
     const results = await runExploration(planOf({ a: 'protocol: newsfeed', b: 'protocol: newsfeed' }), {
       seeds: 2,
@@ -130,7 +130,7 @@ describe('an exploration', () => {
 
   it('ends at an interrupt, and records the failures so far', async () => {
     const deadline = new Deadline();
-    const listener = { onRun: ({ seedIndex }: { seedIndex: number }) => seedIndex === 1 && deadline.interrupt() };
+    const listener = { onRun: ({ jobIndex }: { jobIndex: number }) => jobIndex === 1 && deadline.interrupt() };
     const plan = planOf({ a: 'protocol: newsfeed\nnetwork: { loss: 60% }' });
     const results = await runExploration(plan, { seeds: 9, deadline, listener, shrinkRuns: 100 });
     expect(results.ended).toBe('interrupted');

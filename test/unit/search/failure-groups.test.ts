@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FindingKind } from '../../../src/contract/index.ts';
-import { groupOf, savedFailures, shownFailures, unexpectedResults } from '../../../src/search/failure-groups.ts';
+import { kindOfFailed, savedFailures, shownFailures, unexpectedResults } from '../../../src/search/failure-groups.ts';
 import type { TestCase } from '../../../src/search/results.ts';
 import { failingAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -9,7 +9,7 @@ function kindsIn(kinds: readonly (FindingKind | undefined)[], given: Partial<Tes
   const violations = kinds.map((kind) => ({ ...violationOf('contract/threw'), ...(kind && { kind }) }));
   const testCase = testCaseWith(given);
   const result = resultWith({ violations, mutant: testCase.mutant });
-  return unexpectedResults(result, testCase).map((failed) => groupOf(failed, testCase).kind);
+  return unexpectedResults(result, testCase).map(kindOfFailed);
 }
 
 it('a run has a failure for each kind of finding', () => {
@@ -22,18 +22,19 @@ it('expected findings, the consequences of a mutant and regressions are no failu
   expect(kindsIn(['lost'], { isRegression: true })).toEqual([]);
 });
 
-it('the first seed of each cell is saved, and the first of each kind is shown', () => {
-  const found = (seedIndex: number, row: string, kind: string) => ({
-    ...recordedAt(failingAt(seedIndex, 'persisted/lost', 9)),
+it('the first failure of each cell is saved, and the first of each kind is shown', () => {
+  const found = (jobIndex: number, row: string, kind: string, program = 'db') => ({
+    ...recordedAt(failingAt(jobIndex, 'persisted/lost', 9)),
     kind,
-    cell: { row, column: kind },
+    cell: { kind: row, program },
   });
   const all = [
     found(5, 'crashes', 'lost'),
     found(4, 'crashes', 'lost'),
     found(2, 'network', 'lost'),
     found(6, 'crashes', 'stuck'),
+    found(7, 'crashes', 'lost', 'api'),
   ];
-  expect(savedFailures(all).map(({ seedIndex }) => seedIndex)).toEqual([2, 4, 6]);
-  expect(shownFailures(all).map(({ seedIndex }) => seedIndex)).toEqual([2, 6]);
+  expect(savedFailures(all).map(({ jobIndex }) => jobIndex)).toEqual([2, 4, 6, 7]);
+  expect(shownFailures(all).map(({ jobIndex }) => jobIndex)).toEqual([2, 6]);
 });

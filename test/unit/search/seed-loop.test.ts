@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import type { RunRecord } from '../../../src/search/results.ts';
-import { type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
+import { type Job, type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
@@ -42,9 +42,11 @@ function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): 
   });
 }
 
-function* seedRequests(count: number) {
-  for (let place = 0; place < count; place++)
-    yield { testCase: 0, seedIndex: place, seed: String(place + 1), deadline };
+function* seedJobs(count: number): Generator<Job> {
+  for (let jobIndex = 0; jobIndex < count; jobIndex++) {
+    const request = { testCase: 0, jobIndex, seed: String(jobIndex + 1), deadline };
+    yield { ...request, run: (runner) => runner.runSeed(request) };
+  }
 }
 
 /** Seeds from 3 on fail, the later the faster. */
@@ -59,7 +61,7 @@ describe('a seed loop', () => {
   it('orders runs by seed, not by completion', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
-    const done = loop.run(seedRequests(3));
+    const done = loop.run(seedJobs(3));
     await pool.answer(1, replyTo);
     await pool.answer(1, replyTo);
     await pool.answer(0, replyTo);
@@ -71,7 +73,7 @@ describe('a seed loop', () => {
   it('drops runs after the first failure, even if they are complete', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, true);
-    const done = loop.run(seedRequests(9));
+    const done = loop.run(seedJobs(9));
     // Seed 1 takes long: 2, 3 and 4 are through before it, were they asked for.
     await pool.answer(1, replyTo);
     await pool.answer(1, replyTo);
@@ -85,7 +87,7 @@ describe('a seed loop', () => {
   it('drops a failure if an earlier seed fails later', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, true);
-    const later = seedRequests(9);
+    const later = seedJobs(9);
     for (let nth = 0; nth < 2; nth++) later.next();
     const done = loop.run(later);
     await pool.answer(1, replyTo);
@@ -102,7 +104,7 @@ describe('a seed loop', () => {
       onFailure: ({ seed }) => heard.push(`saves ${seed}`),
       onShow: ({ seed }) => heard.push(`shows ${seed}`),
     });
-    const done = loop.run([...seedRequests(6)].slice(2).values());
+    const done = loop.run([...seedJobs(6)].slice(2).values());
     await pool.answer(1, replyTo);
     expect(heard).toEqual(['saves 4']);
     await pool.answer(0, replyTo);
@@ -116,7 +118,7 @@ describe('a seed loop', () => {
     const pool = new HeldPool();
     const shown: string[] = [];
     const loop = loopOn(pool, false, { onShow: ({ seed }) => shown.push(seed) });
-    const done = loop.run([...seedRequests(4)].slice(2).values());
+    const done = loop.run([...seedJobs(4)].slice(2).values());
     await pool.answer(1, replyTo);
     await pool.answer(0, () => ({ kind: 'given-up' }));
     await done;
@@ -127,7 +129,7 @@ describe('a seed loop', () => {
     const advance = stopRealTime();
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
-    for (const seedIndex of [2, 3, 4, 5]) loop.store(recordedAt(failingAt(seedIndex, `ordered/${seedIndex}`, 100)));
+    for (const jobIndex of [2, 3, 4, 5]) loop.store(recordedAt(failingAt(jobIndex, `ordered/${jobIndex}`, 100)));
     const done = shrinkFailures(loop, pool, { shrinkRuns: 9, deadline: deadline.within(48_000), listener: {} });
     const shares = () => pool.open.map(({ task }) => Math.round(task.deadline.leftMs));
     // Two at once, of four and then of three.
@@ -166,11 +168,11 @@ describe('a seed loop', () => {
   it('continues after a lost seed', async () => {
     const pool = new HeldPool();
     const loop = loopOn(pool, false);
-    const done = loop.run(seedRequests(2));
+    const done = loop.run(seedJobs(2));
     await pool.answer(0, () => ({ kind: 'worker-died', why: 'out of memory' }));
     await pool.answer(0, replyTo);
     await done;
-    expect(loop.runsWithoutResult).toEqual([{ testCase: 0, seedIndex: 0, seed: '1', why: 'out of memory' }]);
-    expect(loop.runs.map(({ seedIndex }) => seedIndex)).toEqual([1]);
+    expect(loop.runsWithoutResult).toEqual([{ testCase: 0, jobIndex: 0, seed: '1', why: 'out of memory' }]);
+    expect(loop.runs.map(({ jobIndex }) => jobIndex)).toEqual([1]);
   });
 });

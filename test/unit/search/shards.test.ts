@@ -56,7 +56,7 @@ describe('parts', () => {
     ]);
     expect(problems).toEqual([]);
     expect(results).toMatchObject({ shard: undefined, ended: 'done', timing: { wallMs: 2_000, workers: 4 } });
-    expect(results.runs.map(({ seedIndex }) => seedIndex)).toEqual([0, 1, 2, 3]);
+    expect(results.runs.map(({ jobIndex }) => jobIndex)).toEqual([0, 1, 2, 3]);
   });
 
   it('keep the first failure of each kind, as one machine would', () => {
@@ -66,7 +66,7 @@ describe('parts', () => {
       part(1, { recorded: recorded([8, 4, 0]) }),
       part(2, { recorded: recorded([9, 7, 1]) }),
     ]);
-    expect(results.recorded.map(({ seedIndex }) => seedIndex)).toEqual([0]);
+    expect(results.recorded.map(({ jobIndex }) => jobIndex)).toEqual([0]);
   });
 
   it.each([
@@ -78,7 +78,7 @@ describe('parts', () => {
     ],
     [
       'of something else',
-      [part(1, { plan: 'other' }), part(1), part(2)],
+      [part(1, { fingerprint: 'other' }), part(1), part(2)],
       [{ file: 'p/1', description: 'is from another exploration than p/1, and was ignored' }],
     ],
   ])('are refused if they are %s', (_, parts, gaps) => {

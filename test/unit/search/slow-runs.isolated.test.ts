@@ -2,9 +2,10 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { explore } from '../../../src/api/index.ts';
-import { classesOfSeed } from '../../../src/chaos/index.ts';
 import type { Pool, PoolOptions } from '../../../src/search/workers/pool.ts';
+import { cluster, clusterProfile } from '../../support/cluster.ts';
 import { runExploration } from '../../support/exploration.ts';
+import { situationsOf } from '../../support/exploration-results.ts';
 import { prepareText } from '../../support/failures.ts';
 import { chatProgram } from '../../support/fixture-chat.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
@@ -16,21 +17,19 @@ vi.mock('../../../src/search/workers/pool.ts', async (original) => ({
   openPool: (_: unknown, { workers }: PoolOptions) => ({ size: workers, run: fake.run, close: async () => {} }),
 }));
 
-/** The seeds of 60 runs, in the order in which they end. Runs with a power loss fail. */
-async function finishedSeeds(workers: number, durationMsOf: (seed: number) => number): Promise<number[]> {
-  const client = { ...chatProgram('client', 'plain'), role: 'client' };
-  const text = JSON.stringify({ programs: { server: chatProgram('server', 'plain'), client }, chaos: 'everything' });
-  const plan = { regressions: [], scenarios: [prepareText({ file: 'chat.yaml', text })] };
-  const finished: number[] = [];
+/** The runs of 60 jobs, in the order in which they end. A situation with a power loss fails. */
+async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) => number): Promise<string[]> {
+  const plan = { regressions: [], scenarios: [prepareText({ file: 'chat.yaml', text: JSON.stringify(cluster) })] };
+  const finished: string[] = [];
   fake.run = async (task) => {
     if (task.kind !== 'run') return { kind: 'checked', selfCheck: undefined };
-    const { seed } = task;
-    await new Promise((resolve) => setTimeout(resolve, durationMsOf(Number(seed))));
-    finished.push(Number(seed));
-    const { classes } = classesOfSeed(seed);
-    const violations = classes.includes('power-loss') ? [violationOf('persisted/accepted-lost')] : [];
-    const faults = new Map(classes.map((name) => [name, 1]));
-    return { kind: 'ran', result: resultWith({ seed, violations, faults }), failures: [] };
+    const { seed, jobIndex, planned = [], measuresProfile } = task;
+    await new Promise((resolve) => setTimeout(resolve, durationMsOf(jobIndex)));
+    finished.push(`${jobIndex}: ${seed} ${planned}`);
+    const failing = planned.find((name) => name.startsWith('loses-power'));
+    const violations = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
+    const result = resultWith({ seed, planned, violations, situations: situationsOf(planned, failing) });
+    return { kind: 'ran', result, failures: [], profile: measuresProfile ? clusterProfile : undefined };
   };
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -38,18 +37,17 @@ async function finishedSeeds(workers: number, durationMsOf: (seed: number) => nu
   return finished;
 }
 
-it('other workers go on during a slow run', async () => {
-  const finished = await finishedSeeds(2, (seed) => (seed === 8 ? 1_000 : 1));
-  expect(finished.indexOf(8)).toBe(14);
+it('other workers wait for the profile, and go on during any other slow run', async () => {
+  const finished = await finishedRuns(2, (jobIndex) => (jobIndex <= 1 ? 10_000 : 1));
+  expect([finished[0], finished.at(-1)]).toEqual([expect.stringMatching(/^0: /), expect.stringMatching(/^1: /)]);
 });
 
-it('the seeds depend on results, but not on the number or speed of workers', async () => {
-  const alone = await finishedSeeds(1, () => 1);
-  expect(alone).toHaveLength(60);
-  expect(alone.at(-1)).toBeGreaterThan(60);
-  for (const workers of [2, 5, 32]) {
-    const finished = await finishedSeeds(workers, (seed) => 1 + ((seed * 37) % 11) ** 3);
-    expect(finished.sort((a, b) => a - b)).toEqual(alone);
+it('the runs depend on results, but not on the number or speed of workers', async () => {
+  const alone = await finishedRuns(1, () => 1);
+  expect(alone.length).toBeGreaterThan(60);
+  for (const workers of [2, 32]) {
+    const finished = await finishedRuns(workers, (jobIndex) => 1 + ((jobIndex * 37) % 11) ** 3);
+    expect(finished.sort()).toEqual(alone.toSorted());
   }
 });
 

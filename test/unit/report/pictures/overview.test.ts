@@ -7,11 +7,11 @@ import { resultWith, scenarioWith } from '../../../support/results.ts';
 const hostile = '<img src=x>\ufdd0"><img ';
 const batchOf = (scenario: string) =>
   evaluateBatch(scenarioWith({ kind: 'held' }), [resultWith({ scenario, warnings: [hostile] })]);
-const cells = ['drawn.json', 'other.json'].map((file) => ({ text: '1', mark: 'bad' as const, file }));
+const cells = ['drawn.json', 'other.json'].map((file) => ({ text: 'lost', mark: 'bad' as const, files: [file] }));
 const table: ResultTable = {
   title: hostile,
-  columns: ['lost', 'stuck'],
-  rows: [{ name: 'crashes', runs: '2', faults: '5', cells }],
+  columns: ['db', 'api'],
+  rows: [{ name: 'crashes', cells }],
   facts: [{ label: 'crashed', lines: [hostile] }],
   advice: [{ text: `Claim \`${hostile}\`:`, command: hostile }],
 };

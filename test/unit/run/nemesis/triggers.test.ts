@@ -107,12 +107,27 @@ describe('a fault that waits for an event', () => {
     expect(world.log.slice(2)).toEqual(['70 crash g1']);
   });
 
+  it('happens only for an event within its window', () => {
+    const window = { fromUs: 10, untilUs: 20, times: 9 };
+    const { world, happens } = watching(crashing(awaiting({ kind: 'synced', of: replica }, window)));
+    for (const [atUs, node] of [
+      [9, 1],
+      [20, 2],
+      [21, 1],
+    ] as const) {
+      world.runUntil(atUs);
+      happens('disk', node, { name: 'sync' });
+    }
+    expect(world.log).toEqual(['20 crash s2']);
+  });
+
   it('matches any possible node if leaders or connections are not reported', () => {
     const client = { kind: 'named', names: ['c1'] } as const;
     const struckBy = (of: Target, names: string) => {
       const simulator = new FakeSimulator(names);
       const rules = [crashing(awaiting({ kind: 'synced', of }, { times: 9 }))];
       const nemesis = new Nemesis({ simulator, rules, leaderOf: undefined, chaosEndUs: 100 });
+      nemesis.start();
       for (const node of simulator.nodes) {
         nemesis.onEvent(entryWith({ node: node?.id ?? 0, what: 'disk', name: 'sync' }));
       }

@@ -28,7 +28,9 @@ describe('any batch', () => {
     const runs = [resultWith(), resultWith({ seed: '2' })];
     const batch = evaluateBatch(held, runs, { selfChecks: [{ seed: '1', divergence }] });
     expect(batch).toMatchObject({ verdict: 'held', asExpected: false, selfChecks: [{ seed: '1', divergence }] });
-    expect(batch.problems).toEqual([{ kind: 'diverged', description: describeNonDeterminism('1', divergence) }]);
+    expect(batch.problems).toEqual([
+      { kind: 'diverged', description: describeNonDeterminism({ seed: '1' }, divergence) },
+    ]);
     expect(evaluateBatch(held, runs, { selfChecks: [{ seed: '1', divergence: undefined }] }).asExpected).toBe(true);
     expect(evaluateBatch(held, runs).selfChecks).toEqual([]);
   });

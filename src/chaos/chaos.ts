@@ -1,0 +1,94 @@
+/** The two stages of a scenario under `chaos`: before its first run, and with the profile that this run has measured. */
+import { defined } from '../base/assert.ts';
+import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
+import { randomFaultRates } from '../scenario/fault-catalogue.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { classesOf, type GeneratedScenario, Generator, smallTopologyOf } from './generator.ts';
+import { type ChaosInput, withDrawn } from './input.ts';
+import { programOf } from './measure-profile.ts';
+import { Plan } from './plan.ts';
+import { guessProfile, type Profile } from './profile.ts';
+import { classesOfSeed } from './protocols/classes.ts';
+import { drawProtocolRun } from './protocols/scenario.ts';
+import { drawProgramRun } from './random-run.ts';
+import { RandomStream } from './random-stream.ts';
+import type { Sender } from './script.ts';
+import type { System } from './situations/system.ts';
+
+export class Chaos {
+  readonly #input: ChaosInput;
+  /** The scenario with the topology of the plan's runs. */
+  readonly #scenario: Scenario;
+
+  constructor(input: ChaosInput) {
+    this.#input = input;
+    this.#scenario = input.parse(withDrawn(input.data, { topology: smallTopologyOf(input) })) ?? input.scenario;
+  }
+
+  /**
+   * Only the first group of this plan is valid. Its run measures the profile. It takes every client for a sender,
+   * unless an `earlier` run has shown which ones are.
+   *
+   * @throws SetupError if the scenario does not fit its protocol, or its limits allow no situation.
+   */
+  firstPlan(earlier?: Profile): Plan {
+    const plan = this.plan(this.#guess(earlier), () => false);
+    if (plan.entries.length === 0) throw new SetupError('these limits are too small for the plan of chaos', ['limits']);
+    return plan;
+  }
+
+  /** Whether the first run has used the wrong clients, so that it must be made again with what it has measured. */
+  hasGuessedWrong(measured: Profile): boolean {
+    const guessed = this.#generatorOf(this.#guess()).system;
+    const real = this.#generatorOf(measured).system;
+    const subjectsOf = (system: System) =>
+      system
+        .clients()
+        .map(({ name }) => name)
+        .join();
+    const hasSent = ({ client, room }: Sender) =>
+      guessed.senders.some((each) => each.client === client && each.room === room);
+    return subjectsOf(guessed) !== subjectsOf(real) || !real.oneSender.every(hasSent);
+  }
+
+  #guess(earlier?: Profile): Profile {
+    const { system } = this.#input;
+    const layout = buildNodeLayout(system, topologyOf(this.#scenario, system));
+    const nodes = layout.nodes
+      .filter((_, index) => !layout.finalReaders.includes(index + 1))
+      .map((spec) => ({
+        name: spec.name,
+        program: programOf(spec),
+        isClient: spec.role === 'client',
+        isReliable: spec.isReliable ?? false,
+      }));
+    const guess = guessProfile(nodes);
+    return { ...guess, nodes: earlier?.nodes ?? guess.nodes };
+  }
+
+  #generatorOf(profile: Profile): Generator {
+    return new Generator(this.#input, this.#scenario, profile);
+  }
+
+  plan(profile: Profile, isWanted?: (name: string) => boolean): Plan {
+    return new Plan(this.#generatorOf(profile), isWanted);
+  }
+
+  /**
+   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`.
+   *
+   * @throws SetupError if the scenario does not fit its protocol.
+   */
+  randomRun(seed: string, profile: Profile | undefined): GeneratedScenario {
+    const input = this.#input;
+    const { scenario } = input;
+    const { data } =
+      scenario.programs === undefined
+        ? { data: drawProtocolRun(RandomStream.ofSeed(seed), input, classesOfSeed(seed, classesOf(scenario))) }
+        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed);
+    const { chaos: _, ...drawn } = data;
+    // `at-least: 0`: the run is valid even if a generated fault never happens.
+    const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
+    return { data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }) };
+  }
+}

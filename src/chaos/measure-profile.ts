@@ -1,0 +1,272 @@
+/** Reads the profile from the trace of the plan's first run. Each value comes from one situation of that run. */
+import { defined } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
+import type { MessageId, NodeId } from '../contract/index.ts';
+import type { Execution, SituationResult } from '../run/index.ts';
+import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
+import { guessProfile, type Profile, type ProfiledNode, type Step, smallBytes } from './profile.ts';
+import type { EventData } from './script.ts';
+import { reconnects } from './situations/clients.ts';
+import { allCrash } from './situations/clusters.ts';
+import { idleGapUs, singleMessages } from './situations/traffic.ts';
+
+type Trace = readonly TraceEntry[];
+
+const secondUs = 1_000_000;
+const defaults = guessProfile([]);
+
+/** The start of a process costs as much processor time as this many events, in addition to its own. */
+const startEvents = 400;
+
+/** Further events of one kind are mostly those of a fan-out, or background traffic. */
+const maxStepsOfKind = 3;
+const maxTimers = 12;
+
+export function measureProfile(trace: Trace, { simulator, phases }: Execution): Profile {
+  const situations = phases.situations.results();
+  const nodes = simulator.participants.filter((node) => !isFinishedJob(node));
+  const stepsIn = (entries: Trace) => stepsOf(entries, nodes);
+  const [messages = []] = tracesOf(singleMessages.name, trace, situations);
+  const [restart = []] = tracesOf(allCrash.name, trace, situations);
+  const path = pathOf(messages, -1);
+  const catchUps = tracesOf(reconnects.name, trace, situations).map(catchUpOf);
+  const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
+  const recovery = recoveryOf(restart);
+  const load = (node: SimNode) => path.filter((entry) => entry.node === node.id).length;
+  return {
+    nodes: nodes
+      .toSorted(
+        (one, other) =>
+          Number(isClient(one)) - Number(isClient(other)) || (isClient(one) ? 0 : load(other) - load(one)),
+      )
+      .map((node) => profileOfNode(node, trace, messages)),
+    links: linksOf(trace, nodes),
+    messageSteps: commonSteps(stepsIn(path), stepsIn(pathOf(messages, -2))),
+    reconnectSteps: catchUps.flatMap(({ entries }) => stepsIn(entries)),
+    messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
+    deliveryUs: spanOf(path) || defaults.deliveryUs,
+    warmUpUs: slowestOf(withoutProbes(messages), messages),
+    reconnectUs: catchUps.length === 0 ? defaults.reconnectUs : longest(({ waitUs }) => waitUs),
+    catchUpUs: longest(({ entries }) => spanOf(entries)) || defaults.catchUpUs,
+    restartUs: spanOf(recovery) || (phases.workloadStartUs ?? 0) + defaults.restartUs,
+    timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
+    maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
+    events: {
+      message: Math.max(5, eventsIn(path)),
+      restart: startEvents + eventsIn(recovery),
+      idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
+    },
+  };
+}
+
+/** For a protocol, the role stands for the program. */
+export function programOf({ program, role }: SimNodeSpec): string {
+  return program?.name ?? role;
+}
+
+function isClient({ spec }: SimNode): boolean {
+  return spec.role === 'client';
+}
+
+/** Success makes a job `isReady`. */
+function isFinishedJob({ spec: { role, program } }: SimNode): boolean {
+  return role === 'server' && program.isReady && !program.isRunning;
+}
+
+/** `messages` is the part of the trace with single messages. */
+function profileOfNode(node: SimNode, trace: Trace, messages: Trace): ProfiledNode {
+  const { name, spec, id } = node;
+  const has = (what: string, kind: string, entries = trace) =>
+    entries.some((entry) => entry.node === id && entry.what === what && entry.name === kind);
+  return {
+    name,
+    program: programOf(spec),
+    isClient: isClient(node),
+    isReliable: spec.isReliable ?? false,
+    requests: [...(spec.program?.handledRequests ?? (isClient(node) ? ['broadcast'] : []))].sort(),
+    hasDelivered: has('observe', 'delivered'),
+    takesAnyRoom: spec.program?.isReceiver ?? true,
+    usesDisk: has('disk', 'write'),
+    syncs: has('disk', 'sync', messages),
+  };
+}
+
+/** The part of the trace for each situation of this kind. */
+function tracesOf(kind: string, trace: Trace, situations: readonly SituationResult[]): readonly Trace[] {
+  const healUs = trace.find(({ what }) => what === 'heal')?.atUs ?? Number.POSITIVE_INFINITY;
+  return situations.flatMap(({ name, startUs }, index) => {
+    const endUs = situations[index + 1]?.startUs ?? healUs;
+    return name.split('/')[0] === kind ? [trace.filter(({ atUs }) => atUs >= startUs && atUs < endUs)] : [];
+  });
+}
+
+function spanOf(entries: Trace): number {
+  return (entries.at(-1)?.atUs ?? 0) - (entries[0]?.atUs ?? 0);
+}
+
+function eventsIn(entries: Trace): number {
+  return (entries.at(-1)?.event ?? 0) - (entries[0]?.event ?? 0);
+}
+
+function sentIdOf({ what, detail }: TraceEntry): MessageId | undefined {
+  return what === 'operation' && detail.kind === 'broadcast' ? detail.message.id : undefined;
+}
+
+function isProbe({ what, detail }: TraceEntry): boolean {
+  return what === 'operation' && detail.kind === 'broadcast' && detail.isProbe === true;
+}
+
+/** The message that is confirmed or delivered. */
+function answeredIdOf({ what, name, detail }: TraceEntry): MessageId | undefined {
+  if (what !== 'observe') return undefined;
+  if (name === 'outcome') return detail[2] === 'accepted' ? detail[1] : undefined;
+  return name === 'delivered' ? detail[2].id : undefined;
+}
+
+/** A local echo takes no time, and does not count. */
+function isAnswer(entry: TraceEntry, _index: number, path: Trace): boolean {
+  return answeredIdOf(entry) !== undefined && entry.atUs > (path[0]?.atUs ?? 0);
+}
+
+function deliveredBytesOf({ what, name, detail }: TraceEntry): number {
+  return what === 'observe' && name === 'delivered' ? detail[2].bytes.length - detail[2].id.length - 1 : 0;
+}
+
+function withoutProbes(entries: Trace): Trace {
+  const firstProbe = entries.findIndex(isProbe);
+  return firstProbe < 0 ? entries : entries.slice(0, firstProbe);
+}
+
+/** A server may write a message only after it has confirmed it, so the path goes on for this time. */
+const afterAnswerUs = 3_000;
+
+/** All that happens from the sending of a message until it has arrived everywhere. `place` -1 is the last message. */
+function pathOf(situation: Trace, place: number): Trace {
+  const entries = withoutProbes(situation);
+  const sending = entries.filter((entry) => sentIdOf(entry) !== undefined).at(place);
+  const path = sending === undefined ? [] : entries.slice(entries.indexOf(sending));
+  const id = path[0] && sentIdOf(path[0]);
+  const lastAnswer = path.findLast((entry) => answeredIdOf(entry) === id);
+  return id === undefined || lastAnswer === undefined
+    ? []
+    : path.filter(({ atUs }) => atUs <= lastAnswer.atUs + afterAnswerUs);
+}
+
+/** The longest time from the sending of a message in `sending` to its last answer in `all`. */
+function slowestOf(sending: Trace, all: Trace): number {
+  const latencyOf = (sent: TraceEntry, id: MessageId) =>
+    (all.findLast((entry) => answeredIdOf(entry) === id) ?? sent).atUs - sent.atUs;
+  return sending.reduce((max, entry) => {
+    const id = sentIdOf(entry);
+    return id === undefined ? max : Math.max(max, latencyOf(entry, id));
+  }, 0);
+}
+
+function idleEventsPerSecond(situation: Trace): number {
+  const endUs = withoutProbes(situation).findLast((entry) => sentIdOf(entry) !== undefined)?.atUs ?? 0;
+  const idle = situation.filter(({ atUs }) => atUs >= endUs - idleGapUs && atUs < endUs);
+  return Math.ceil((eventsIn(idle) * secondUs) / idleGapUs);
+}
+
+interface CatchUp {
+  /** The client's events, from its first packet until it has caught up. */
+  readonly entries: Trace;
+  readonly waitUs: number;
+  /** In the last half second offline, scaled to a second. */
+  readonly offlineEvents: number;
+}
+
+function catchUpOf(situation: Trace): CatchUp {
+  const online = situation.findIndex(({ what, detail }) => what === 'operation' && detail.kind === 'connect');
+  const { node, atUs: onlineUs = 0 } = situation[online] ?? {};
+  const own = withoutProbes(situation.slice(online)).filter((entry) => entry.node === node);
+  const firstPacket = own.findIndex(({ what }) => what === 'send');
+  const entries = own.slice(firstPacket, own.findLastIndex((entry) => answeredIdOf(entry) !== undefined) + 1);
+  const offline = situation.filter(({ atUs }) => atUs >= onlineUs - secondUs / 2 && atUs < onlineUs);
+  return {
+    // A client that is owed nothing has caught up when it has subscribed.
+    entries: entries.length > 0 || firstPacket < 0 ? entries : own.slice(firstPacket),
+    waitUs: (own[firstPacket]?.atUs ?? onlineUs + defaults.reconnectUs) - onlineUs,
+    offlineEvents: 2 * eventsIn(offline),
+  };
+}
+
+/** From the first boot until a message that was sent after the crash is answered. */
+function recoveryOf(situation: Trace): Trace {
+  const afterCrash = situation.slice(situation.findIndex(({ what }) => what === 'crash'));
+  const sent = new Set(afterCrash.flatMap((entry) => sentIdOf(entry) ?? []));
+  const boot = afterCrash.findIndex(({ what }) => what === 'boot');
+  const answer = afterCrash.findIndex((entry, index) => index > boot && sent.has(answeredIdOf(entry) ?? ''));
+  return boot < 0 ? [] : afterCrash.slice(boot, answer + 1);
+}
+
+/** Of programs, only segments with data count. */
+function hasPayload({ kind }: { readonly kind: string }, node: SimNode): boolean {
+  return node.spec.program === undefined || kind === 'data';
+}
+
+function linksOf(trace: Trace, nodes: readonly SimNode[]): Profile['links'] {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const links = new Map<string, readonly [string, string]>();
+  for (const { what, node, other, detail } of trace) {
+    const from = byId.get(Math.min(node, other));
+    const to = byId.get(Math.max(node, other));
+    if (what !== 'send' || from === undefined || to === undefined || from === to) continue;
+    if (hasPayload(detail, from)) links.set(`${from.name} ${to.name}`, [from.name, to.name]);
+  }
+  return [...links.values()];
+}
+
+/**
+ * A step names all copies of a program, because the leader may be another one in a later run. A fault comes when the
+ * handler has returned, so only the first step of each handler is kept.
+ */
+function stepsOf(entries: Trace, nodes: readonly SimNode[]): readonly Step[] {
+  const counts = new Map<string, { nth: number }>();
+  const handlers = new Set<number>();
+  return entries.flatMap((entry) => {
+    const event = eventOf(entry, nodes);
+    if (event === undefined) return [];
+    const nth = ++getOrCreate(counts, JSON.stringify(event), () => ({ nth: 0 })).nth;
+    const isFirstOfHandler = entry.what !== 'send' || !handlers.has(entry.event);
+    if (entry.what === 'send') handlers.add(entry.event);
+    const node = nodes.find(({ id }) => id === entry.node);
+    const program = programOf(defined(node, 'the node of a step').spec);
+    return isFirstOfHandler && nth <= maxStepsOfKind ? { program, event, nth } : [];
+  });
+}
+
+/** A step that an earlier message lacks is background traffic. */
+function commonSteps(steps: readonly Step[], earlier: readonly Step[]): readonly Step[] {
+  const known = new Set(earlier.map((step) => JSON.stringify(step)));
+  return steps.filter((step) => known.size === 0 || known.has(JSON.stringify(step)));
+}
+
+function eventOf(
+  { what, name, node: id, other, detail }: TraceEntry,
+  nodes: readonly SimNode[],
+): EventData | undefined {
+  const copiesOf = (copy: NodeId) => {
+    const spec = nodes.find((node) => node.id === copy)?.spec;
+    return nodes.filter((node) => spec && programOf(node.spec) === programOf(spec)).map((node) => node.name);
+  };
+  const node = nodes.find((each) => each.id === id);
+  if (node === undefined) return undefined;
+  if (what === 'disk' && detail === undefined) {
+    if (name === 'write') return { wrote: copiesOf(id) };
+    if (name === 'sync') return { synced: copiesOf(id) };
+    if (name === 'rename') return { renamed: copiesOf(id) };
+  }
+  const isPacket = what === 'send' || (what === 'receive' && isClient(node));
+  if (!isPacket || !hasPayload(detail, node) || other === id || copiesOf(other).length === 0) return undefined;
+  return what === 'send'
+    ? { sent: detail.kind, from: copiesOf(id), to: copiesOf(other) }
+    : { received: detail.kind, from: copiesOf(other), to: copiesOf(id) };
+}
+
+/** People write multiples of 50 ms. Other durations come from jitter, or are the rest of a longer timer. */
+function roundestOf(durationsUs: readonly number[]): readonly number[] {
+  const digits = (us: number) => String(us).replace(/0+$/, '').length;
+  const round = [...new Set(durationsUs)].filter((us) => us > 0 && us % 50_000 === 0);
+  return round.sort((a, b) => digits(a) - digits(b) || b - a).slice(0, maxTimers);
+}

@@ -1,0 +1,89 @@
+/**
+ * The profile: all that the generator knows about a system beyond its scenario. The plan's first run measures it. It is
+ * plain data, so one profile serves all workers.
+ */
+import type { EventData } from './script.ts';
+
+export interface ProfiledNode {
+  readonly name: string;
+  /** For a protocol, the role of the node. */
+  readonly program: string;
+  readonly isClient: boolean;
+  readonly isReliable: boolean;
+  /** The kinds of requests that it listens for, such as `broadcast` and `join`. */
+  readonly requests: readonly string[];
+  /** It is a client, and has delivered a message. */
+  readonly hasDelivered: boolean;
+  /** It is a `defineClient` with `receive`, or a client of a protocol. So it subscribes to any room that it is given. */
+  readonly takesAnyRoom: boolean;
+  readonly usesDisk: boolean;
+  /** It has synced a file during the workload. */
+  readonly syncs: boolean;
+}
+
+/** One event on the path of a message, or in a reconnect: the `nth` that matches `event`. */
+export interface Step {
+  /** The program at which the event happens. */
+  readonly program: string;
+  readonly event: EventData;
+  readonly nth: number;
+}
+
+export interface Profile {
+  /** Those that a message uses most come first. Without final readers, and one-off jobs that have finished. */
+  readonly nodes: readonly ProfiledNode[];
+  /** The pairs of nodes that have exchanged data. */
+  readonly links: readonly (readonly [string, string])[];
+  readonly messageSteps: readonly Step[];
+  /** The events at one client of each program, after it is online again. */
+  readonly reconnectSteps: readonly Step[];
+  /** From a broadcast to its confirmation, or to its first delivery if that is sooner. */
+  readonly messageUs: number;
+  /** From a broadcast to its last delivery. */
+  readonly deliveryUs: number;
+  /** The same for the slowest of a run's first messages, which wait for connections and elections. */
+  readonly warmUpUs: number;
+  /** From the end of a disconnect to the client's next attempt to connect. */
+  readonly reconnectUs: number;
+  /** From that attempt until the client has caught up. */
+  readonly catchUpUs: number;
+  /** From a restart of all servers to the first new message that is confirmed or delivered. */
+  readonly restartUs: number;
+  /** The durations of the system's own timers, the roundest first. */
+  readonly timersUs: readonly number[];
+  /** The largest body that was delivered. */
+  readonly maxBytes: number;
+  /** Costs in events of the simulator: of a short message, of a restart, and of a second in which nobody sends. */
+  readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
+}
+
+/** Every service must accept a body of this size. */
+export const smallBytes = 200;
+
+/** The profile before the first run. That run keeps a value that it cannot measure. */
+export function guessProfile(
+  nodes: readonly Pick<ProfiledNode, 'name' | 'program' | 'isClient' | 'isReliable'>[],
+): Profile {
+  return {
+    nodes: nodes.map((node) => ({
+      ...node,
+      requests: node.isClient ? ['broadcast'] : [],
+      hasDelivered: node.isClient,
+      takesAnyRoom: false,
+      usesDisk: false,
+      syncs: false,
+    })),
+    links: [],
+    messageSteps: [],
+    reconnectSteps: [],
+    messageUs: 10_000,
+    deliveryUs: 100_000,
+    warmUpUs: 100_000,
+    reconnectUs: 1_000_000,
+    catchUpUs: 10_000,
+    restartUs: 1_000_000,
+    timersUs: [],
+    maxBytes: smallBytes,
+    events: { message: 30, restart: 500, idleSecond: 10 },
+  };
+}

@@ -1,0 +1,106 @@
+/** Joins `chaos` with a prepared scenario: its plan, its profile, and the scenarios that it generates. */
+import { defined } from '../base/assert.ts';
+import { Chaos, type GeneratedScenario, isMeant, measureProfile, type Plan, type Profile } from '../chaos/index.ts';
+import { execute } from '../run/execution.ts';
+import { knownNamesOf, type RunOptions } from '../run/index.ts';
+import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
+import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
+import type { SystemUnderTest } from '../simulator/index.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
+import { TraceRecorder } from '../timeline/causes.ts';
+import { didYouMean } from '../values/wording.ts';
+import { registry } from './built-in-protocols.ts';
+
+export type { Plan as SituationPlan };
+
+type OnProgress = RunOptions['onProgress'];
+
+/** The parts of a prepared scenario that `chaos` needs. */
+interface Source extends ParsedScenario {
+  readonly file: string;
+  readonly system: SystemUnderTest;
+  readonly chosen: { readonly protocol: { readonly name: string } } | undefined;
+  readonly mutant: string | undefined;
+}
+
+export function chaosOf(prepared: Source, onProgress?: OnProgress): Chaos {
+  const { scenario, system, data } = prepared;
+  const parse = (changed: unknown) => {
+    const parsed = parseChanged(prepared, changed);
+    return 'errors' in parsed ? undefined : parsed.scenario;
+  };
+  return new Chaos({ scenario, system, data, parse, onProgress: whileProfiling(onProgress) });
+}
+
+export function withGenerated<Prepared extends Source>(
+  prepared: Prepared,
+  { data, maxOwedBytes }: GeneratedScenario,
+): Prepared {
+  const parsed = parseChanged(prepared, data);
+  if ('errors' in parsed)
+    throw new Error(`chaos made a wrong scenario of ${prepared.file}: ${parsed.errors[0]?.message}`);
+  const scenario = { ...parsed.scenario, isDrawn: true as const, ...(maxOwedBytes && { maxOwedBytes }) };
+  return { ...prepared, scenario, data: parsed.data, isGenerated: true };
+}
+
+/** By the data of a scenario. */
+const profiles = new WeakMap<object, Profile>();
+
+/**
+ * Makes the plan's first run, unless this thread has made it before. A search gets the profile from its own first run.
+ *
+ * @throws SetupError if the scenario does not fit its system.
+ */
+export function profileOf(
+  prepared: Source,
+  { onProgress, onNotice }: Pick<RunOptions, 'onProgress' | 'onNotice'> = {},
+): Profile {
+  const known = profiles.get(prepared.data);
+  if (known !== undefined) return known;
+  const chaos = chaosOf(prepared);
+  const measure = (plan: Plan) => {
+    const { scenario, system, mutant } = withGenerated(prepared, plan.scenarioOf(plan.groups[0] ?? []));
+    const tracer = new TraceRecorder();
+    const schedule = scheduleOfSeed(scenario.seed);
+    const execution = execute(
+      { scenario, system, mutant, schedule, onProgress: whileProfiling(onProgress), onNotice },
+      { tracer },
+    );
+    return measureProfile(tracer.traceOf(execution).entries, execution);
+  };
+  const first = measure(chaos.firstPlan());
+  const profile = chaos.hasGuessedWrong(first) ? measure(chaos.firstPlan(first)) : first;
+  profiles.set(prepared.data, profile);
+  return profile;
+}
+
+/** @throws SetupError if the scenario does not fit its system. */
+export function planOf(prepared: Source): Plan {
+  return chaosOf(prepared).plan(profileOf(prepared));
+}
+
+/** In the order of the plan. @throws InputError if a name means no situation. */
+export function situationsMeant(given: readonly string[], plan: Plan): readonly string[] {
+  const error = unknownSituationError(given, plan);
+  if (error !== undefined) throw new InputError([error]);
+  return plan.entries.map(({ name }) => name).filter((name) => given.some((word) => isMeant(name, word)));
+}
+
+/** For the first name that means no situation of the plan. */
+export function unknownSituationError(given: readonly string[], { entries }: Plan): ScenarioError | undefined {
+  const unknown = given.find((word) => !entries.some(({ name }) => isMeant(name, word)));
+  if (unknown === undefined) return undefined;
+  const known = entries.flatMap(({ name, kind }) => [name, kind]);
+  const message = `the plan has no situation "${unknown}"${didYouMean(unknown, known)}`;
+  return errorAt({ file: '--situation', line: 0, column: 0 }, message, 'tutti plan lists the names');
+}
+
+function parseChanged({ file, system, chosen, services }: Source, data: unknown) {
+  const options = { protocol: chosen?.protocol.name, readCompose: () => defined(services, 'the compose file') };
+  return parseScenario(JSON.stringify(data), file, knownNamesOf([...registry.values(), system]), options);
+}
+
+/** The heal of a profiling run is not the heal of the seed's run. */
+function whileProfiling(onProgress: OnProgress): OnProgress {
+  return onProgress && ((progress) => onProgress({ ...progress, isHealed: false }));
+}

@@ -1,0 +1,40 @@
+/** Three servers and three clients under `chaos`, with a profile that no run has measured. Their plan needs no run. */
+import { guessProfile, type Profile } from '../../src/chaos/profile.ts';
+import { chatProgram } from './fixture-chat.ts';
+
+export const cluster = {
+  programs: {
+    db: { ...chatProgram('server', 'plain'), count: 3 },
+    client: { ...chatProgram('client', 'plain'), role: 'client', count: 3 },
+  },
+  chaos: 'everything',
+};
+
+const servers = ['db1', 'db2', 'db3'];
+const clients = ['c1', 'c2', 'c3'];
+
+const guessed = guessProfile([
+  ...servers.map((name) => ({ name, program: 'db', isClient: false, isReliable: false })),
+  ...clients.map((name) => ({ name, program: 'client', isClient: true, isReliable: false })),
+]);
+
+export const clusterProfile: Profile = {
+  ...guessed,
+  nodes: guessed.nodes.map((node) =>
+    node.isClient
+      ? { ...node, requests: ['broadcast', 'join', 'leave', 'hold'], takesAnyRoom: true }
+      : { ...node, usesDisk: true, syncs: true },
+  ),
+  links: [
+    ['c1', 'db1'],
+    ['db1', 'db2'],
+    ['db1', 'db3'],
+  ],
+  messageSteps: [
+    { program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1 },
+    { program: 'db', event: { synced: servers }, nth: 1 },
+  ],
+  reconnectSteps: [{ program: 'client', event: { sent: 'data', from: clients, to: servers }, nth: 1 }],
+  timersUs: [1_000_000],
+  maxBytes: 66_000,
+};

@@ -1,0 +1,220 @@
+import { describe, expect, it } from 'vitest';
+import type { RunResult } from '../../../src/api/index.ts';
+import type { FindingKind } from '../../../src/contract/index.ts';
+import {
+  colorsAt,
+  ExplorationProgress,
+  explorationReport,
+  explorationText,
+  foundTexts,
+  jobSummary,
+  junitText,
+  reportSchema,
+} from '../../../src/report/index.ts';
+import type { ExplorationResults, PlanResults, SituationState } from '../../../src/search/results.ts';
+import { summarize } from '../../../src/search/summary.ts';
+import { explorationWith, ranAt, recordedAt, testCaseWith } from '../../support/exploration-results.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
+
+/** By the name of a situation, its state or its finding. */
+type States = Readonly<Record<string, Exclude<SituationState, 'failed'> | 'not run' | 'lost' | 'duplicated'>>;
+
+function planWith(states: States): PlanResults {
+  const entries = Object.keys(states).map((name) => {
+    const [kind = '', node] = name.split('/');
+    return { name, kind, program: node?.replace(/\d$/, '') ?? null, hasFaults: node !== undefined, group: 0, cost: 1 };
+  });
+  const outcomes = Object.entries(states).flatMap(([name, state], jobIndex) => {
+    if (state === 'not run') return [];
+    const reason = state === 'undecided' ? 'nothing was delivered' : null;
+    const common = { testCase: 0, jobIndex, name, reason, slowestDeliveryUs: 0, wallMs: 0 };
+    return state === 'lost' || state === 'duplicated'
+      ? { ...common, state: 'failed' as const, findings: [state] }
+      : { ...common, state, findings: [] };
+  });
+  return { testCase: 0, entries, outcomes, size: entries.length };
+}
+
+/** Each situation has a run of its own. */
+function summaryOf(
+  states: States,
+  random: readonly Partial<RunResult>[] = [],
+  given: Partial<ExplorationResults> = {},
+) {
+  const plan = planWith(states);
+  const planned = plan.outcomes.map(({ name, jobIndex, findings }) => {
+    const violations = findings.map((kind) => ({ ...violationOf(`${kind}/x`), kind: kind as FindingKind }));
+    return ranAt(jobIndex, { seed: '1', planned: [name], violations, sometimes: new Map() });
+  });
+  const runs = [
+    ...planned,
+    ...random.map((run, nth) => ranAt(100 + nth, { seed: `${nth + 1}`, sometimes: new Map(), ...run })),
+  ];
+  const recorded = runs
+    .filter(({ result }) => result.violations.length > 0)
+    .map((ran) => ({ ...recordedAt(ran), cell: plan.entries[ran.jobIndex] }));
+  const testCases = [testCaseWith({ name: 'chat', file: 'chat.yaml', hasChaos: true })];
+  return summarize(explorationWith({ testCases, plans: [plan], runs, recorded, ...given }));
+}
+
+const options = { colors: colorsAt(0), out: 'f', unwritten: new Set<string>() };
+const textOf = (...given: Parameters<typeof summaryOf>) => explorationText(summaryOf(...given), options);
+
+const calm = { 'single-messages': 'held' } as const;
+const mixed = {
+  ...calm,
+  'long-silence': 'not run',
+  'crashes-in-traffic/db1': 'held',
+  'crashes-in-traffic/db2': 'not run',
+  'crashes-in-traffic/api': 'lost',
+  'pauses/db1': 'without effect',
+  'pauses/api': 'not run',
+  'is-cut-off/db1': 'lost',
+  'is-cut-off/api': 'undecided',
+} as const;
+
+describe('the table', () => {
+  it('has situations by programs, each with its state, and the file of each red cell', () => {
+    const [header = '', ...lines] = textOf(mixed).split('\n').slice(1);
+    const rows = lines.slice(0, lines.indexOf('')).map((line) => line.trim().split(/ {2,}/).join(' | '));
+    expect(header.trim().split(/ +/)).toEqual(['all', 'db', 'api']);
+    expect(rows).toEqual([
+      'single messages | ✓',
+      'crashes in traffic | 1/2 | lost | f/leader-crash-rooms-lost-crashes-in-traffic-api-0c9a1f.json',
+      'pauses | no effect | not run',
+      'is cut off | lost | undecided | f/leader-crash-rooms-lost-is-cut-off-db1-0c9a1f.json',
+    ]);
+    expect(lines.join('\n')).toMatch(/plan +2 held, 2 failed, 1 undecided, 1 without effect, 3 not run, in 6 runs/);
+    expect(lines.join('\n')).toMatch(/warning +is-cut-off\/api undecided: nothing was delivered\n/);
+  });
+
+  it('follows one page for each kind of finding, however many situations show it', () => {
+    const pages = foundTexts(summaryOf({ ...mixed, 'restarts/client': 'duplicated' }), options);
+    expect(pages.map((page) => /✗ (\w+)/.exec(page)?.[1])).toEqual(['lost', 'duplicated']);
+  });
+
+  it('follows a line that says how much of the plan has run', () => {
+    const states = { ...calm, 'pauses/db': 'held', 'pauses/api': 'without effect', 'long-silence': 'not run' } as const;
+    expect(textOf(states)).toMatch(/^✓ +held .* 2 of 4 situations {2}/);
+    expect(textOf(states, [{}, {}])).toMatch(/^✓ +held .* 2 of 4 situations, 2 random runs {2}/);
+  });
+
+  it('counts every finding of a random run, also after the crash of a program', () => {
+    const [lost, altered] = (['lost', 'altered'] as const).map((kind) => ({ ...violationOf('a/b'), kind }));
+    const violations = [violationOf('contract/threw'), lost!, altered!];
+    expect(textOf(calm, [{ violations }])).toMatch(/random runs +crashed, lost, altered /);
+  });
+
+  it('counts no vacuous random run as held', () => {
+    const text = textOf(calm, [{}, { verdict: 'vacuous' }]);
+    expect(text).toMatch(/random runs +1\/2\n/);
+    expect(text).toContain('npx tutti run chat.yaml --seed 2');
+  });
+
+  it('shows the error of a program that exits by itself in a run that holds', () => {
+    const crashes = [{ program: 'client', reason: 'TypeError: no list' }];
+    expect(textOf(calm, [{}, { crashes }])).toMatch(/crashed +client.*TypeError: no list \(seed 2\)/);
+  });
+
+  it('states the largest of each bound, and never more than has held', () => {
+    const { bounds } = resultWith();
+    const runs = [
+      { broadcasts: 2_400, bounds: { ...bounds, messageBytes: 1_599_999, offlineUs: 5, hasQuotes: true } },
+      { broadcasts: 3, bounds: { ...bounds, offlineUs: 7_200e6, clockStepUs: 3 * 86_400e6 } },
+      { violations: [violationOf('contract/threw')], broadcasts: 9_000 },
+    ];
+    expect(textOf(calm, runs)).toMatch(
+      /tried +up to 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d$/m,
+    );
+  });
+});
+
+describe('the advice', () => {
+  const withChecks = (kind: FindingKind, ...failedChecks: string[]): Partial<RunResult> => {
+    return { violations: [{ ...violationOf(`x/${failedChecks[0]}`), kind }], failedChecks };
+  };
+  const duplicated = withChecks('duplicated', 'delivered-twice');
+  const unfinished = { ...resultWith().counts, excused: [{ kind: 'lost', reason: 'unfinished', count: 1 }] } as const;
+
+  it.each<[string, Partial<RunResult>[], string | undefined]>([
+    ['two senders', [withChecks('out-of-order', 'total-order')], 'order: per-sender'],
+    ['one sender', [withChecks('out-of-order', 'sender-order')], 'order: none'],
+    ['a hidden check', [withChecks('out-of-order', 'real-time', 'sender-order')], 'order: none'],
+    ['duplicates', [duplicated], 'delivery: at-least-once'],
+    ['a loss in another run', [duplicated, withChecks('lost', 'accepted-lost')], undefined],
+    ['an undecided loss', [{ ...duplicated, counts: unfinished }], undefined],
+    ['a stuck run', [duplicated, { verdict: 'stuck' }], undefined],
+  ])('names only a guarantee that no run breaks: %s', (_, runs, claim) => {
+    expect(/claim `(.*?)`/.exec(textOf(calm, runs))?.[1]).toBe(claim);
+  });
+
+  it('begins with a situation that fails without faults', () => {
+    expect(textOf({ ...mixed, 'long-silence': 'lost' })).toMatch(/\n\nFix "long silence" first/);
+    expect(textOf(mixed)).not.toContain('Fix ');
+  });
+
+  it('names random runs only after a whole plan has held', () => {
+    const isAdvised = (states: States) => textOf(states).includes('explore chat.yaml --for');
+    const others = (['held', 'not run', 'lost'] as const).map((state) => ({ ...calm, 'pauses/db': state }));
+    expect(others.map(isAdvised)).toEqual([true, false, false]);
+  });
+
+  it('says so if no power loss hit unsynced data, unless one has failed', () => {
+    const faults = new Map([['power-loss', 1]]);
+    expect(textOf(calm, [{ faults }])).toContain('unsynced');
+    expect(textOf(calm, [{ faults: new Map([...faults, ['lost-sector', 2]]) }])).not.toContain('unsynced');
+    expect(textOf(calm, [{ faults }, { faults, ...withChecks('lost', 'accepted-lost') }])).not.toContain('unsynced');
+  });
+});
+
+describe('other reports of a plan', () => {
+  const casesIn = (given: Partial<ExplorationResults> = {}) =>
+    Array.from(
+      junitText(summaryOf(mixed, [], given), [], 'f').matchAll(
+        /<testcase name="(\S+)" classname="chat".*?(?:\/>|\n +<(\w+))/g,
+      ),
+      ([, name, element = 'passed']) => `${name} ${element}`,
+    );
+
+  it('JUnit has a test for each situation', () => {
+    const elements = {
+      held: 'passed',
+      lost: 'failure',
+      undecided: 'skipped',
+      'without effect': 'skipped',
+      'not run': 'skipped',
+    };
+    expect(casesIn()).toEqual(Object.entries(mixed).map(([name, state]) => `${name} ${elements[state]}`));
+  });
+
+  it("a shard's JUnit leaves out the situations that it has not run", () => {
+    expect(casesIn({ shard: { index: 1, of: 2 } })).toHaveLength(6);
+  });
+
+  it('JSON fits its schema, and JSON and Markdown name each file', () => {
+    const summary = summaryOf(mixed, [{ violations: [violationOf('contract/threw')] }]);
+    const report = explorationReport(summary, { exitCode: 1, errors: [], out: 'f' });
+    expect(reportSchema.parse(JSON.parse(JSON.stringify(report)))).toEqual(report);
+    expect(summary.failures).toHaveLength(3);
+    for (const { file } of summary.failures)
+      for (const text of [JSON.stringify(report.plans), jobSummary(summary, [], 'f')])
+        expect(text).toContain(file.name);
+  });
+
+  it('the progress has a bar and the time left', () => {
+    let nowMs = 0;
+    const progress = new ExplorationProgress({ seeds: undefined, forMs: undefined }, 1, () => nowMs);
+    progress.setPlan(planWith(mixed));
+    nowMs = 19_000;
+    expect(progress.text()).toMatch(/^\[#{13}-{7}] {2}6 of 9 situations {2}10s left/);
+  });
+});
+
+it.each([
+  ['1', ['a'], 'run chat.yaml --situation a --seed 1 --seeds 2'],
+  ['1', ['a', 'b'], 'explore chat.yaml --situation a --situation b --seed 1 --self-check 100%'],
+  ['own', ['a', 'b'], 'explore chat.yaml --situation a --situation b --self-check 100%'],
+])('a run with seed %s of %j that does not repeat has a command that runs it twice', (seed, planned, command) => {
+  const selfCheck = { seed, divergence: { cause: 'unrepeatable', firstDifference: undefined } } as const;
+  expect(textOf(calm, [], { runs: [{ ...ranAt(0, { seed, planned }), selfCheck }] })).toContain(`tutti ${command}\n`);
+});

@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+
+const scenario = {
+  protocol: 'chat-server',
+  topology: { clients: 2, rooms: ['general'] },
+  situations: ['outage', 'calm'],
+  operations: [
+    { in: 'outage', at: '100ms', client: 'c1', broadcast: 'general' },
+    { in: 'calm', at: '5s', client: 'c1', broadcast: 'general' },
+  ],
+};
+
+it('a situation begins when the one before has recovered, and its times count from there', () => {
+  const faults = [
+    { in: 'outage', at: '0s', disconnect: 'c2', for: '3s' },
+    { in: 'calm', at: '1s', pause: 'c2', for: '1s' },
+  ];
+  const { verdict, situations, virtualUs } = simulate({ ...scenario, faults });
+  const [outage, calm] = situations;
+  expect(verdict).toBe('held');
+  expect(
+    situations.map((each) => [each.name, each.hasRecovered, each.faults.has('disconnect'), each.faults.has('pause')]),
+  ).toEqual([
+    ['outage', true, true, false],
+    ['calm', true, false, true],
+  ]);
+  expect(outage?.slowestDeliveryUs).toBeGreaterThan(2_900_000);
+  expect(calm?.slowestDeliveryUs).toBeLessThan(1_000_000);
+  expect(calm?.startUs).toBeGreaterThan(3_000_000);
+  expect(virtualUs).toBeGreaterThan(calm!.startUs + 5_000_000);
+});
+
+it('no situation begins after one that does not recover', () => {
+  const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }];
+  expect(simulate({ ...scenario, faults }).situations).toMatchObject([{ name: 'outage', hasRecovered: false }]);
+});
+
+it.each([
+  [{ situations: ['outage', 'calm', 'calm'] }, '"calm" is listed twice'],
+  [{ situations: ['outage', 'clam'] }, 'there is no situation "calm"; did you mean "clam"?'],
+  [{ faults: [{ in: 'storm', at: '0s', crash: 'c1' }] }, 'there is no situation "storm"'],
+  [{ chaos: 'everything' }, '`chaos` chooses its own situations'],
+])('%j is an error', (keys, message) => {
+  expect(() => simulate({ ...scenario, ...keys })).toThrow(message);
+});

@@ -1,0 +1,102 @@
+import { expect, it } from 'vitest';
+import { Deadline } from '../../../src/harness/deadline.ts';
+import type { RunResult } from '../../../src/run/index.ts';
+import { decideGroup, type GroupContext } from '../../../src/search/group-runs.ts';
+import { situationsOf } from '../../support/exploration-results.ts';
+import { resultWith, violationOf } from '../../support/results.ts';
+
+/** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
+type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
+
+async function decide(group: string, results: Results = {}, withoutEffect = '') {
+  const runs: string[] = [];
+  const blamed: string[] = [];
+  const states: Record<string, string> = {};
+  const context: GroupContext = {
+    plan: { hasHappened: (name) => !withoutEffect.includes(name) },
+    async attempt(planned) {
+      const given = results[planned.join('')];
+      if (given === 'interrupt') return undefined;
+      runs.push(planned.join(''));
+      const request = { testCase: 0, jobIndex: 1, seed: '1', planned, deadline: new Deadline() };
+      if (given === 'timeout') return { request, result: undefined, why: 'unfinished', failures: [] };
+      return { request, result: resultWith({ planned, situations: situationsOf(planned), ...given }), failures: [] };
+    },
+    blame: ({ request }, name) => blamed.push(`${name} in ${request.planned?.join('')}`),
+    settle({ name, state, findings, reason }) {
+      states[name] = [state, ...findings, ...(reason === null ? [] : [reason])].join(': ');
+    },
+  };
+  await decideGroup([...group], await context.attempt([...group]), context);
+  return { runs, blamed, states };
+}
+
+const lost = { ...violationOf('persisted/accepted-lost'), kind: 'lost' as const };
+const failsIn = (group: string, name: string) => ({ violations: [lost], situations: situationsOf([...group], name) });
+const failedInSharedRun = expect.stringMatching(/^failed: lost: .* test a fix with the failure file$/);
+const failsInAudit = { violations: [{ ...lost, atUs: 60e6 }] };
+
+it('a group that holds needs one run, and a situation counts only if it has happened', async () => {
+  expect(await decide('abc', {}, 'a')).toEqual({
+    runs: ['abc'],
+    blamed: [],
+    states: { a: 'without effect', b: 'held', c: 'held' },
+  });
+});
+
+it('a situation that fails alone has its own run as the failure, and the others run again', async () => {
+  expect(await decide('abc', { abc: failsIn('abc', 'b'), b: failsIn('b', 'b') })).toEqual({
+    runs: ['abc', 'b', 'ac'],
+    blamed: ['b in b'],
+    states: { a: 'held', b: 'failed: lost', c: 'held' },
+  });
+});
+
+it("a finding that only the group shows keeps the group's run", async () => {
+  expect(await decide('abc', { abc: failsIn('abc', 'b') })).toMatchObject({
+    blamed: ['b in abc'],
+    states: { a: 'held', b: failedInSharedRun, c: 'held' },
+  });
+});
+
+it("an interrupt before the situation has run alone keeps the group's run", async () => {
+  expect(await decide('abc', { abc: failsIn('abc', 'b'), b: 'interrupt', ac: 'interrupt' })).toEqual({
+    runs: ['abc'],
+    blamed: ['b in abc'],
+    states: { b: failedInSharedRun },
+  });
+});
+
+it('a finding of the audit is bisected', async () => {
+  expect(await decide('abcd', { abcd: failsInAudit, ab: failsInAudit, a: failsInAudit })).toEqual({
+    runs: ['abcd', 'ab', 'a', 'b', 'cd'],
+    blamed: ['a in a'],
+    states: { a: 'failed: lost', b: 'held', c: 'held', d: 'held' },
+  });
+});
+
+it('situations that a run has not reached get a new run', async () => {
+  const { runs, states } = await decide('abc', { abc: { situations: situationsOf([...'abc'], 'a') } });
+  expect([runs, states.c]).toEqual([['abc', 'bc'], 'held']);
+});
+
+it('a size limit leaves its situation undecided, and the others run again for their audit', async () => {
+  const unmet = [{ kind: 'size', name: '4KB', found: 0, wanted: 1, ofPpm: 1e6 }] as const;
+  expect(await decide('abc', { abc: { verdict: 'vacuous', reason: 'too large', unmet } })).toEqual({
+    runs: ['abc', 'ab'],
+    blamed: [],
+    states: { a: 'held', b: 'held', c: 'undecided: too large' },
+  });
+});
+
+it('a system that fails at its start gets no second run', async () => {
+  expect(await decide('abc', { abc: { verdict: 'stuck', situations: [] } })).toMatchObject({
+    runs: ['abc'],
+    blamed: ['a in abc'],
+  });
+});
+
+it('a run without a result decides nothing', async () => {
+  const { states } = await decide('ab', { ab: 'timeout' });
+  expect(states).toEqual({ a: 'undecided: unfinished', b: 'undecided: unfinished' });
+});
