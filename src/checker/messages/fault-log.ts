@@ -89,8 +89,11 @@ export class FaultLog {
     return this.#byClient.get(node) ?? [];
   }
 
-  /** A fault that has hit the node, or anything that it talks to, within the recovery limit before this time. */
-  near(node: NodeId, atUs: number): Fault | undefined {
+  /**
+   * A fault that has hit the node, or anything that it talks to, within the recovery limit before this time. Leaves out
+   * those that have ended by the event `recoveredSeq`.
+   */
+  near(node: NodeId, atUs: number, recoveredSeq = -1): Fault | undefined {
     const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
       // Otherwise each exit of a crash loop would explain the next.
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
@@ -100,7 +103,7 @@ export class FaultLog {
       (client) => client === node || (client !== undefined && this.contacts.arePeers(client, node)),
     );
     return [...this.#shared, ...clients.flatMap((client) => this.ofClient(client))].findLast(
-      (fault) => isRecent(fault) && this.#isReached(fault, [node]),
+      (fault) => fault.endSeq > recoveredSeq && isRecent(fault) && this.#isReached(fault, [node]),
     );
   }
 

@@ -183,11 +183,18 @@ export class MessageChecker {
     };
   }
 
-  /** Whether the join is unconfirmed, and a fault was near the client while its request was under way. */
-  mayHaveLostJoin({ node, joinedSeq, requestedUs }: Receiver): boolean {
+  /**
+   * Whether the join is unconfirmed, and a fault was near the client while its request was under way. The client has
+   * recovered from a fault once it has got a message that another client sent after it.
+   */
+  mayHaveLostJoin({ node, joinedSeq, requestedUs, previous }: Receiver): boolean {
     if (joinedSeq !== never) return false;
+    let recoveredSeq = -1;
+    previous?.deliveries.forEach(({ sender, sentSeq }) => {
+      if (sender !== node) recoveredSeq = Math.max(recoveredSeq, sentSeq);
+    });
     const timesUs = [requestedUs, requestedUs + this.#options.latencyLimitUs];
-    return timesUs.some((atUs) => this.faults.near(node, atUs) !== undefined);
+    return timesUs.some((atUs) => this.faults.near(node, atUs, recoveredSeq) !== undefined);
   }
 
   /** The messages of a room that were confirmed or delivered before an event. */
