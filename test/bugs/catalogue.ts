@@ -234,11 +234,51 @@ const servers: readonly Bug[] = [
   },
 ];
 
+/** Public bugs of servers and drivers, three of them in replicated systems. */
+const fresh: readonly Bug[] = [
+  {
+    name: 'etcd-14685',
+    reference: 'https://github.com/etcd-io/etcd/pull/14685',
+    fixed: fixedIn('etcd'),
+    kinds: ['duplicated', 'not-delivered', 'out-of-order', 'stuck'],
+  },
+  {
+    name: 'ioredis-1589',
+    reference: 'https://github.com/redis/ioredis/pull/1589',
+    fixed: fixedIn('client'),
+    kinds: ['stuck', 'not-delivered', 'lost'],
+  },
+  {
+    name: 'mosquitto-2609',
+    reference: 'https://github.com/eclipse-mosquitto/mosquitto/issues/2609',
+    fixed: fixedIn('broker'),
+    kinds: ['stuck', 'not-delivered'],
+  },
+  {
+    name: 'nats-6469',
+    reference: 'https://github.com/nats-io/nats-server/pull/6469',
+    fixed: fixedIn('nats'),
+    kinds: ['not-delivered', 'lost', 'stuck'],
+  },
+  {
+    name: 'nats-6716',
+    reference: 'https://github.com/nats-io/nats-server/pull/6716',
+    fixed: fixedIn('nats'),
+    kinds: ['stuck', 'not-delivered'],
+  },
+  {
+    name: 'psycopg-962',
+    reference: 'https://github.com/psycopg/psycopg/issues/962',
+    fixed: fixedIn('client'),
+    kinds: ['lost', 'not-delivered', 'stuck'],
+  },
+];
+
 /**
  * The generator is tuned on the bugs under `tuned`. Only the others show how well it generalizes. A group moves to
  * `tuned` once a change of the generator has used it.
  */
 export const catalogue: Readonly<Record<'tuned' | 'unseen', Readonly<Record<string, readonly Bug[]>>>> = {
-  tuned: { packages, planted, limits, timers, servers },
+  tuned: { packages, planted, limits, timers, servers, fresh },
   unseen: {},
 };

@@ -1,0 +1,12 @@
+programs:
+  nats:
+    exec: exec installed/$VERSION/nats-server -c nats.conf --name $HOSTNAME
+    count: 3
+    restart: 1s
+    env: { VERSION: buggy }
+  producer: { run: ./producer.mjs, role: client, after: [nats] }
+  worker: { run: ./worker.mjs, role: client, count: 2, after: [nats] }
+topology: { rooms: [jobs] }
+guarantees: { to: one, delivery: at-least-once }
+workload: { senders: [producer] }
+chaos: [network, disconnects, deploys, crashes, clocks]
