@@ -56,10 +56,13 @@ export const clientSituations = [
     subjects: clients,
     script(script, { name, own, peers }, { count, messageUs, reconnectUs, catchUpUs }, { receiverNames }) {
       const others = receiverNames.filter((other) => peers.every(({ client }) => client !== other));
-      for (let round = 0; round < 4 * count; round++) {
+      const victims = new Set([name, ...others]);
+      // Harm to others needs a narrow race, and so more rounds.
+      const rounds = victims.size > 1 ? 4 * count : 2 * count;
+      for (let round = 0; round < rounds; round++) {
         script.send([...peers, ...(round % 2 === 0 ? [] : own)], { count: count + 2, everyUs: messageUs / 2 });
         script.wait(((1 + (round % 7)) * messageUs) / 2);
-        for (const client of new Set([name, ...others])) {
+        for (const client of victims) {
           script.fault({ disconnect: client, for: 10_000 });
           script.wait(messageUs / 3);
         }
