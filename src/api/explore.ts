@@ -1,6 +1,13 @@
 /** `explore()`: what `tutti explore` does, for a program or a test. It writes no files and prints nothing. */
 
 import type { Failure } from '../failures/failure.ts';
+import {
+  prepareRegression,
+  type Regression,
+  readRegression,
+  regressionFilesOf,
+  withCurrentScenario,
+} from '../failures/regressions.ts';
 import { Deadline } from '../harness/deadline.ts';
 import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/explore.ts';
@@ -11,6 +18,7 @@ import {
   type LoadOptions,
   parseSeed,
   prepareScenario,
+  readText,
   rejectUnknownOptions,
   resolveProtocol,
   type ScenarioSource,
@@ -68,14 +76,14 @@ export interface ExploredPlan {
   readonly situations: readonly {
     /** Such as `crashes-in-traffic/server`. */
     readonly name: string;
-    readonly state: 'held' | 'failed' | 'without effect' | 'undecided' | 'not run';
+    readonly state: 'held' | 'failed' | 'known' | 'without effect' | 'undecided' | 'not run';
     /** The kinds of its findings, such as `lost`. */
     readonly findings: readonly string[];
   }[];
 }
 
 /**
- * Runs the plan or many seeds of each scenario, and shrinks the failures, as `tutti explore` does. With `tutti/vitest`,
+ * Runs the regressions and the plan or many seeds of each scenario, and shrinks the failures, as `tutti explore` does. With `tutti/vitest`,
  * it ends before the timeout of the test that calls it.
  *
  * @throws InputError for a wrong scenario, protocol or option.
@@ -95,6 +103,7 @@ export async function explore(
     return { input: prepared.input, prepared };
   });
   checkWorkers(workers, planned);
+  const regressions = mutant === undefined && protocol === undefined ? regressionsOf(planned) : [];
   // Imported here, so that programs which only simulate do not load them.
   const driver = await import('../search/explore.ts');
   const { summarize } = await import('../search/summary.ts');
@@ -107,13 +116,29 @@ export async function explore(
     const forMs = timeLimit && timeToExploreMs(timeLimit);
     // vitest would end the test without a report. An aborted run sets `isInterrupted`, so it hides no failure.
     const settings = { ...driver.defaultOptions, seeds, situations, workers, forMs, deadline, finishesIfHealed: false };
-    const results = await driver.explore({ regressions: [], scenarios: planned }, settings);
+    const results = await driver.explore({ regressions, scenarios: planned }, settings);
     if (results.errors.length > 0) throw new InputError(results.errors);
     if (results.bug !== undefined) throw Object.assign(new Error(results.bug.message), results.bug);
     return explorationOf(summarize(results));
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }
+}
+
+/** @throws InputError for a file that is no regression, or no longer fits its scenario. */
+function regressionsOf(planned: readonly ExploredScenario[]): readonly Regression[] {
+  const setsByFile = new Map(
+    planned.flatMap(({ prepared: { scenarioFile, sets } }) =>
+      scenarioFile === undefined ? [] : regressionFilesOf(scenarioFile).map((file) => [file, sets] as const),
+    ),
+  );
+  return Array.from(setsByFile, ([file, sets]) => {
+    const failureFile = readRegression(readText(file).text, file);
+    if (!('failure' in failureFile)) throw new InputError([failureFile]);
+    const regression = prepareRegression(withCurrentScenario(failureFile, sets));
+    if ('errors' in regression) throw new InputError(regression.errors);
+    return regression;
+  });
 }
 
 function explorationOf(summary: ExplorationSummary): Exploration {

@@ -4,13 +4,16 @@ import { join } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
 import { failureText, findProgramsFolder, readFailure } from '../failures/file.ts';
 import { availableFileName } from '../failures/file-names.ts';
-import { type Replay, replay as replayOf } from '../failures/replay.ts';
+import { withCurrentScenario } from '../failures/regressions.ts';
+import { needsVariations, type Replay, replay as replayOf, tryVariation, withVariations } from '../failures/replay.ts';
 import { type ShrinkOptions, shrink as shrinkFailure } from '../failures/shrink/index.ts';
+import { variationCount, withVariationCounts } from '../failures/variations.ts';
 import { markOutputPath } from '../files/output-marker.ts';
 import { createFolder, writeAtomically } from '../files/write.ts';
 import { registry } from '../harness/built-in-protocols.ts';
 import { isProtocolFile, type PreparedScenario, prepare } from '../harness/prepare.ts';
 import { refusalOfProtocol } from '../harness/trust.ts';
+import { toolVersion } from '../installation/version.ts';
 import {
   InputError,
   type ProtocolSource,
@@ -36,16 +39,16 @@ export interface FailureOptions {
  */
 export function loadFailure(file: string | URL): Failure {
   const { file: path, text } = readText(file);
-  const failure = readFailure(text, path);
-  if ('schedule' in failure) {
-    const folder = findProgramsFolder(failure, path);
-    return folder === undefined ? failure : { ...failure, folder };
-  }
-  throw new InputError([failure]);
+  const read = readFailure(text, path);
+  if (!('schedule' in read)) throw new InputError([read]);
+  const { failure } = withCurrentScenario({ file: path, text, failure: read });
+  const folder = findProgramsFolder(failure, path);
+  return folder === undefined ? failure : { ...failure, folder };
 }
 
 /**
- * Repeats the run of a failure. `outcome` tells whether it fails in the same way.
+ * Repeats the run of a failure. `outcome` tells whether it fails in the same way. If it holds after a change of the
+ * code, eight variations decide whether the bug is fixed.
  *
  * @throws InputError if the protocol is missing, or scenario, protocol and recorded run no longer fit each other.
  * @example
@@ -55,7 +58,14 @@ export function replay(failure: Failure | string | URL, options: FailureOptions 
   rejectUnknownOptions('replay', options, { protocol: true });
   const loaded = typeof failure === 'string' || failure instanceof URL ? loadFailure(failure) : failure;
   const prepared = prepareFailure(loaded, options);
-  return withInputErrors(prepared, () => replayOf(loaded, prepared));
+  return withInputErrors(prepared, () => {
+    const replayed = replayOf(loaded, prepared);
+    if (!needsVariations(replayed)) return replayed;
+    const tried = Array.from({ length: variationCount }, (_, index) =>
+      tryVariation(replayed, prepared, index + 1, toolVersion),
+    );
+    return withVariations(replayed, tried);
+  });
 }
 
 /**
@@ -74,7 +84,7 @@ export function shrink(failing: Run | Failure, options: FailureOptions & ShrinkO
   const prepared = 'prepared' in failing ? failing.prepared : prepareFailure(failing, options);
   const deadline = currentTimeLimit()?.deadline;
   const shrunkFailure = withInputErrors(prepared, () => shrinkFailure(prepared, failure, { ...options, deadline }));
-  if (shrunkFailure !== undefined) return shrunkFailure;
+  if (shrunkFailure !== undefined) return withVariationCounts(shrunkFailure, { ...prepared, sets: [] }, { deadline });
   const remedy = 'replay it to see where the run differs';
   throw InputError.of('shrink', `the run does not violate ${failure.violation.signature} any more`, remedy);
 }
@@ -99,7 +109,7 @@ function prepareFailure(failure: Failure, { protocol }: FailureOptions): Prepare
   if (refusal) throw InputError.of('failure.protocol', refusal.message, refusal.remedy);
   const input = { file: 'failure.scenario', text: JSON.stringify(failure.scenario, undefined, 2), isUntrusted: true };
   const prepared = prepare(
-    { ...input, mutant: failure.mutant, folder: failure.folder },
+    { ...input, scenarioFile: failure.scenarioFile, mutant: failure.mutant, folder: failure.folder },
     protocolFor(protocol ?? failure.protocol),
   );
   if ('errors' in prepared) throw new InputError(prepared.errors);

@@ -6,17 +6,19 @@
 export type { ExcuseReason } from '../checker/messages/excuses.ts';
 export type { Ledger, LedgerEntry } from '../checker/messages/ledger.ts';
 export type { AnomalyCounts, ExcusedCount, MessageCounts, Persistence } from '../checker/messages/verdict.ts';
-export type { ChangedScenario } from '../failures/changed-scenario.ts';
+export type { ChangedScenario, Changes } from '../failures/changes.ts';
 export type {
   Counterexample,
   CounterexampleElement,
   EncodedRunHashes,
+  ExplainedFailure,
   Failure,
   FailureAsFound,
   FailureViolation,
   NodeCounts,
+  VariationCounts,
 } from '../failures/failure.ts';
-export type { Replay, ReplayDivergence, ReplayOutcome } from '../failures/replay.ts';
+export type { Replay, ReplayDivergence, ReplayOutcome, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { Colors } from '../report/format.ts';
@@ -25,6 +27,7 @@ export type {
   Audit,
   Bounds,
   CopiesBeforeLoss,
+  FailureReport,
   Percentiles,
   ReplicaCopy,
   RunIdentity,

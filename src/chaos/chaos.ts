@@ -2,9 +2,10 @@
 import { defined } from '../base/assert.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
-import type { Scenario } from '../scenario/index.ts';
+import type { KnownFinding, Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, smallTopologyOf } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
+import { withoutClasses } from './known.ts';
 import { programOf } from './measure-profile.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
@@ -75,17 +76,19 @@ export class Chaos {
   }
 
   /**
-   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`.
+   * The random run of a seed. A protocol has a strategy of its own, and needs no `profile`. `without` takes the
+   * situations of these known findings out of the run.
    *
    * @throws SetupError if the scenario does not fit its protocol.
    */
-  randomRun(seed: string, profile: Profile | undefined): GeneratedScenario {
+  randomRun(seed: string, profile: Profile | undefined, without: readonly KnownFinding[] = []): GeneratedScenario {
     const input = this.#input;
     const { scenario } = input;
-    const { data } =
+    const classes = classesOfSeed(seed, classesOf(scenario));
+    const data =
       scenario.programs === undefined
-        ? { data: drawProtocolRun(RandomStream.ofSeed(seed), input, classesOfSeed(seed, classesOf(scenario))) }
-        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed);
+        ? withoutClasses(drawProtocolRun(RandomStream.ofSeed(seed), input, classes), input.data, without)
+        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed, without).data;
     const { chaos: _, ...drawn } = data;
     // `at-least: 0`: the run is valid even if a generated fault never happens.
     const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));

@@ -1,6 +1,7 @@
 /** Generates scenarios for the key `chaos`: first a plan of situations, then random runs. */
 export { Chaos } from './chaos.ts';
 export type { GeneratedScenario } from './generator.ts';
+export { classesOfKind, isAbout } from './known.ts';
 export { measureProfile } from './measure-profile.ts';
 export { isMeant, kindNames, type Plan, type PlanEntry } from './plan.ts';
 export type { Profile } from './profile.ts';

@@ -3,8 +3,10 @@
  * two faults, or luck. Each seed uses only a few kinds, because faults mask each other (swarm testing: Groce et al.,
  * ISSTA 2012).
  */
+import type { KnownFinding } from '../scenario/index.ts';
 import { latencyDistribution } from '../simulator/index.ts';
 import { endOf, type GeneratedScenario, type Generator, type NamedScript } from './generator.ts';
+import { isAbout } from './known.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
@@ -18,8 +20,15 @@ const maxSituations = 8;
 const maxKinds = 4;
 const maxOverlap = 3;
 
-/** Seed 1 has no faults, so `tutti run` is a first check of a scenario. */
-export function drawProgramRun(generator: Generator, seed: string): GeneratedScenario {
+/**
+ * Seed 1 has no faults, so `tutti run` is a first check of a scenario. The situations of the entries in `without` are
+ * drawn and then left out, so all others stay as they are.
+ */
+export function drawProgramRun(
+  generator: Generator,
+  seed: string,
+  without: readonly KnownFinding[],
+): GeneratedScenario {
   const random = RandomStream.ofSeed(seed);
   const isFirst = seed === '1';
   const candidates = families
@@ -42,25 +51,33 @@ export function drawProgramRun(generator: Generator, seed: string): GeneratedSce
   const last = swarm.find((situations) => !ordinary.includes(situations));
   const draw = (situations: readonly Situation[], startUs = 0) => {
     const parameters = drawParameters(random, generator.usual, generator.system.profile, extraUs);
-    return generator.scriptOf(random.oneOf(situations), parameters, startUs);
+    const situation = random.oneOf(situations);
+    const cell = { kind: situation.kind.name, program: situation.program ?? null };
+    const isLeftOut = without.some((known) => isAbout(known, cell));
+    return { ...generator.scriptOf(situation, parameters, startUs), isLeftOut };
   };
-  const scripts: NamedScript[] = [];
-  const sum = (of: (script: NamedScript) => number) => scripts.reduce((total, script) => total + of(script), 0);
-  while (ordinary.length > 0 && scripts.length < maxSituations && sum((script) => generator.costOf(script)) < maxCost) {
+  // Each inner list overlaps.
+  const drawn: ReturnType<typeof draw>[][] = [];
+  const sum = (of: (script: NamedScript) => number) =>
+    drawn.reduce((total, scripts) => total + of(overlap(scripts)), 0);
+  while (ordinary.length > 0 && drawn.length < maxSituations && sum((script) => generator.costOf(script)) < maxCost) {
     const first = draw(random.oneOf(ordinary));
     const others = Array.from({ length: random.integer(0, maxOverlap - 1) }, () =>
       draw(random.oneOf(ordinary), random.oneOf([random.logUniform(1, endOf(first)), random.integer(0, endOf(first))])),
     );
-    scripts.push(overlap([first, ...others]));
+    drawn.push([first, ...others]);
   }
-  if (last !== undefined) scripts.push(draw(last));
+  if (last !== undefined) drawn.push([draw(last)]);
   const { limits } = generator;
   while (
-    scripts.length > 0 &&
+    drawn.length > 0 &&
     (sum(endOf) > limits.virtualUs || sum((script) => generator.costOf(script)) > limits.events)
   )
-    scripts.pop();
-  const numbered = scripts.map((script, index) => ({ ...script, name: `${index + 1}. ${script.name}` }));
+    drawn.pop();
+  const numbered = drawn.flatMap((scripts, index) => {
+    const kept = overlap(scripts.filter(({ isLeftOut }) => !isLeftOut));
+    return kept.name === '' ? [] : { ...kept, name: `${index + 1}. ${kept.name}` };
+  });
   return generator.scenarioOf(numbered, [], environment);
 }
 

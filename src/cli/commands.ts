@@ -60,6 +60,12 @@ const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/replay.ts')).replayCommand,
   },
   {
+    name: 'keep',
+    group: 'Simulate:',
+    summary: 'test a fix, and keep its failure as a regression',
+    load: async () => (await import('./commands/keep.ts')).keepCommand,
+  },
+  {
     name: 'tour',
     group: 'Get started:',
     summary: 'see in half a minute how tutti finds a lost message',

@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { InputError, withInputErrors } from '../api/inputs.ts';
 import { asFound, type Failure, failureFileName, failureOfSeed, fileNamePartsOf } from '../failures/failure.ts';
 import {
@@ -7,12 +7,17 @@ import {
   failureText,
   isFailureText,
   prepareFailure,
-  prepareRegression,
-  type Regression,
   readFailure,
-  readRegression,
+  regressionFolderName,
   setupErrorIn,
 } from '../failures/file.ts';
+import {
+  prepareRegression,
+  type Regression,
+  readRegression,
+  regressionFilesOf,
+  withCurrentScenario,
+} from '../failures/regressions.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
 import {
@@ -39,8 +44,6 @@ export interface ScenarioFiles {
   readonly regressions: readonly string[];
   readonly errors: readonly ScenarioError[];
 }
-
-const regressionFolderName = 'regressions';
 
 /** A folder expands to every `*.yaml` and `regressions/*.json` in it and in its subfolders. */
 export function findScenarioFiles(given: readonly string[]): ScenarioFiles {
@@ -142,6 +145,14 @@ export interface Plan {
   readonly skippedNote: string | undefined;
 }
 
+/** The given paths, and the regressions of the scenario files among them that no given folder has. @throws FileError */
+export function withOwnRegressions(given: readonly string[]): readonly string[] {
+  const { files, regressions } = findScenarioFiles(given);
+  const listed = new Set([...files, ...regressions].map((file) => resolve(file)));
+  const own = files.filter((file) => !file.endsWith('.json')).flatMap(regressionFilesOf);
+  return [...new Set(own.filter((file) => !listed.has(resolve(file)))), ...given];
+}
+
 /** Reads all scenarios and regressions. @throws InputError with every mistake, before anything runs. */
 export function planScenarios(given: readonly string[], request: ScenarioRequest): Plan {
   const found = findScenarioFiles(given);
@@ -156,7 +167,7 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
     const failureFile = readRegression(text, file);
     if (!('failure' in failureFile)) errors.push(failureFile);
     else if (isApplicable(failureFile, request, chosenProtocol)) {
-      const regression = prepareRegression(failureFile);
+      const regression = prepareRegression(withCurrentScenario(failureFile, request.set));
       if ('errors' in regression) errors.push(...regression.errors);
       else regressions.push(regression);
     }
@@ -280,14 +291,19 @@ function writeFailure(failure: Failure, prepared: PreparedScenario): string {
 export function openFailure(
   given: string,
   { protocol, found, set }: { readonly protocol?: string; readonly found?: boolean; readonly set?: readonly string[] },
+  change = (failure: Failure) => failure,
 ): PreparedFailure {
   const file = parseScenarioAndSeed(given) === undefined ? given : recordFailure(given, protocol);
   const fileText = readText(file);
   const read = readFailure(fileText, file);
   const isFailure = 'schedule' in read;
   if (!isFailure) throw new InputError([read]);
-  const failure = found ? asFound(read) : read;
-  const text = failure === read ? fileText : failureText(failure);
+  const chosen = change(found ? asFound(read) : read);
+  const { text, failure } = withCurrentScenario({
+    file,
+    text: chosen === read ? fileText : failureText(chosen),
+    failure: chosen,
+  });
   const prepared = prepareFailure({ file, text, failure }, protocol, set);
   if ('errors' in prepared) throw new InputError(prepared.errors);
   return { file, text, failure, prepared };

@@ -157,7 +157,12 @@ function readExisting(file: string): Failure | undefined {
 }
 
 /** Only a shrunk failure has a `counterexample`. */
-function isSmaller(existing: Failure, { counterexample, fingerprint, violation }: Failure): boolean {
+function isSmaller(
+  existing: Failure,
+  { counterexample, fingerprint, files = {}, violation, variations }: Failure,
+): boolean {
+  if (Object.entries(files).some(([path, hash]) => (existing.files?.[path] ?? hash) !== hash)) return false;
+  if (existing.variations === undefined && variations !== undefined) return false;
   if (existing.fingerprint !== fingerprint || existing.violation.signature !== violation.signature) return false;
   if (counterexample === undefined) return existing.counterexample !== undefined;
   if (existing.counterexample === undefined || counterexample.isMinimal) return false;
@@ -174,6 +179,7 @@ function hasSameFailure(file: string, shrunk: Failure): boolean {
   const existing = readExisting(file);
   return (
     existing !== undefined &&
+    existing.variations?.counted === shrunk.variations?.counted &&
     existing.counterexample?.isMinimal === shrunk.counterexample?.isMinimal &&
     reproductionKey(existing) === reproductionKey(shrunk)
   );

@@ -1,7 +1,8 @@
 /** The runs that `tutti run` makes of each scenario: one for each seed, situation or disk sync. */
 
-import type { Regression } from '../failures/file.ts';
+import type { Regression } from '../failures/regressions.ts';
 import { parseSyncPoint, syncPointsOf } from '../failures/sync-points.ts';
+import { variationCount, variationSeed } from '../failures/variations.ts';
 import { planOf, type SituationPlan, situationsMeant } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
 import { SetupError } from '../run/index.ts';
@@ -21,7 +22,7 @@ interface RunSelection {
   readonly atSync?: string;
 }
 
-/** A scenario with its runs, or a regression with its single run. */
+/** A scenario with its runs, or a regression with its recorded run and its variations. */
 export interface ScenarioRuns {
   readonly prepared: PreparedScenario;
   /** The name in results. */
@@ -36,9 +37,11 @@ export interface ScenarioRuns {
 export function planRuns({ regressions, scenarios }: Plan, options: RunSelection): readonly ScenarioRuns[] {
   return [
     ...regressions.map((regression) => {
-      const seed = describeSeed(regression.failureFile.failure.schedule);
+      const { failure } = regression.failureFile;
+      const variations = Array.from({ length: variationCount }, (_, index) => variationSeed(failure, index + 1));
+      const runs = [describeSeed(failure.schedule), ...variations].map((seed) => ({ seed }));
       const { name, prepared } = regression;
-      return { name, prepared, runs: [{ seed }], regression, plan: { regressions: [regression], scenarios: [] } };
+      return { name, prepared, runs, regression, plan: { regressions: [regression], scenarios: [] } };
     }),
     ...scenarios.map((planned) => {
       const { prepared } = planned;
@@ -62,6 +65,7 @@ function runsOf(
     return situationsMeant(situation, plan).map((name) => ({
       seed,
       planned: [name],
+      cell: plan.entries.find((entry) => entry.name === name),
       generated: plan.scenarioOf([name]),
     }));
   }

@@ -45,9 +45,9 @@ export function watchRuns(planned: ScenarioRuns, context: WatchContext): TaskWra
 }
 
 /** A traced command makes only one run. */
-function beginTrace(trace: TraceFile, { prepared, regression, runs }: ScenarioRuns) {
+function beginTrace(trace: TraceFile, { prepared, runs }: ScenarioRuns) {
   const run = defined(runs[0], 'the traced run');
   const { scenario, system, mutant } = scenarioOfRun(prepared, run);
-  const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(run.seed);
+  const schedule = scheduleOfSeed(run.seed);
   return trace.begin({ scenario, system, schedule, mutant, seed: run.seed });
 }

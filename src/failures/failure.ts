@@ -5,9 +5,11 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
+import { fileHashes } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import {
   brokenRuleOf,
+  type Execution,
   endsAtRealLimit,
   type FailureReport,
   kindOfFinding,
@@ -42,6 +44,8 @@ export interface Failure {
   readonly toolVersion: string;
   /** The data of the scenario file. */
   readonly scenario: Readonly<Record<string, unknown>>;
+  /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
+  readonly scenarioFile?: string;
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
   /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
@@ -49,6 +53,8 @@ export interface Failure {
   readonly mutant?: string;
   /** A hash of the protocol's code; empty for a protocol that was passed as a value. */
   readonly fingerprint: string;
+  /** For programs: a hash of each file of the user that the run has read. The paths start in `folder`. */
+  readonly files?: Readonly<Record<string, string>>;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
   /** `process.arch`, if a Linux program ran. */
@@ -62,13 +68,17 @@ export interface Failure {
   readonly cluster?: NodeCounts;
   /** The kinds of the run's other findings, if it has any. */
   readonly otherKinds?: readonly string[];
+  /** The labels of the rules whose faults have struck, except those that repeat at random times. */
+  readonly struckFaults?: readonly string[];
   /** Set if the run was to continue to its end after a violation, as with a mutant or `--keep-going`. */
   readonly keepGoing?: true;
   /** The length of the run, if it went on after the violating event. */
   readonly events?: number;
   /** Undefined if a time limit ended the run. */
   readonly digest?: string;
-  /** Set once the bug is fixed: the verdict must be `held`. The file is then a regression test. */
+  /** Set by shrinking: how the variations ended with the code that has the bug. */
+  readonly variations?: VariationCounts;
+  /** Set by `tutti keep`: the verdict must be `held`. The file is then a regression test. */
   readonly expect?: 'held';
   /** Set by shrinking. */
   readonly counterexample?: Counterexample;
@@ -77,11 +87,18 @@ export interface Failure {
   readonly checkpoints?: EncodedRunHashes;
 }
 
+export interface VariationCounts {
+  /** The variations that had the finding, or showed that it is absent. */
+  readonly counted: number;
+  /** Those of them that had the finding. */
+  readonly failed: number;
+}
+
 export type NodeCounts = Readonly<Partial<Record<Role, number>>>;
 
 export type FailureAsFound = Pick<
   Failure,
-  'scenario' | 'schedule' | 'violation' | 'otherKinds' | 'cluster' | 'keepGoing' | 'events' | 'digest'
+  'scenario' | 'schedule' | 'violation' | 'otherKinds' | 'struckFaults' | 'cluster' | 'keepGoing' | 'events' | 'digest'
 >;
 
 /** The last event of the recorded run. */
@@ -91,7 +108,17 @@ export function lastEventOf({ events, violation }: Failure): number {
 
 /** The failure before shrinking; the failure itself if it was not shrunk. */
 export function asFound(failure: Failure): Failure {
-  const { found, counterexample: _, checkpoints, otherKinds, keepGoing, events, digest, ...rest } = failure;
+  const {
+    found,
+    counterexample: _,
+    checkpoints,
+    otherKinds,
+    struckFaults,
+    keepGoing,
+    events,
+    digest,
+    ...rest
+  } = failure;
   return found === undefined ? failure : { ...rest, ...found };
 }
 
@@ -124,7 +151,8 @@ export function failureOfRun(
 ): Failure | undefined {
   const violation = violationOf(result, execution.simulator);
   if (violation === undefined) return undefined;
-  const { protocolSpecifier, mutant, fingerprint, data, folder, services } = prepared;
+  const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
+  const struckFaults = struckFaultsOf(execution);
   const binaries = prepared.binaries();
   const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
   const isTimeout = endsAtRealLimit(violation.signature);
@@ -132,16 +160,19 @@ export function failureOfRun(
     format: failureFormat,
     toolVersion,
     scenario: data,
+    ...(scenarioFile !== undefined && { scenarioFile: relativeToFolder(scenarioFile) }),
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
     ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),
     fingerprint,
+    ...(folder !== undefined && { files: fileHashes(execution.filesRead, folder, services) }),
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
     schedule,
     violation,
     ...(otherKinds.length > 0 && { otherKinds }),
+    ...(struckFaults.length > 0 && { struckFaults }),
     cluster: nodeCountsOf(execution.simulator),
     ...(execution.keepGoing && { keepGoing: true }),
     ...(result.events > violation.event && { events: result.events }),
@@ -150,6 +181,12 @@ export function failureOfRun(
       checkpoints: compressCheckpoints(execution.simulator.digest.checkpoints()),
     }),
   };
+}
+
+export function struckFaultsOf({ nemesis, scenario }: Execution): readonly string[] {
+  return nemesis.labels.filter(
+    (_, rule) => nemesis.faultCounts[rule] !== 0 && scenario.faults[rule]?.timing.kind !== 'every',
+  );
 }
 
 function nodeCountsOf({ participants }: Simulator): NodeCounts {
@@ -189,7 +226,8 @@ export function fileNamePartsOf({ scenario, data, protocolSpecifier }: PreparedS
 }
 
 /** Six hex digits. Distinguishes scenarios of the same name that `--set` has changed, and protocol files. */
-export function inputHashOf(scenario: Failure['scenario'], protocolSpecifier: string | undefined): string {
+export function inputHashOf(data: Failure['scenario'], protocolSpecifier: string | undefined): string {
+  const { known: _, ...scenario } = data;
   return shortHash(
     JSON.stringify([scenario, protocolSpecifier === undefined ? null : relativeToFolder(protocolSpecifier)]),
   ).slice(0, 6);

@@ -15,7 +15,7 @@ import {
 import { refusalOfProtocol } from '../harness/trust.ts';
 import { ScheduleError, type SetupError } from '../run/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
-import type { Expectation, InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
+import type { InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
 import type { Schedule } from '../simulator/random/index.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 import { decisionSchema, faultIdSchema } from './decision-schema.ts';
@@ -105,6 +105,7 @@ const clusterSchema = z
   .partialRecord(z.enum([...roles, 'server']), countSchema)
   .describe('number of nodes of each role');
 const otherKindsSchema = z.array(z.string()).describe("the kinds of the run's other findings");
+const struckFaultsSchema = z.array(z.string()).describe('the faults that a variation must have too');
 const keepGoingSchema = z.literal(true).describe('the run continued to its end after the violation');
 const eventsSchema = countSchema.describe('length of the run, if it went on after the violating event');
 const digestSchema = z.string().describe('hash of the run: 16 hex digits');
@@ -113,10 +114,12 @@ export const failureSchema = z.strictObject({
   format: z.literal(failureFormat).describe('version of this format'),
   toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
+  scenarioFile: z.string().optional().describe('the file of the scenario, seen from where tutti ran'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
   folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
   mutant: z.string().optional(),
   fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
+  files: z.record(z.string(), z.string()).optional().describe('hash of each file of the project that the run has read'),
   binaries: z
     .record(z.string(), z.string())
     .optional()
@@ -129,14 +132,20 @@ export const failureSchema = z.strictObject({
   schedule: scheduleSchema.describe('the faults, operations and random decisions of the run'),
   violation: violationSchema,
   otherKinds: otherKindsSchema.optional(),
+  struckFaults: struckFaultsSchema.optional(),
   cluster: clusterSchema.optional(),
   keepGoing: keepGoingSchema.optional(),
   events: eventsSchema.optional(),
   digest: digestSchema.optional(),
+  variations: z
+    .strictObject({ counted: countSchema.max(1_000), failed: countSchema })
+    .refine(({ counted, failed }) => failed <= counted, 'more variations have failed than were counted')
+    .optional()
+    .describe('how many variations had the finding before any fix'),
   expect: z
     .literal('held', { error: ({ input }) => `expected held, found ${quoteValue(input)}` })
     .optional()
-    .describe('set it once the bug is fixed; the file is then a regression test'),
+    .describe('set by tutti keep: the file is a regression'),
   counterexample: counterexampleSchema.optional(),
   found: z
     .strictObject({
@@ -144,6 +153,7 @@ export const failureSchema = z.strictObject({
       schedule: scheduleSchema,
       violation: violationSchema,
       otherKinds: otherKindsSchema.optional(),
+      struckFaults: struckFaultsSchema.optional(),
       cluster: clusterSchema.optional(),
       keepGoing: keepGoingSchema.optional(),
       events: eventsSchema.optional(),
@@ -341,7 +351,7 @@ export function prepareFailure(
     const folder = findProgramsFolder(failure, file);
     // Large messages in the schedule must not count against the size limit of a scenario.
     const input = { file, text: blankAllButValue(text, 'scenario').trimEnd(), mutant: failure.mutant, folder, set };
-    const prepared = prepare({ ...input, isUntrusted: true }, chosen);
+    const prepared = prepare({ ...input, scenarioFile: findScenarioFile(failure, file), isUntrusted: true }, chosen);
     return 'errors' in prepared
       ? { errors: prepared.errors.map((error) => errorInFailureFile(error, failureFile)) }
       : prepared;
@@ -400,6 +410,31 @@ export function findProgramsFolder({ folder, scenario }: Failure, file: string):
   return join(findBaseFolder(file, join(folder, known)) ?? '.', folder);
 }
 
+/**
+ * The file of a failure's scenario, relative to the current folder. Undefined if it is gone. A regression has moved
+ * with its scenario, so only the name counts.
+ */
+export function findScenarioFile({ scenarioFile, expect }: Failure, file: string): string | undefined {
+  if (scenarioFile === undefined) return undefined;
+  const beside = expect === 'held' ? scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile))) : [];
+  const recorded = join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
+  return [...beside, recorded].find((path) => existsSync(path));
+}
+
+/** The inverse of `regressionFoldersOf`. */
+function scenarioFoldersOf(regression: string): readonly string[] {
+  const above = join(dirname(regression), '..');
+  return basename(resolve(above)) === 'scenarios' ? [above, join(above, '..')] : [above];
+}
+
+export const regressionFolderName = 'regressions';
+
+/** The folders that may have regressions of a scenario. `tutti keep` writes to the first. */
+export function regressionFoldersOf(scenarioFile: string): readonly [string, string] {
+  const folder = dirname(scenarioFile);
+  return [join(folder, regressionFolderName), join(folder, 'scenarios', regressionFolderName)];
+}
+
 /** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */
 function findBaseFolder(file: string, path: string): string | undefined {
   const folders = ['.'];
@@ -415,20 +450,6 @@ function errorInFailureFile(error: ScenarioError, { file, text }: FailureFile): 
   return path === undefined ? error : errorAt(locationOfValue(text, file, path), error.message, error.remedy);
 }
 
-/** The failure file of a fixed bug. */
-export interface Regression {
-  /** The name of its file without `.json`. */
-  readonly name: string;
-  readonly failureFile: FailureFile;
-  readonly prepared: PreparedScenario;
-}
-
-/** Replaces `expect` and `seed` of a regression's scenario. The file's schedule takes the place of a seed. */
-export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
-  expect: { kind: 'held' },
-  seed: '',
-};
-
 /** Distinguishes failure files from scenarios in JSON. */
 export function isFailureText(text: string): boolean {
   try {
@@ -437,21 +458,4 @@ export function isFailureText(text: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** Fails for a failure without `expect: held`, which is no regression. */
-export function readRegression(text: string, file: string): FailureFile | ScenarioError {
-  const failure = readFailure(text, file);
-  if (!('schedule' in failure)) return failure;
-  if (failure.expect === 'held') return { file, text, failure };
-  return errorAt(
-    { file, line: 1, column: 1 },
-    'is the failure of a bug that is not marked as fixed, so it is no regression test',
-    `once tutti replay no longer fails, add "expect": "held" to the file`,
-  );
-}
-
-export function prepareRegression(failureFile: FailureFile): Regression | InvalidScenario {
-  const prepared = prepareFailure(failureFile);
-  return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
 }

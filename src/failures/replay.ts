@@ -3,11 +3,13 @@
  * differ, the recorded checkpoints show where.
  */
 
+import { defined } from '../base/assert.ts';
 import { type PreparedScenario, runOptionsOf, withPreferredViolationKind } from '../harness/prepare.ts';
 import { type Execution, execute, type RunOptions } from '../run/execution.ts';
 import {
+  failureReportOf,
+  isUndecided,
   joinTracers,
-  kindOfFinding,
   type RunResult,
   runWithDetails,
   signatureOf,
@@ -15,32 +17,53 @@ import {
   withEachKindFirst,
 } from '../run/index.ts';
 import { stepOf } from '../run/trace/event-list.ts';
-import { provesNothing, withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
+import { withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
 import type { TraceEntry, Tracer } from '../simulator/index.ts';
 import { type Decisions, faultName, idOf, patternOf } from '../simulator/random/index.ts';
 import { causesIn, TraceRecorder, timelineOf } from '../timeline/causes.ts';
-import { type ChangedScenario, changedScenarioOf } from './changed-scenario.ts';
+import { type Changes, changesSinceRecording } from './changes.ts';
 import {
+  asFound,
   compressCheckpoints,
+  type ExplainedFailure,
   eventCount,
   type Failure,
   type FailureViolation,
+  failureOfRun,
   firstDifference,
   lastEventOf,
+  type VariationCounts,
   violationOf,
 } from './failure.ts';
+import {
+  countsOf,
+  type Evidence,
+  evidenceOf,
+  isWeakEvidence,
+  keepsGoing,
+  runVariation,
+  variationCount,
+} from './variations.ts';
 
 /**
  * `reproduced`: the same violation in the same run. `diverged`: the same violation in a different run.
  * `not-reproduced`: no such violation. A regression `holds` (passes) or `fails`. Other binaries or `--set` give
  * another run, so with them the same violation counts as `reproduced`. `proves-nothing`: the run is vacuous, or a
- * new limit has cut it short, so it does not show whether the violation is gone.
+ * new limit has cut it short, so it does not show whether the violation is gone. `not-fixed`: the recorded run holds,
+ * but a variation has the finding.
  */
-export type ReplayOutcome = 'reproduced' | 'diverged' | 'not-reproduced' | 'holds' | 'fails' | 'proves-nothing';
+export type ReplayOutcome =
+  | 'reproduced'
+  | 'diverged'
+  | 'not-reproduced'
+  | 'not-fixed'
+  | 'holds'
+  | 'fails'
+  | 'proves-nothing';
 
-export interface Replay {
+export interface Replay extends Changes {
   readonly outcome: ReplayOutcome;
-  /** Whether the finding is gone after a change, and no new one has come. */
+  /** Whether the finding is gone after a change, also from the variations, and no new one has come. */
   readonly isFixed: boolean;
   readonly failure: Failure;
   /** The result of the new run. If the recorded violation is among its violations, it comes first. */
@@ -51,18 +74,22 @@ export interface Replay {
   readonly violation: FailureViolation | undefined;
   /** The events between which the runs first differ. Undefined if they are the same, or the file has no checkpoints. */
   readonly divergence: ReplayDivergence | undefined;
-  /** Whether the code under test has changed since the file was written. */
-  readonly isChanged: boolean;
-  /** The values of `--set` that have changed the stored scenario. */
-  readonly sets: readonly string[];
-  /** Whether the file's Linux programs ran on another architecture. Then no binary counts as changed. */
-  readonly isOtherArchitecture: boolean;
-  /** The binaries that differ from those in the file, by name. */
-  readonly changedBinaries: readonly string[];
-  /** Set if the scenario file now differs from the stored scenario, which the replay has used. */
-  readonly changedScenario: ChangedScenario | undefined;
+  /** Undefined unless the recorded run holds after a change. */
+  readonly variations: Variations | undefined;
   /** Decisions and faults in the file that this run never used. */
   readonly unusedDecisions: readonly string[];
+}
+
+/** How the variations of a failure end with the current code. `Failure.variations` has the counts before the change. */
+export interface Variations extends VariationCounts {
+  readonly tried: number;
+  /** Whether too few are known to have failed before, so that they may also hold by luck. */
+  readonly isWeak: boolean;
+  /** For the first variation that has proved nothing. */
+  readonly whyNotCounted: string | null;
+  /** The first variation with the recorded kind of finding, and the first with a new kind. */
+  readonly sameFinding: ExplainedFailure | undefined;
+  readonly newFinding: ExplainedFailure | undefined;
 }
 
 /** The first difference between the two runs is later than event `after`, and no later than event `by`. */
@@ -76,12 +103,15 @@ export interface ReplayDivergence {
 }
 
 /** If the run has several kinds of findings, the recorded kind comes first. */
-export function replayOptionsOf({ schedule, violation, keepGoing }: Failure, prepared: PreparedScenario): RunOptions {
-  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing: keepGoing === true };
+export function replayOptionsOf(failure: Failure, prepared: PreparedScenario): RunOptions {
+  const { schedule, violation } = failure;
+  // A failure must repeat its digest, so only a regression goes on for the sake of known findings.
+  const keepGoing = failure.expect === 'held' ? keepsGoing(failure, prepared) : failure.keepGoing === true;
+  return { ...runOptionsOf(withPreferredViolationKind(prepared, violation), schedule), keepGoing };
 }
 
 /**
- * `tracer` gets every event of the new run once.
+ * Repeats only the recorded run; see `needsVariations`. `tracer` gets every event of the new run once.
  *
  * @throws SetupError if scenario, protocol and schedule no longer fit each other.
  */
@@ -117,12 +147,12 @@ export function replay(
       : divergenceRangeOf(options, failure, { events: result.events, checkpoints });
   const isExact = isSameRun && violation?.event === failure.violation.event;
   const isOtherRun = changes.changedBinaries.length + sets.length > 0;
-  const outcome = outcomeOf(failure, reordered, isExact || isOtherRun || changes.isOtherArchitecture);
-  // Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change.
-  const hasChange = !changes.isOtherArchitecture && (isOtherRun || changes.isChanged || failure.fingerprint === '');
+  const evidence = evidenceOf(reordered, failure, prepared);
+  const outcome = outcomeOf(failure, evidence, isExact || isOtherRun || changes.isOtherArchitecture);
   return {
     outcome,
-    isFixed: outcome === 'not-reproduced' && hasChange && hasNoNewFinding(reordered, failure),
+    isFixed: outcome === 'not-reproduced' && hasChange(failure, changes) && evidence === 'gone',
+    variations: undefined,
     failure,
     result: { ...reordered, ...causesIn(trace, execution, options, reordered) },
     otherFindings: withEachKindFirst(reordered)
@@ -135,48 +165,90 @@ export function replay(
   };
 }
 
-/** A failing run may end before all messages have had their time. It then cannot show that a finding is gone. */
-function hasNoNewFinding({ verdict, violations, counts }: RunResult, { otherKinds = [] }: Failure): boolean {
-  if (verdict !== 'violated') return verdict === 'held';
-  const isDecided = counts.excused.every(({ reason }) => reason !== 'unfinished' && reason !== 'stuck');
-  return isDecided && violations.every((violation) => otherKinds.includes(kindOfFinding(violation)));
+function outcomeOf({ expect }: Failure, evidence: Evidence, isExpectedRun: boolean): ReplayOutcome {
+  if (evidence === 'unproven') return 'proves-nothing';
+  if (expect === 'held') return evidence === 'gone' ? 'holds' : 'fails';
+  if (evidence !== 'same') return 'not-reproduced';
+  return isExpectedRun ? 'reproduced' : 'diverged';
 }
 
-export function changesSinceRecording(
-  failure: Failure,
+/** Whether the recorded run has lost its finding after a change, so that variations must decide. */
+export function needsVariations(replayed: Replay): boolean {
+  const { outcome, isFixed, result, failure } = replayed;
+  if (outcome !== 'proves-nothing') return isFixed || outcome === 'holds';
+  // A shrunk run names its faults by exact events, which a change may remove. Its variations still have their faults.
+  return (
+    result.verdict === 'vacuous' && !isUndecided(result) && (failure.expect === 'held' || hasChange(failure, replayed))
+  );
+}
+
+/** Without a fingerprint, the code counts as changed. Another architecture may miss the finding without any change. */
+function hasChange({ fingerprint }: Failure, changes: Changes): boolean {
+  const { isOtherArchitecture, isChanged, changedBinaries, sets } = changes;
+  return !isOtherArchitecture && (isChanged || changedBinaries.length + sets.length > 0 || fingerprint === '');
+}
+
+/** The result of one variation. */
+export interface TriedVariation {
+  readonly evidence: Evidence;
+  /** Why it does not count. */
+  readonly reason: string | null;
+  /** Set for the evidence `same` and `new`. */
+  readonly found: ExplainedFailure | undefined;
+}
+
+/** `nth` counts from 1. @throws SetupError */
+export function tryVariation(
+  { failure }: Replay,
   prepared: PreparedScenario,
-): Pick<Replay, 'isChanged' | 'sets' | 'isOtherArchitecture' | 'changedBinaries' | 'changedScenario'> {
-  const { sets, folder } = prepared;
-  const isOtherArchitecture = (failure.architecture ?? process.arch) !== process.arch;
+  nth: number,
+  toolVersion: string,
+): TriedVariation {
+  const ran = runVariation(failure, prepared, nth);
+  const { evidence, result } = ran;
+  const reason = result.reason ?? 'another finding has ended the run';
+  if (evidence === 'gone' || evidence === 'unproven') return { evidence, reason, found: undefined };
+  const leading = withEachKindFirst(result).find((each) => evidenceOfFirst(each, failure, prepared) === evidence);
+  const failed = leading ?? result;
+  const found = defined(
+    failureOfRun(ran.prepared, ran.schedule, toolVersion, { ...ran, result: failed }),
+    'the failure of a variation',
+  );
   return {
-    isChanged: isProtocolChanged(failure, prepared),
-    sets,
-    isOtherArchitecture,
-    changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
-    changedScenario: sets.length > 0 ? undefined : changedScenarioOf(failure, folder),
+    evidence,
+    reason,
+    found: { failure: found, report: failureReportOf({ ...failed, timeline: ran.timelineOf(failed) }) },
   };
 }
 
-/**
- * Compares the hashes of the code under test. False for a protocol that was passed as an object instead of a file: its
- * code is unknown, and its hash is empty.
- */
-function isProtocolChanged({ fingerprint: recorded }: Failure, { fingerprint: current }: PreparedScenario): boolean {
-  return recorded !== current && recorded !== '' && current !== '';
+function evidenceOfFirst(result: RunResult, failure: Failure, prepared: PreparedScenario): Evidence {
+  return evidenceOf({ ...result, violations: result.violations.slice(0, 1) }, asFound(failure), prepared);
 }
 
-function changedBinariesOf({ binaries = {} }: Failure, prepared: PreparedScenario): readonly string[] {
-  const hashesByName = prepared.binaries();
-  return Object.keys(binaries).filter((name) => binaries[name] !== hashesByName.get(name));
-}
-
-function outcomeOf({ expect, violation }: Failure, result: RunResult, isExpectedRun: boolean): ReplayOutcome {
-  const signature = signatureOf(result);
-  const isRecorded = signature === violation.signature;
-  if (provesNothing(result) && !isRecorded) return 'proves-nothing';
-  if (expect === 'held') return signature === undefined ? 'holds' : 'fails';
-  if (!isRecorded) return 'not-reproduced';
-  return isExpectedRun ? 'reproduced' : 'diverged';
+/** Decides the replay. `tried` may have fewer than all variations, after an interrupt. */
+export function withVariations(replayed: Replay, tried: readonly TriedVariation[]): Replay {
+  const { failure } = replayed;
+  const counts = countsOf(tried.map(({ evidence }) => evidence));
+  const firstOf = (wanted: Evidence) => tried.find(({ evidence }) => evidence === wanted);
+  const same = firstOf('same')?.found;
+  const variations: Variations = {
+    ...counts,
+    tried: tried.length,
+    isWeak: isWeakEvidence(failure.variations, counts.counted),
+    whyNotCounted: firstOf('unproven')?.reason ?? null,
+    // These counts were made with the bug, so they serve the next fix.
+    sameFinding: same && { ...same, failure: { ...same.failure, variations: counts } },
+    newFinding: firstOf('new')?.found,
+  };
+  const hasFailed = same !== undefined || variations.newFinding !== undefined;
+  const isRegression = failure.expect === 'held';
+  if (hasFailed) {
+    const outcome = isRegression ? 'fails' : same === undefined ? 'not-reproduced' : 'not-fixed';
+    return { ...replayed, variations, outcome, isFixed: false };
+  }
+  const isProven = tried.length === variationCount && (counts.counted > 0 || replayed.outcome === 'holds');
+  if (!isProven) return { ...replayed, variations, outcome: 'proves-nothing', isFixed: false };
+  return { ...replayed, variations, outcome: isRegression ? 'holds' : 'not-reproduced', isFixed: !isRegression };
 }
 
 /** For runs aborted because a handler did not return, which have no digest. The description names node and packet. */

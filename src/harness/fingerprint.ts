@@ -1,7 +1,7 @@
-/** Hashes of protocol code, to report that it has changed since a failure was recorded. Packages are left out. */
+/** Hashes of the code under test, to report that it has changed since a failure was recorded. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, isAbsolute, relative, resolve } from 'node:path';
 import { kindOf } from '../files/read.ts';
 import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
@@ -26,25 +26,40 @@ export function builtInProtocolFingerprint(name: string): string {
   return fingerprintOf(files.map((file) => [file.slice(0, -3), readFileSync(new URL(file, folder), 'utf8')]));
 }
 
-/**
- * For programs: a hash of their files, of everything that these import by a relative path, and of the compose files.
- * Secrets and the values of variables are left out, because a hash lets its reader test guesses of a password.
- */
+/** For programs: a hash of their entry files and of the compose files. A run adds the files that it reads. */
 export function programsFingerprint(programs: readonly ProgramPlan[], folder: string, services?: Translation): string {
-  const sources = new Map<string, string>();
-  const secrets = services?.secretFiles.map((path) => realpathSync(resolve(realpathSync(folder), path))) ?? [];
-  const add = (path: string) => {
-    if (sources.has(path) || secrets.includes(realpathSync(path))) return;
-    const text = readFileSync(path, 'utf8');
-    sources.set(path, text);
-    for (const [, specifier = ''] of text.matchAll(relativeImport)) {
-      const file = findModule(join(dirname(path), specifier));
-      if (file !== undefined) add(file);
-    }
-  };
-  for (const file of programs.flatMap(versionsOf).flatMap((program) => entryFilesOf(program, folder))) add(file);
-  for (const file of services?.composeFiles ?? []) add(file);
-  return fingerprintOf([...sources].map(([file, text]) => [relative(folder, file), text]));
+  const entryFiles = programs.flatMap(versionsOf).flatMap((program) => entryFilesOf(program, folder));
+  const hashes = fileHashes([...entryFiles, ...(services?.composeFiles ?? [])], folder, services);
+  return fingerprintOf(Object.entries(hashes));
+}
+
+/**
+ * By the path from `folder`, eight hex digits for each file that exists. Secrets and files of variables are left out,
+ * because a hash lets its reader test guesses of a password.
+ */
+export function fileHashes(files: Iterable<string>, folder: string, services?: Translation): Record<string, string> {
+  const base = realpathSync(folder);
+  const secrets = services?.secretFiles.map((path) => realpathSync(resolve(base, path))) ?? [];
+  const paths = [...files]
+    .filter((file) => kindOf(file) === 'file')
+    .map((file) => realpathSync(file))
+    .filter((file) => !secrets.includes(file) && !/^\.env(\.|$)/.test(basename(file)));
+  return Object.fromEntries(paths.sort().map((file) => [relative(base, file), hashOfFile(file).slice(0, 8)]));
+}
+
+/** The paths in `hashes` whose files have other content now, or are gone. */
+export function changedFiles(hashes: Readonly<Record<string, string>>, folder: string): readonly string[] {
+  const base = realpathSync(folder);
+  return Object.keys(hashes).filter((path) => hashOfFile(resolve(base, path)).slice(0, 8) !== hashes[path]);
+}
+
+/** Empty for a file that cannot be read. */
+function hashOfFile(path: string): string {
+  try {
+    return statSync(path).isFile() ? createHash('sha256').update(readFileSync(path)).digest('hex') : '';
+  } catch {
+    return '';
+  }
 }
 
 /**
@@ -53,8 +68,7 @@ export function programsFingerprint(programs: readonly ProgramPlan[], folder: st
  */
 export function binaryBuilds(programs: readonly ProgramPlan[], folder: string): ReadonlyMap<string, string> {
   const binaries = new Map(programs.flatMap(versionsOf).flatMap((program) => [...binariesOf(program, folder)]));
-  const hashOf = (path: string) => createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 16);
-  const builds = new Map([...binaries].map(([name, path]) => [name, hashOf(path)]));
+  const builds = new Map([...binaries].map(([name, path]) => [name, hashOfFile(path).slice(0, 16)]));
   for (const program of programs) {
     const image = imageOfProgram(program, folder);
     if (image !== undefined) builds.set(`the image of ${program.name}`, image.digest);
@@ -72,13 +86,4 @@ export function entryFilesOf(program: ProgramPlan, folder: string): readonly str
   const paths = words.filter((word) => !isAbsolute(word)).map((word) => resolve(folder, program.cwd ?? '.', word));
   const mounted = mountsOf(program, folder).map(([, path]) => path);
   return [...paths, ...mounted].filter((path) => existsSync(path) && kindOf(path) === 'file');
-}
-
-const relativeImport = /\b(?:from|import|require)\b\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
-
-/** Resolves an import, trying the endings that Node adds to a path. TypeScript imports `./x.js` for `./x.ts`. */
-function findModule(path: string): string | undefined {
-  const endings = ['', '.js', '.cjs', '.mjs', '.json', '.ts', '.mts', '.cts', '.tsx', '/index.js', '/index.ts'];
-  const candidates = [...endings.map((ending) => path + ending), path.replace(/\.([cm]?)js$/, '.$1ts')];
-  return candidates.find((candidate) => kindOf(candidate) === 'file');
 }

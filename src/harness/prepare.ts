@@ -5,6 +5,7 @@ import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { measureProfile, type Profile } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
+import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
 import {
   type Execution,
@@ -36,7 +37,7 @@ import { didYouMean } from '../values/wording.ts';
 import { registry } from './built-in-protocols.ts';
 import { readCompose } from './compose.ts';
 import { binaryBuilds, builtInProtocolFingerprint, programsFingerprint } from './fingerprint.ts';
-import { chaosOf, profileOf, withGenerated } from './generated.ts';
+import { chaosOf, knownFindingErrors, profileOf, withGenerated } from './generated.ts';
 import { loadProtocol } from './load-protocol.ts';
 import { missingPartOf } from './program-files.ts';
 import { refusalOfCompose, refusalOfProgram, trustFile, trustProgram } from './trust.ts';
@@ -63,6 +64,8 @@ export interface ScenarioInput {
   readonly mutant?: string | undefined;
   /** The base folder for paths of programs. Default: the folder of `file`. */
   readonly folder?: string | undefined;
+  /** If the text comes from a failure file: the file of its scenario, if that is known. */
+  readonly scenarioFile?: string | undefined;
   /** Whether the text may come from a failure file, which limits the access of its programs. */
   readonly isUntrusted?: boolean | undefined;
 }
@@ -70,6 +73,8 @@ export interface ScenarioInput {
 /** A scenario with its protocol, ready to run. */
 export interface PreparedScenario extends ParsedScenario {
   readonly file: string;
+  /** The file that the user has written. Undefined for a scenario that was given as text or data. */
+  readonly scenarioFile: string | undefined;
   /** The base folder of the paths in the scenario. Undefined if it runs without files. */
   readonly folder: string | undefined;
   /** By name, the hash or version of each binary that it runs. Reads the files. */
@@ -132,13 +137,17 @@ export function prepare(
       ? loadedProtocol(defined(protocols.get(scenario.protocol), 'the protocol'), chosen)
       : loadedPrograms(scenario.programs, { ...parsed, file, folder, isUntrusted }, chosen);
   if ('errors' in loaded) return loaded;
-  const errors = input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system);
+  const errors = [
+    ...(input.mutant === undefined ? [] : unknownMutantErrors(input.mutant, loaded.system)),
+    ...(isUntrusted ? [] : knownFindingErrors(parsed)),
+  ];
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
   return {
     ...parsed,
     ...loaded,
     file,
+    scenarioFile: isUntrusted || kindOf(file) !== 'file' ? input.scenarioFile : file,
     chosen,
     mutant,
     sets: input.set ?? [],
@@ -212,10 +221,14 @@ function programErrors(
   });
 }
 
-/** A copy with other scenario data. Undefined if the data is not a valid scenario. */
-export function prepareWith(prepared: PreparedScenario, data: PreparedScenario['data']): PreparedScenario | undefined {
-  const { file, folder, mutant, handlerMs, leadingKind } = prepared;
-  const input = { file, folder, text: JSON.stringify(data), mutant, isUntrusted: true };
+/** A copy with other scenario data, and these values of `--set`. Undefined if that is not a valid scenario. */
+export function prepareWith(
+  prepared: PreparedScenario,
+  data: PreparedScenario['data'],
+  set: readonly string[] = [],
+): PreparedScenario | undefined {
+  const { file, scenarioFile, folder, mutant, handlerMs, leadingKind } = prepared;
+  const input = { file, scenarioFile, folder, text: JSON.stringify(data), set, mutant, isUntrusted: true };
   const changed = prepare(input, prepared.chosen, () => defined(prepared.services, 'the compose file'));
   return 'errors' in changed ? undefined : { ...changed, leadingKind, ...(handlerMs !== undefined && { handlerMs }) };
 }

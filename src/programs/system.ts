@@ -36,7 +36,7 @@ import { ProgramError } from './program-error.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import type { Setup } from './setup/run-setup.ts';
-import { cachedSetupResult } from './setup/setup-cache.ts';
+import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
 import { sometimesNamesOf } from './sometimes-names.ts';
 
 interface Program extends ProgramPlan {
@@ -55,10 +55,12 @@ interface Copy {
   readonly name: string;
   readonly program: Program;
   readonly isFinalReader: boolean;
-  /** The files that the `setup` command or the first start has left. */
-  readonly saved?: DiskImage['saved'];
+  /** The result of the `setup` command or the first start. */
+  readonly saved?: SetupResult | undefined;
   /** The same for the container of the next version. */
-  readonly savedOfNext?: DiskImage['saved'];
+  readonly savedOfNext?: SetupResult | undefined;
+  /** Shared by all copies of a run. */
+  readonly filesRead?: Set<string>;
   readonly assignment?: ClientAssignment | undefined;
 }
 
@@ -108,10 +110,13 @@ export function programSystem(
       });
       const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
       const preemptionBudget = new PreemptionBudget(finalReaders.length > 0);
+      const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
+      const filesRead = new Set(setupResults.flatMap((result) => [...(result?.filesRead ?? [])]));
       return {
+        filesRead,
         nodes: copies.map((copy, index) =>
           nodeOf(
-            { ...copy, ...setups.get(copy.name), assignment: assignmentOf(copy, copies, rooms, to) },
+            { ...copy, ...setups.get(copy.name), filesRead, assignment: assignmentOf(copy, copies, rooms, to) },
             defined(nodes[index], 'the node of a copy').status,
             copies,
             { hosts, preemptionBudget },
@@ -287,7 +292,7 @@ function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | 
   return ready ? checkOnHost(ready, hostname ?? node) : undefined;
 }
 
-function filesAfterSetup({ id, name, program }: Copy): DiskImage['saved'] {
+function filesAfterSetup({ id, name, program }: Copy): SetupResult | undefined {
   const { setup, paths } = program;
   const firstStart = firstStartOf(program, name);
   if (setup === undefined && firstStart === undefined) return undefined;
@@ -307,7 +312,7 @@ function filesAfterSetup({ id, name, program }: Copy): DiskImage['saved'] {
 }
 
 /** A new container has no first start: its volumes are those of the old one. */
-function filesOfNextContainer(copy: Copy): DiskImage['saved'] {
+function filesOfNextContainer(copy: Copy): SetupResult | undefined {
   const { next } = copy.program;
   if (next?.unpacked === undefined || next.setup === undefined) return undefined;
   return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }));
@@ -325,13 +330,13 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   };
 }
 
-function versionOf({ id, name, program, saved }: Copy): Version {
+function versionOf({ id, name, program, saved, filesRead }: Copy): Version {
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   // `setup` is like a step of the image's build. A first start belongs to the first container.
   const container = program.unpacked && { mounts: mountPathsOf(program), keepsSaved: program.setup !== undefined };
   return {
     processSpec,
-    diskImage: { ...diskImage, saved, container },
+    diskImage: { ...diskImage, saved: saved?.tree, container, filesRead },
     stopSignal: program['stop-signal'],
     readyCheck: readyCheckOf(program, name),
   };

@@ -170,6 +170,7 @@ function situationCases({ testCase, situations }: PlanTable, isShard: boolean, o
   const caseOf = ({ name, state, findings, files, reason, wallMs }: TriedSituation): JUnitCase => {
     const own = { name, classname: testCase.name, wallMs, problems: [] };
     if (state === 'held' || (state === 'failed' && files.length === 0 && testCase.expect.kind !== 'held')) return own;
+    if (state === 'known') return { ...own, skipped: `known: ${findings.join(', ')}` };
     if (state !== 'failed') return { ...own, skipped: reason === null ? state : `${state}: ${reason}` };
     const details = files.map((file) => replayLine(pathInFolder(out, file)));
     const title = findings.join(', ');

@@ -62,14 +62,16 @@ const planSchema = z.strictObject({
       kind: z.string().describe('its row in the table'),
       program: z.string().nullable().describe('its column; null for the whole system'),
       group: countSchema.describe('the situations of one group share a run'),
-      state: z.enum(['held', 'failed', 'without effect', 'undecided', 'not run']),
+      state: z.enum(['held', 'failed', 'known', 'without effect', 'undecided', 'not run']),
       findings: z.array(z.string()).readonly(),
       reason: z.string().nullable().describe('why it is undecided, or that its failure is that of a shared run'),
       files: z.array(z.string()).describe('failure files; the situations of one cell share them'),
     }),
   ),
   randomRuns: countSchema,
-  randomFindings: z.array(z.strictObject({ kind: z.string(), runs: countSchema, file: z.string().nullable() })),
+  randomFindings: z.array(
+    z.strictObject({ kind: z.string(), runs: countSchema, isKnown: z.boolean(), file: z.string().nullable() }),
+  ),
 });
 
 /** Only in reports of `run`, `explore` and `merge`. */
@@ -235,6 +237,11 @@ const runSchema = z.strictObject({
     .describe('null for a protocol, and for a run that had failed before its audit'),
   reason: z.string().nullable().describe('why the run is stuck, cut short or vacuous'),
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
+  knownFindings: z
+    .array(countSchema)
+    .readonly()
+    .optional()
+    .describe('set if all its findings are known: their indexes in `known`'),
   violation: violationSchema.nullable().describe('the first violation'),
   otherViolations: z.array(violationSchema).describe('all other violations, in order'),
   failedChecks: z.array(z.string()).readonly().describe('the checks of messages that failed, also as a consequence'),

@@ -22,6 +22,7 @@ export class ExplorationProgress {
   #last = '';
   #shrunk: string | undefined;
   #shrinkRuns = 0;
+  #isVarying = false;
   #failedRuns = 0;
   /** The runs in progress by name, oldest first, with their start times. */
   readonly #startsMs = new Map<string, number>();
@@ -72,12 +73,18 @@ export class ExplorationProgress {
     this.#shrinkRuns++;
   }
 
+  startVariations(): void {
+    this.#isVarying = true;
+  }
+
   text(): string {
     const found = this.#failedRuns === 0 ? [] : [pluralize(this.#failedRuns, 'failed run')];
     const elapsedMs = this.#nowMs() - this.#startMs;
     if (this.#shrunk !== undefined) {
       const left = this.#forMs === undefined ? [] : this.#left(elapsedMs);
-      const shrinking = `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
+      const shrinking = this.#isVarying
+        ? 'counting the variations that fail, to test a fix later'
+        : `shrinking: ${this.#shrunk}, ${pluralize(this.#shrinkRuns, 'run')}`;
       return [shrinking, ...left, 'Ctrl-C skips the rest and prints the report'].join('  ');
     }
     const longRun = this.#longRun();

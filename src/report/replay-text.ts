@@ -1,7 +1,10 @@
 /** Replays and shrunk failures as text. */
-import type { ExplainedFailure } from '../failures/failure.ts';
+
+import type { ExplainedFailure, VariationCounts } from '../failures/failure.ts';
 import type { Replay } from '../failures/replay.ts';
+import { variationCount } from '../failures/variations.ts';
 import type { TimelineStep } from '../run/index.ts';
+import { describeSeed } from '../simulator/random/index.ts';
 import { commandLine } from './command.ts';
 import { type Colors, columnWidths, formatCount, formatRow, formatTimestamp, pluralize } from './format.ts';
 import { runTitle } from './run-text.ts';
@@ -20,12 +23,16 @@ export interface ReplayTextOptions {
   readonly toolVersion: string;
   /** Events that are printed instead of those that led to the violation. */
   readonly listing?: readonly TimelineStep[] | undefined;
+  /** The paths of the files with the findings of variations. */
+  readonly saved?: ReadonlyMap<ExplainedFailure, string>;
+  /** Replaces the advice on the next step. */
+  readonly next?: string | undefined;
 }
 
 /** Without a final line end. */
 export function replayText(
   replay: Replay,
-  { colors, file, protocol, found, toolVersion, listing }: ReplayTextOptions,
+  { colors, file, protocol, found, toolVersion, listing, saved, next }: ReplayTextOptions,
 ): string {
   const { failure, result, otherFindings, violation, sets: set } = replay;
   const lines = [replayHeadline(replay, colors), ''];
@@ -34,16 +41,22 @@ export function replayText(
       lines.push(...findingLines(listing === undefined ? one : { ...one, timeline: [] }, colors), '');
     lines.push(...countsSection(result, colors));
   }
+  for (const [variation, path] of saved ?? []) {
+    const source = `variation ${describeSeed(variation.failure.schedule)}`;
+    lines.push(...findingLines(variation.report, colors, { source, repeat: { command: 'replay', file: path } }), '');
+  }
   if (listing !== undefined && listing.length > 0) lines.push('', ...timelineStepLines(listing, colors), '');
   lines.push(
+    ...section('variations', variationLines(replay), colors.strong),
+    ...section('weak', weakLines(replay), colors.warn),
     ...section('checked', checkedLines([result]), colors.strong),
     ...section('recorded', recordedLines(replay), colors.strong),
     ...section('differs', divergenceLines(replay), colors.bad),
     ...divergenceSteps(replay, colors),
-    ...changesSinceRecordingSection({ ...replay, toolVersion }, colors),
+    ...changesSinceRecordingSection({ ...replay, toolVersion }, file, colors),
     ...section('unused', unusedDecisionLines(replay), colors.warn),
-    ...section('next', nextStepLines(replay), colors.good),
-    ...counterexampleSection(failure, colors),
+    ...section('next', next === undefined ? nextStepLines(replay, file) : [next], colors.good),
+    ...(replay.variations === undefined ? counterexampleSection(failure, colors) : []),
     ...section('digest', [describeDigest(replay)], colors.strong),
     ...section('repeat', [commandLine({ command: 'replay', file, options: { protocol, found, set } })], colors.strong),
   );
@@ -63,14 +76,23 @@ function timelineStepLines(listed: readonly TimelineStep[], colors: Colors): str
 
 function describeOutcome(replay: Replay): string {
   if (replay.isFixed) {
-    const { violation, failure } = replay;
+    const { violation, failure, variations } = replay;
+    const weak = variations?.isWeak ? ', but the evidence is weak' : '';
     return violation === undefined
-      ? 'no longer fails'
-      : `no longer ${failure.violation.kind ?? 'crashed'}; other findings remain`;
+      ? `no longer fails${weak}`
+      : `no longer ${failure.violation.kind ?? 'crashed'}${weak}; other findings remain`;
   }
-  const { outcome, failure, divergence, violation, result, sets } = replay;
+  const { outcome, failure, divergence, violation, result, sets, variations } = replay;
+  if (variations !== undefined && outcome !== 'holds') {
+    if (variations.sameFinding !== undefined) return 'not fixed: the recorded run holds, but a variation fails';
+    if (variations.newFinding !== undefined) return 'the recorded finding is gone, but a variation has a new one';
+    if (variations.tried < variationCount) return 'proved nothing, interrupted during the variations';
+    if (result.verdict !== 'vacuous') return 'proved nothing, no variation counts';
+  }
   switch (outcome) {
     case 'proves-nothing':
+      if (result.verdict !== 'vacuous' && result.verdict !== 'cut-short')
+        return 'proved nothing, another finding has ended the run';
       return `proved nothing, the run is ${result.verdict === 'vacuous' ? 'vacuous' : 'cut short'}`;
     case 'reproduced':
       return sets.length > 0 ? 'still fails' : 'reproduced';
@@ -78,6 +100,7 @@ function describeOutcome(replay: Replay): string {
       return 'holds, as expected';
     case 'fails':
       return `fails${violation?.signature === failure.violation.signature ? ' again' : ''}, but should hold`;
+    case 'not-fixed':
     case 'not-reproduced':
       return `not reproduced${divergence === undefined ? '' : `, the run differs ${describeRange(divergence)}`}`;
     case 'diverged':
@@ -100,6 +123,7 @@ function replayHeadline(replay: Replay, colors: Colors): string {
 
 function markOf(replay: Replay, colors: Colors) {
   if (replay.outcome === 'proves-nothing') return ['?', colors.warn] as const;
+  if (replay.isFixed && replay.variations?.isWeak) return ['✓', colors.warn] as const;
   return holds(replay) ? (['✓', colors.good] as const) : (['✗', colors.bad] as const);
 }
 
@@ -109,22 +133,55 @@ function holds(replay: Replay): boolean {
 
 /** A run that holds, or that equals the recorded one, has no difference worth printing. */
 function hasDifference(replay: Replay): boolean {
-  return replay.outcome !== 'reproduced' && !holds(replay) && replay.sets.length === 0 && !replay.isOtherArchitecture;
+  return (
+    replay.outcome !== 'reproduced' &&
+    !holds(replay) &&
+    replay.variations === undefined &&
+    replay.sets.length === 0 &&
+    !replay.isOtherArchitecture
+  );
 }
 
-function nextStepLines(replay: Replay): string[] {
-  if (!replay.isFixed || replay.violation !== undefined) return [];
-  if (replay.sets.length > 0) return ['make the change in your scenario and explore it: other seeds may still fail'];
-  return ['add "expect": "held" to the file and move it to scenarios/regressions: tutti run and explore then check it'];
+function countsText({ failed, counted }: VariationCounts): string {
+  return `${failed} of ${counted}`;
+}
+
+function variationLines({ variations, failure }: Replay): string[] {
+  if (variations === undefined) return [];
+  const { whyNotCounted, tried, counted } = variations;
+  const before = failure.variations === undefined ? '' : `${countsText(failure.variations)} failed before, `;
+  const why = whyNotCounted ?? 'another finding has ended the run';
+  if (counted === 0) return [`none of ${tried} counts: ${why}`];
+  return [
+    `${before}${countsText(variations)} ${before === '' ? 'fail now' : 'now'} (the same faults, with other timing)`,
+    ...(counted < tried ? [`${tried - counted} more did not count: ${why}`] : []),
+  ];
+}
+
+function weakLines({ variations, failure, isFixed, outcome }: Replay): string[] {
+  if (!variations?.isWeak || !(isFixed || outcome === 'holds')) return [];
+  return [
+    failure.variations === undefined
+      ? 'it is unknown how many failed before; `tutti shrink` records that while the bug is there'
+      : 'so few failed before that the bug may still be there',
+    'explore the scenario again',
+  ];
+}
+
+function nextStepLines({ isFixed, violation, sets }: Replay, file: string): string[] {
+  if (!isFixed || violation !== undefined) return [];
+  const keep = `keep it as a regression: ${commandLine({ command: 'keep', file })}`;
+  return [sets.length > 0 ? `make the change in your scenario, and ${keep}` : keep];
 }
 
 /** The violation in the file, unless the replay reproduced it. */
-function recordedLines({ outcome, failure, violation, result, sets }: Replay): string[] {
+function recordedLines({ outcome, failure, violation, result, sets, variations }: Replay): string[] {
   if (outcome === 'reproduced' && sets.length === 0) return [];
   const { signature, description, event, atUs } = failure.violation;
   const isSameSignature = violation?.signature === signature;
   const lines = [`${signature} at ${formatTimestamp(atUs)}, event ${formatCount(event)}`, description];
-  if (outcome === 'proves-nothing') return [...lines, `now ${result.reason}`];
+  if (outcome === 'proves-nothing' && result.reason !== null) return [...lines, `now ${result.reason}`];
+  if (variations !== undefined) return lines;
   if (outcome !== 'not-reproduced')
     return isSameSignature && violation.description === description ? lines.slice(0, 1) : lines;
   if (violation !== undefined) return [...lines, 'now there is another violation'];
@@ -197,8 +254,9 @@ export function shrinkText(
     `${colors.strong(String(failure.scenario.name))}  ${state}${effort}`,
     '',
     ...(report === undefined ? [] : [...violationLines(report, colors), ...checkedSection(report, colors)]),
-    ...changesSinceRecordingSection(changes, colors),
+    ...changesSinceRecordingSection(changes, out, colors),
     ...counterexampleSection(failure, colors),
+    ...section('variations', failure.variations ? [`${countsText(failure.variations)} fail too`] : [], colors.strong),
     ...section('digest', [failure.digest ?? 'none, because a time limit ended the run'], colors.strong),
     ...(file === 'unwritten' ? [] : fileSections),
   ].join('\n');

@@ -170,7 +170,8 @@ function batchHeadline(batch: Batch, { colors, widths, extent, wallMs }: BatchTe
   return formatRow(row, widths, [coloured, coloured, name, left, left, figure, figure, figure]);
 }
 
-export function verdictLabel({ asExpected, verdict, problems }: Batch): string {
+export function verdictLabel({ asExpected, verdict, problems, runs }: Batch): string {
+  if (asExpected && runs.some(({ knownFindings }) => knownFindings !== undefined)) return 'known';
   if (verdict === 'held' && problems.some(({ kind }) => kind === 'unfinished')) return 'unfinished';
   return asExpected && verdict === 'violated' ? 'caught' : verdict;
 }
@@ -206,7 +207,7 @@ function beyondBudgetLines({ protocol, runs }: Batch, colors: Colors): string[] 
 
 /** The violation of a batch that expects one. */
 function caughtLines({ asExpected, runs }: Batch, colors: Colors): string[] {
-  const violation = runs.find(({ violations }) => violations.length > 0)?.violations[0];
+  const violation = runs.find((run) => run.violations.length > 0 && run.knownFindings === undefined)?.violations[0];
   if (!asExpected || violation === undefined) return [];
   return [colors.faint(`   ${findingTitle(violation)}: ${violation.description}`)];
 }

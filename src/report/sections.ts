@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../base/maps.ts';
 import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
-import type { ChangedScenario } from '../failures/changed-scenario.ts';
+import type { ChangedScenario } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
@@ -274,26 +274,30 @@ export interface ChangesSinceRecording {
   /** Whether the code under test has changed. */
   readonly isChanged: boolean;
   readonly isOtherArchitecture: boolean;
+  readonly changedFiles: readonly string[];
   readonly changedBinaries: readonly string[];
   readonly changedScenario: ChangedScenario | undefined;
   /** Name and version of this tutti. */
   readonly toolVersion: string;
 }
 
-export function changesSinceRecordingSection(
-  { failure, isChanged, isOtherArchitecture, changedBinaries, changedScenario, toolVersion }: ChangesSinceRecording,
-  colors: Colors,
-): string[] {
-  const lines = isChanged ? ['the code under test has changed since the file was written'] : [];
+const maxChangedFiles = 3;
+
+/** `file` is the failure file. */
+export function changesSinceRecordingSection(changes: ChangesSinceRecording, file: string, colors: Colors): string[] {
+  const { failure, isChanged, changedFiles, isOtherArchitecture, changedBinaries, changedScenario, toolVersion } =
+    changes;
+  const more = changedFiles.length > maxChangedFiles ? ` and ${changedFiles.length - maxChangedFiles} more` : '';
+  const names = changedFiles.length === 0 ? '' : `: ${changedFiles.slice(0, maxChangedFiles).join(', ')}${more}`;
+  const lines = isChanged ? [`the code under test has changed since the file was written${names}`] : [];
   if (isOtherArchitecture)
     lines.push(`the file was written on ${failure.architecture}, so this replay compares only the finding`);
   for (const name of changedBinaries) lines.push(`the file was written with another build of ${name}`);
   if (changedScenario !== undefined) {
-    const { file, sections, seed } = changedScenario;
-    const keys = sections.map((key) => `\`${key}\``).join(', ');
+    const keys = changedScenario.sections.map((key) => `\`${key}\``).join(', ');
     lines.push(
-      `${file} now differs in ${keys}, but this run used the scenario stored in the failure file`,
-      `to test the change: ${commandLine({ command: 'run', file, options: { seed } })}`,
+      `${changedScenario.file} now differs in ${keys}, but this run used the scenario stored in the failure file`,
+      `to test the change, and keep a regression if it is a fix: ${commandLine({ command: 'keep', file })}`,
     );
   }
   if (failure.toolVersion !== toolVersion)

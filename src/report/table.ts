@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../base/assert.ts';
-import type { RunResult } from '../run/index.ts';
+import { nameOfKind, type RunResult } from '../run/index.ts';
 import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
 import { type CommandCall, commandLine, pathInFolder } from './command.ts';
@@ -34,7 +34,7 @@ interface TableRow {
 interface TableCell {
   /** Empty if no such situation applies. */
   readonly text: string;
-  /** `warn`: undecided, or without effect. `faint`: not all has run. */
+  /** `warn`: known, undecided, or without effect. `faint`: not all has run. */
   readonly mark: 'good' | 'warn' | 'bad' | 'faint';
   /** The paths of failure files. */
   readonly files: readonly string[];
@@ -47,13 +47,15 @@ interface Advice {
   readonly command?: string;
 }
 
+type KnownFinding = PlanTable['staleEntries'][number];
+
 const wholeSystem = 'all';
 const maxAdvice = 5;
 const maxWarnings = 4;
 
 /** `out` is the folder of failure files. `unwritten` are the names of those that could not be written. */
 export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySet<string> = new Set()): ResultTable {
-  const { testCase, runs, situations } = table;
+  const { testCase, runs, situations, staleEntries } = table;
   const pathsOf = (names: readonly string[]) =>
     [...new Set(names)].filter((name) => !unwritten.has(name)).map((name) => pathInFolder(out, name));
   const programs = [null, ...new Set(situations.flatMap(({ program }) => program ?? []))];
@@ -77,11 +79,13 @@ export function resultTable(table: PlanTable, out: string, unwritten: ReadonlySe
     rows: table.randomRuns.length === 0 ? rows : [...rows, random],
     facts: [
       { label: 'plan', lines: planLines(table) },
-      { label: 'warning', lines: warningLines(situations) },
+      { label: 'known', lines: testCase.known.filter((entry) => !staleEntries.includes(entry)).map(describeKnown) },
+      { label: 'warning', lines: [...warningLines(situations), ...staleEntries.map(staleLine)] },
       { label: 'crashed', lines: crashLines(runs) },
       { label: 'checked', lines: checkedLines(runs) },
       { label: 'waits', lines: [...slowestLines(runs), ...slowestWithoutFaults(situations)] },
       { label: 'tried', lines: triedLines(runs.filter(({ verdict }) => verdict === 'held')) },
+      { label: 'accept', lines: acceptLines(table) },
     ],
     advice: adviceOf(table).slice(0, maxAdvice),
   };
@@ -97,12 +101,16 @@ function countIn(situations: readonly TriedSituation[], state: TriedSituation['s
 function cellOf(situations: readonly TriedSituation[], pathsOf: PathsOf): TableCell {
   const { length } = situations;
   const files = pathsOf(situations.flatMap((situation) => situation.files));
-  const findings = [...new Set(situations.flatMap((situation) => situation.findings))];
+  const findingsIf = (wanted: TriedSituation['state']) =>
+    [...new Set(situations.flatMap(({ state, findings }) => (state === wanted ? findings : [])))]
+      .map(findingInWords)
+      .join(', ');
   const held = countIn(situations, 'held');
   const isComplete = countIn(situations, 'not run') === 0;
   if (length === 0) return { text: '', mark: 'faint', files };
-  if (findings.length > 0) return { text: findings.map(findingInWords).join(', '), mark: 'bad', files };
+  if (countIn(situations, 'failed') > 0) return { text: findingsIf('failed'), mark: 'bad', files };
   if (countIn(situations, 'undecided') > 0) return { text: 'undecided', mark: 'warn', files };
+  if (countIn(situations, 'known') > 0) return { text: `known: ${findingsIf('known')}`, mark: 'warn', files };
   if (held === length) return { text: length === 1 ? '✓' : `${held}/${length}`, mark: 'good', files };
   if (held > 0) return { text: `${held}/${length}`, mark: isComplete ? 'warn' : 'faint', files };
   return countIn(situations, 'without effect') > 0
@@ -110,28 +118,56 @@ function cellOf(situations: readonly TriedSituation[], pathsOf: PathsOf): TableC
     : { text: 'not run', mark: 'faint', files };
 }
 
-/** A finding without a kind is an error of a program itself, or a broken invariant. */
 function findingInWords(kind: string): string {
-  return kind === 'contract/threw' ? 'crashed' : kindInWords(kind.replace(/^.*\//, ''));
+  return kindInWords(nameOfKind(kind));
+}
+
+/** `lost in power-loss of db` */
+function nameOfKnown({ finding, situation, class: faultClass, program }: KnownFinding): string {
+  return `${finding} in ${situation ?? faultClass}${program === undefined ? '' : ` of ${program}`}`;
+}
+
+function describeKnown(entry: KnownFinding): string {
+  return `${nameOfKnown(entry)}: ${entry.reason.replace(/\s+/g, ' ').trim()}`;
+}
+
+function staleLine(entry: KnownFinding): string {
+  return `the known finding "${nameOfKnown(entry)}" did not happen; if it is fixed, remove its entry`;
+}
+
+/** A sentence, and then YAML. */
+function acceptLines({ testCase, suggestedEntries }: PlanTable): string[] {
+  if (suggestedEntries.length === 0) return [];
+  const lineOf = (entry: PlanTable['suggestedEntries'][number]) =>
+    `  - { ${Object.entries({ ...entry, reason: 'TODO' })
+      .map(([key, value]) => `${key}: ${value}`)
+      .join(', ')} }`;
+  return [
+    `to live with a finding and search on, add its line to ${testCase.file}:`,
+    'known:',
+    ...suggestedEntries.map(lineOf),
+  ];
 }
 
 function randomCellOf({ randomRuns, randomFindings }: PlanTable, pathsOf: PathsOf): TableCell {
   const files = pathsOf(randomFindings.flatMap(({ file }) => file ?? []));
   const held = randomRuns.filter(({ verdict }) => verdict === 'held').length;
-  if (files.length + randomFindings.length > 0)
-    return { text: randomFindings.map(({ kind }) => findingInWords(kind)).join(', '), mark: 'bad', files };
+  const unknown = randomFindings.filter(({ isKnown }) => !isKnown);
+  const inWords = (findings: typeof randomFindings) => findings.map(({ kind }) => findingInWords(kind)).join(', ');
+  if (unknown.length > 0) return { text: inWords(unknown), mark: 'bad', files };
+  if (randomFindings.length > 0) return { text: `known: ${inWords(randomFindings)}`, mark: 'warn', files };
   return { text: `${formatCount(held)}/${formatCount(randomRuns.length)}`, mark: held > 0 ? 'good' : 'warn', files };
 }
 
 /** Such as `41 of 58 situations, 3 random runs`. A situation counts only if it has held or failed. */
 export function extentText({ situations, size, randomRuns }: PlanTable): string {
-  const decided = countIn(situations, 'held') + countIn(situations, 'failed');
+  const decided = countIn(situations, 'held') + countIn(situations, 'failed') + countIn(situations, 'known');
   const ofPlan = size === undefined ? 'no plan' : `${decided} of ${pluralize(size, 'situation')}`;
   return randomRuns.length === 0 ? ofPlan : `${ofPlan}, ${pluralize(randomRuns.length, 'random run')}`;
 }
 
 function planLines({ situations, runs, randomRuns }: PlanTable): string[] {
-  const states = (['held', 'failed', 'undecided', 'without effect', 'not run'] as const).flatMap((state) =>
+  const states = (['held', 'failed', 'known', 'undecided', 'without effect', 'not run'] as const).flatMap((state) =>
     countIn(situations, state) === 0 ? [] : `${countIn(situations, state)} ${state}`,
   );
   const planRuns = runs.filter(({ planned }) => planned.length > 0);
@@ -174,7 +210,7 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
   const vacuous = randomRuns.filter(({ verdict }) => verdict === 'vacuous');
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
   const slowness = slownessLines(runs);
-  const isGreen = runs.every(({ verdict }) => verdict === 'held' || verdict === 'vacuous');
+  const isGreen = runs.every(({ verdict, asExpected }) => asExpected || verdict === 'held' || verdict === 'vacuous');
   const advice = [
     calm !== undefined &&
       failed.some(({ hasFaults }) => hasFaults) && {

@@ -79,6 +79,8 @@ export interface Execution {
   readonly replicas: Replicas | undefined;
   readonly system: SystemUnderTest;
   readonly diagnosis: Diagnosis;
+  /** The real paths of the user's files that programs have read. */
+  readonly filesRead: ReadonlySet<string>;
   readonly scenario: Scenario;
   /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
   readonly operations: readonly TimedOperation[];
@@ -259,7 +261,7 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
   if (phases.isFinished) recordPersistence({ simulator, readBack, phases, messages: checker.history });
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   const outcome = { end, operations: phases.operations, chaosEndUs: phases.chaosEndUs };
-  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario };
+  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario, filesRead: layout.filesRead };
 }
 
 /** Whether the run has ended in the middle of an event or at a violation, so that the final checks cannot run. */

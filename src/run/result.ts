@@ -23,6 +23,7 @@ export function isFailed(verdict: Verdict): boolean {
  * - `fault-rule`: an entry of the scenario's `faults` never happened.
  * - `fault-setting`: a fault of another section never happened, such as `network.loss`.
  * - `recorded-faults`: none of the faults of a failure file happened.
+ * - `struck-fault`: a variation lacks a fault that the recorded run had.
  * - `trigger`: the event that ends a `hold` fault never happened.
  * - `sometimes`: a coverage point was never reached.
  * - `size`: the service has not answered a size that `chaos` tried. `name` says which.
@@ -44,6 +45,7 @@ export interface UnmetExpectation {
     | 'fault-rule'
     | 'fault-setting'
     | 'recorded-faults'
+    | 'struck-fault'
     | 'trigger'
     | 'at-least';
   readonly name: string;
@@ -123,6 +125,16 @@ export function withViolationKindFirst(
 /** Such as `lost`. Reports show one finding of each kind. Without a violation, the run is stuck. */
 export function kindOfFinding(violation: Violation | undefined): string {
   return violation === undefined ? 'stuck' : (violation.kind ?? `${violation.property}/${violation.check}`);
+}
+
+/** The word for a kind of finding in the table of a plan, and in `known`. A broken invariant has the name of its check. */
+export function nameOfKind(kind: string): string {
+  return kind === 'contract/threw' ? 'crashed' : kind.replace(/^.*\//, '');
+}
+
+/** Each kind once. Empty if the run has not failed. */
+export function kindsOfFindings({ verdict, violations }: Pick<RunResult, 'verdict' | 'violations'>): readonly string[] {
+  return verdict === 'violated' ? [...new Set(violations.map(kindOfFinding))] : isFailed(verdict) ? [verdict] : [];
 }
 
 /** One copy of a result for each kind of finding in it, with the first violation of that kind in front. */
@@ -232,6 +244,8 @@ export interface RunResult {
   readonly undecidedCheck: { readonly property: string; readonly check: string } | null;
   /** Whether this run, taken alone, matches the scenario's `expect`. */
   readonly asExpected: boolean;
+  /** Set by a search if the run has failed, and only with known findings: their indexes in the scenario's `known`. */
+  readonly knownFindings?: readonly number[];
   /** Empty unless violated. In order of events, but one of `RunOptions.leadingKind` is first, and a fatal exit last. */
   readonly violations: readonly RunViolation[];
   /** The checks of messages that the run violates. `violations` has only the first of each kind, and no consequences. */

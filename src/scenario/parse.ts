@@ -113,6 +113,17 @@ export function parseScenario(
   };
 }
 
+/** The top-level keys of a scenario file with these `--set` values, unchecked. Undefined if they cannot be read. */
+export function readSections(text: string, file: string, set: readonly string[]): ParsedScenario['data'] | undefined {
+  const source = readSource(text, file);
+  if (!(source instanceof SourceDocument) || applyOverrides(source, set).length > 0) return undefined;
+  removeEmptySections(source);
+  completePrograms(source);
+  const plain = toPlainData(source);
+  const data = 'data' in plain ? plain.data : undefined;
+  return typeof data === 'object' && data !== null && !Array.isArray(data) ? { ...data } : undefined;
+}
+
 /** Adds the services of `compose:` to the programs. `stated` has the programs without them. */
 function applyCompose(
   source: SourceDocument,

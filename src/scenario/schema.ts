@@ -25,6 +25,7 @@ import { chaosSchema } from './chaos.ts';
 import { clocksSchema, diskSchema, limitsSchema, networkSchema } from './environment.ts';
 import { atLeastsSchema, expectSchema, sometimesSchema } from './expect.ts';
 import { guaranteesSchema } from './guarantees.ts';
+import { knownSchema } from './known.ts';
 import { mayLoseSchema } from './may-lose.ts';
 import { programDefaults, programsSchema } from './programs.ts';
 import { topologySchema } from './topology.ts';
@@ -125,6 +126,9 @@ export const sections = {
   chaos: chaosSchema
     .optional()
     .describe(`The faults that the plan and random runs may use: everything, or a list of ${faultClasses.join(', ')}.`),
+  known: knownSchema
+    .prefault([])
+    .describe('Accepted findings under chaos: { finding, situation or class, program, reason }. They fail no search.'),
   'event-order': keyword(['fifo', 'random'] as const)
     .prefault('fifo')
     .describe('Order of events in the same microsecond: fifo or random.'),

@@ -6,15 +6,16 @@
  * repeat. With a fixed number of jobs, the runs and their failures do not depend on the number of workers.
  */
 
-import { type Regression, regressionExpectation } from '../failures/file.ts';
-import { nowMs } from '../harness/deadline.ts';
+import { type Regression, regressionExpectation } from '../failures/regressions.ts';
+import { variationCount } from '../failures/variations.ts';
+import { type Deadline, nowMs } from '../harness/deadline.ts';
 import { fingerprintOf } from '../harness/fingerprint.ts';
 import type { PreparedScenario, ScenarioInput } from '../harness/prepare.ts';
 import { toolVersion } from '../installation/version.ts';
 import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
 import { type ExplorationResults, isInShard, type Shard, type TestCase, testCaseOf, unsharded } from './results.ts';
-import { isSameJob, type Job, type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
-import { type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
+import { isSameJob, type Job, type JobRunner, type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
+import { countVariations, type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
 
@@ -62,6 +63,9 @@ const firstRunMs = 5_000;
 /** Shrinking may take as long as the search, and at least this time. */
 const minShrinkMs = 10_000;
 
+/** So may the variations. A fix cannot be proved without them. */
+const minVariationsMs = 30_000;
+
 /** How long it takes to shrink most failures. */
 const shrinkMs = 60_000;
 
@@ -80,14 +84,17 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     ({ prepared }, nth) => new Jobs(plan.regressions.length + nth, prepared, options),
   );
   try {
-    const regressions = plan.regressions.map((_, testCase): Job => {
-      const request = { testCase, jobIndex: 0, seed: '', deadline: untimed };
-      return { ...request, run: (runner) => runner.runSeed(request) };
-    });
+    const regressions = plan.regressions.flatMap((_, testCase) => regressionJobs(testCase, untimed));
     if (isFirstShard) await loop.run(regressions.values());
     await loop.run(jobsOf(searches, loop, options));
     const budgetMs = Math.max(minShrinkMs, nowMs() - startedMs);
-    if (options.shrinkRuns > 0) await shrinkFailures(loop, pool, { ...options, deadline: deadline.within(budgetMs) });
+    if (options.shrinkRuns > 0) {
+      await shrinkFailures(loop, pool, {
+        ...options,
+        deadline: deadline.within(Math.min(budgetMs, deadline.leftMs / 2)),
+      });
+      await countVariations(loop, pool, { ...options, deadline: deadline.within(Math.max(minVariationsMs, budgetMs)) });
+    }
     await loop.selfCheck(runsToRepeat(loop, searches, options));
   } finally {
     await pool.close();
@@ -116,6 +123,18 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
     ended,
     timing: { wallMs: nowMs() - startedMs, workers: options.workers },
   };
+}
+
+/** The recorded run, and then its variations. */
+function regressionJobs(testCase: number, deadline: Deadline): readonly Job[] {
+  return Array.from({ length: 1 + variationCount }, (_, jobIndex) => {
+    const request = { testCase, jobIndex, seed: '', deadline };
+    const run = async (runner: JobRunner) => {
+      const attempt = await runner.attempt(request);
+      if (attempt !== undefined) runner.record(attempt, { planned: [], cell: undefined });
+    };
+    return { ...request, run };
+  });
 }
 
 /** In the order of the test cases. Worker threads get only text. */

@@ -16,7 +16,7 @@ export function resultsByFinding(result: RunResult): readonly RunResult[] {
 
 /** The unexpected findings of a run, each as a result in which it comes first. A regression has its file already. */
 export function unexpectedResults(result: RunResult, { isRegression, expect }: TestCase): readonly RunResult[] {
-  if (isRegression || signatureOf(result) === undefined || !isFailure(expect, result)) return [];
+  if (isRegression || result.asExpected || signatureOf(result) === undefined || !isFailure(expect, result)) return [];
   const byFinding = resultsByFinding(result);
   if (byFinding.length === 1) return byFinding;
   return byFinding.filter(({ violations }) =>

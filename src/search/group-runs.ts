@@ -7,7 +7,7 @@
  * 4. If neither run fails, b has failed, and keeps the group's run.
  *
  * A finding of the audit belongs to no one situation, so the group is split in halves. All this depends only on the
- * results of runs.
+ * results of runs. A known finding of a part explains that kind of finding in the group's run, and no other kind.
  */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { Plan } from '../chaos/index.ts';
@@ -22,8 +22,12 @@ export interface GroupContext {
   readonly plan: Pick<Plan, 'hasHappened'>;
   /** Undefined if the search has ended. */
   attempt(names: readonly string[]): Promise<Attempt | undefined>;
-  /** Records the failures of the run as those of this situation. */
-  blame(attempt: Attempt, name: string): void;
+  /** Records these kinds of failures of the run as those of this situation. */
+  blame(attempt: Attempt, name: string, kinds: readonly string[]): void;
+  /** Whether the scenario knows this kind of finding in one of these situations. */
+  isKnown(kind: string, names: readonly string[]): boolean;
+  /** The run has only known findings. */
+  accept(attempt: Attempt): void;
   settle(outcome: Outcome): void;
 }
 
@@ -35,19 +39,29 @@ const sharedRunReason = 'the run has other situations too, so test a fix with th
 /** From good to bad. */
 const Trouble = { none: 0, undecided: 1, failed: 2 } as const;
 
-/** `attempt` is the run of all `names`. Returns the worst trouble that a situation was blamed for. */
+interface Decision {
+  /** The worst that a situation was blamed for. */
+  readonly trouble: number;
+  /** Whether a known finding of these situations may be the cause of this kind of finding in a shared run. */
+  explains(kind: string): boolean;
+}
+
+const noTrouble: Decision = { trouble: Trouble.none, explains: () => false };
+
+/** `attempt` is the run of all `names`. */
 export async function decideGroup(
   names: readonly string[],
   attempt: Attempt | undefined,
   context: GroupContext,
-): Promise<number> {
-  if (attempt === undefined) return Trouble.none;
+): Promise<Decision> {
+  // The end of the search must not turn a known finding into a failure of the shared run.
+  if (attempt === undefined) return { ...noTrouble, explains: (kind) => context.isKnown(kind, names) };
   const { result } = attempt;
   const decide = async (part: readonly string[]) =>
-    part.length === 0 ? Trouble.none : decideGroup(part, await context.attempt(part), context);
+    part.length === 0 ? noTrouble : decideGroup(part, await context.attempt(part), context);
   if (result === undefined) {
     for (const name of names) context.settle({ ...noOutcome(name), reason: attempt.why ?? null });
-    return Trouble.none;
+    return noTrouble;
   }
   const begun = names.length === 1 ? names : result.situations.map(({ name }) => name);
   const hasLimit = result.unmet.some(({ kind }) => kind === 'size');
@@ -65,16 +79,27 @@ export async function decideGroup(
   }
   const suspect = suspectOf(names, result);
   const trouble = isFailed(result.verdict) ? Trouble.failed : Trouble.undecided;
-  let ofParts: number = Trouble.none;
+  const parts: Decision[] = [];
   // A system that fails at its start would do so in each further run.
   for (const part of names.length > 1 && begun.length > 0 ? partsOf(names, suspect, result) : [])
-    ofParts = Math.max(ofParts, await decide(part));
-  if (ofParts >= trouble) return ofParts;
+    parts.push(await decide(part));
+  const ofParts = {
+    trouble: Math.max(Trouble.none, ...parts.map((part) => part.trouble)),
+    explains: (kind: string) => parts.some((part) => part.explains(kind)),
+  };
+  if (ofParts.trouble >= trouble) return ofParts;
   const outcome = outcomeOf(suspect, result, context);
+  const findings = outcome.findings.filter((kind) => !ofParts.explains(kind));
+  const unknown = findings.filter((kind) => begun.length === 0 || !context.isKnown(kind, [suspect]));
+  if (outcome.state === 'failed' && unknown.length === 0) {
+    if (findings.length > 0) context.settle({ ...outcome, state: 'known', findings });
+    context.accept(attempt);
+    return { ...ofParts, explains: (kind) => findings.includes(kind) || ofParts.explains(kind) };
+  }
   const isShared = outcome.state === 'failed' && begun.length > 1;
-  context.settle(isShared ? { ...outcome, reason: sharedRunReason } : outcome);
-  context.blame(attempt, suspect);
-  return trouble;
+  context.settle({ ...outcome, findings: unknown, ...(isShared && { reason: sharedRunReason }) });
+  context.blame(attempt, suspect, unknown);
+  return { ...ofParts, trouble };
 }
 
 /** The situation that has not recovered, or else the one in which the first finding has happened, or the last. */

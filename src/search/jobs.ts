@@ -2,15 +2,18 @@
  * The jobs of one scenario, in order: under `chaos` the groups of its plan, and then seeds. The budget decides only
  * where the list ends.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { type Chaos, isMeant, type Plan, type Profile } from '../chaos/index.ts';
-import { chaosOf, unknownSituationError } from '../harness/generated.ts';
+import { chaosOf, profileOf, unknownSituationError, withGenerated } from '../harness/generated.ts';
 import { asScenarioError, type PreparedScenario } from '../harness/prepare.ts';
-import { SetupError } from '../run/index.ts';
+import { isFailed, type RunResult, SetupError } from '../run/index.ts';
+import { kindOfFailed, resultsByFinding } from './failure-groups.ts';
 import { decideGroup, type GroupContext } from './group-runs.ts';
+import { entriesFor } from './known-findings.ts';
 import type { PlannedRun, PlanResults, SituationOutcome } from './results.ts';
-import type { Job, JobRunner } from './seed-loop.ts';
+import type { Attempt, Job, JobRunner } from './seed-loop.ts';
 import type { RunRequest } from './workers/seed-tasks.ts';
 
 /**
@@ -90,7 +93,7 @@ export class Jobs {
     const { seeds, firstSeed = 1 } = this.#options;
     const id = { testCase: this.testCase, jobIndex, ...limits };
     if (typeof seeds === 'object')
-      return { ...id, run: (runner) => runner.runSeed({ ...itemAt(seeds, jobIndex), ...id }) };
+      return { ...id, run: (runner) => this.#runSeed(runner, { ...itemAt(seeds, jobIndex), ...id }) };
     if (this.#chaos !== undefined && jobIndex === 0) return this.#firstJob(id, this.#chaos);
     const group = this.#groups[jobIndex];
     if (group !== undefined) {
@@ -103,7 +106,48 @@ export class Jobs {
     const seed = String(firstSeed + jobIndex - this.#groups.length);
     // A protocol's random run has a profiling run of its own, which belongs on a worker.
     const generated = this.#prepared.scenario.programs && this.#chaos?.randomRun(seed, this.#profile);
-    return { ...id, run: (runner) => runner.runSeed({ ...id, seed, generated }) };
+    return { ...id, run: (runner) => this.#runSeed(runner, { ...id, seed, generated }) };
+  }
+
+  /**
+   * A seed, or one given situation. The findings of a random run are known if it holds without the situations that are
+   * known to have them. If that control run fails too, it is judged in the same way, and takes the place of the first.
+   */
+  async #runSeed(runner: JobRunner, request: RunRequest, leftOut: readonly number[] = []): Promise<void> {
+    const attempt = await runner.attempt(request);
+    if (attempt?.result === undefined) return;
+    const { result } = attempt;
+    const cells = request.cell && [request.cell];
+    const kinds = isFailed(result.verdict) ? resultsByFinding(result).map(kindOfFailed) : [];
+    const byKind = kinds.map((kind) => entriesFor(this.#prepared.scenario.known, kind, cells));
+    const mayBeKnown = byKind.length > 0 && byKind.every(({ length }) => length > 0);
+    const without = [...new Set([...leftOut, ...byKind.flat()])];
+    const control = mayBeKnown && cells === undefined ? this.#controlRun(request, result, without) : undefined;
+    if (control !== undefined || (mayBeKnown && cells !== undefined)) {
+      runner.accept(attempt, byKind.flat());
+      if (control !== undefined) await this.#runSeed(runner, control, without);
+      return;
+    }
+    // Beside a finding that no entry names, the others need no test and no file: the run has failed anyway.
+    const failures = attempt.failures.filter(({ kind }) => mayBeKnown || byKind[kinds.indexOf(kind)]?.length === 0);
+    runner.record({ ...attempt, failures }, { planned: request.planned ?? [], cell: undefined });
+  }
+
+  /** The random run without the situations of these known findings. Undefined if it has none of them. */
+  #controlRun(
+    request: RunRequest,
+    { generatedScenario }: RunResult,
+    without: readonly number[],
+  ): RunRequest | undefined {
+    const { scenario } = this.#prepared;
+    const profile = scenario.programs && (this.#profile ?? profileOf(this.#prepared));
+    const entries = without.map((index) => itemAt(scenario.known, index));
+    const generated = chaosOf(this.#prepared).randomRun(request.seed, profile, entries);
+    const isSame = isDeepStrictEqual(withGenerated(this.#prepared, generated).data, generatedScenario);
+    // Without its result, the first run would be accepted untested. So only an interrupt and the timeout end it.
+    return isSame
+      ? undefined
+      : { ...request, generated, deadline: request.deadline.endingIn(Number.POSITIVE_INFINITY) };
   }
 
   get #groups(): readonly (readonly string[])[] {
@@ -121,7 +165,7 @@ export class Jobs {
       const context = this.#contextOf(runner, id);
       // The profile may rule out a situation of the first run, such as the crash of a job that has finished.
       const isOfGroup = attempt === undefined || attempt.request.planned?.join() === group.join();
-      if (!isOfGroup) runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
+      if (!isOfGroup) this.#recordDiscarded(runner, attempt);
       await decideGroup(group, isOfGroup ? attempt : await context.attempt(group), context);
     };
     return { ...id, measuresProfile: true, run };
@@ -147,7 +191,7 @@ export class Jobs {
       attempt.result?.situations.length !== 0 &&
       chaos.hasGuessedWrong(attempt.profile)
     ) {
-      runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
+      this.#recordDiscarded(runner, attempt);
       this.#plan = chaos.firstPlan(attempt.profile);
       attempt = await measure(this.#plan);
     }
@@ -166,8 +210,18 @@ export class Jobs {
     return attempt;
   }
 
+  /** For a first run whose situations run again. That run decides whether a finding is known. */
+  #recordDiscarded(runner: JobRunner, attempt: Attempt): void {
+    const { known } = this.#prepared.scenario;
+    const isKnown =
+      attempt.failures.length > 0 && attempt.failures.every(({ kind }) => entriesFor(known, kind).length > 0);
+    if (isKnown) runner.accept(attempt, []);
+    else runner.record(attempt, { planned: attempt.request.planned ?? [], cell: undefined });
+  }
+
   #contextOf(runner: JobRunner, id: Omit<RunRequest, 'seed'>): GroupContext {
     const plan = this.#plan;
+    const { known } = this.#prepared.scenario;
     const entryOf = (name: string) =>
       defined(
         plan?.entries.find((entry) => entry.name === name),
@@ -178,11 +232,22 @@ export class Jobs {
     return {
       plan: { hasHappened: (name, counts) => plan?.hasHappened(name, counts) ?? false },
       attempt: (planned) => runner.attempt({ ...id, seed, planned, generated: plan?.scenarioOf(planned) }),
-      blame: (attempt, name) =>
-        runner.record(attempt, {
-          planned: [...new Set([name, ...(attempt.request.planned ?? [])])],
-          cell: cellOf(name),
-        }),
+      isKnown: (kind, names) => entriesFor(known, kind, names.map(cellOf)).length > 0,
+      accept: (attempt) => {
+        const cells = attempt.request.planned?.map(cellOf);
+        runner.accept(
+          attempt,
+          attempt.failures.flatMap(({ kind }) => entriesFor(known, kind, cells)),
+        );
+      },
+      blame: (attempt, name, kinds) =>
+        runner.record(
+          { ...attempt, failures: attempt.failures.filter(({ kind }) => kinds.includes(kind)) },
+          {
+            planned: [...new Set([name, ...(attempt.request.planned ?? [])])],
+            cell: cellOf(name),
+          },
+        ),
       settle: (outcome) => {
         this.#outcomes.set(outcome.name, { ...outcome, testCase: id.testCase, jobIndex: id.jobIndex });
         this.#report();

@@ -13,7 +13,7 @@ import {
   type SelfCheck,
   type Stuck,
 } from '../run/index.ts';
-import type { Expectation, ScenarioError } from '../scenario/index.ts';
+import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { RunCost } from '../simulator/index.ts';
 
 /** A scenario or a regression that is explored. */
@@ -38,6 +38,7 @@ export interface TestCase {
   /** All coverage points that the protocol can report. */
   readonly reachable: readonly string[];
   readonly hasChaos: boolean;
+  readonly known: readonly KnownFinding[];
   readonly hasPrograms: boolean;
   readonly cost: RunCost;
 }
@@ -58,6 +59,7 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
     sometimes: scenario.sometimes,
     cost: system.cost,
     reachable: system.sometimes ?? system.sometimesInSource ?? [],
+    known: scenario.known,
     hasChaos: scenario.chaos !== undefined,
     hasPrograms: scenario.programs !== undefined,
   };
@@ -66,6 +68,8 @@ export function testCaseOf(prepared: PreparedScenario): TestCase {
 export interface PlannedRun extends RunIdentity {
   /** Under `chaos`. Default: the random run of the seed. */
   readonly generated?: GeneratedScenario | undefined;
+  /** If it is one situation of the plan. */
+  readonly cell?: Cell | undefined;
   /** The sync at which a node loses power, for `--every-sync` and `--at-sync`. */
   readonly syncPoint?: SyncPoint | undefined;
 }
@@ -106,13 +110,13 @@ export interface RunWithoutResult extends JobId, RunIdentity {
 /** A cell of the plan's table. */
 export type Cell = Pick<PlanEntry, 'kind' | 'program'>;
 
-/** `undecided`: its run proved nothing, or had no result. */
-export type SituationState = 'held' | 'failed' | 'without effect' | 'undecided';
+/** `known`: it has failed, but only with known findings. `undecided`: its run proved nothing, or had no result. */
+export type SituationState = 'held' | 'failed' | 'known' | 'without effect' | 'undecided';
 
 export interface SituationOutcome extends JobId {
   readonly name: string;
   readonly state: SituationState;
-  /** If it has failed: the kinds of its findings, such as `lost`. */
+  /** If it has failed, or is known: the kinds of its findings, such as `lost`. */
   readonly findings: readonly string[];
   /** Why it is undecided, or that its failure is that of a shared run. */
   readonly reason: string | null;

@@ -5,6 +5,7 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
@@ -66,8 +67,8 @@ export interface JobRunner {
   /** Undefined if the search has ended before or during the run. */
   attempt(request: RunRequest): Promise<Attempt | undefined>;
   record(attempt: Attempt, place: Pick<RecordedFailure, 'planned' | 'cell'>): void;
-  /** `attempt`, and `record`. */
-  runSeed(request: RunRequest): Promise<void>;
+  /** In place of `record`: the run has only known findings, those with these indexes. */
+  accept(attempt: Attempt, knownFindings: readonly number[]): void;
   /** Ends the runs of the test case. */
   reject(error: ScenarioError): void;
 }
@@ -200,19 +201,15 @@ export class SeedLoop {
 
   #runnerOf(worker: number, job: Job): JobRunner {
     let runs = 0;
-    const hasEnded = () =>
-      job.deadline.hasPassed ||
+    const hasEnded = ({ deadline }: RunRequest) =>
+      deadline.hasPassed ||
       this.bug !== undefined ||
       this.setupErrors.has(job.testCase) ||
       this.#orderOf(job) >= this.#firstFailure;
     return {
-      attempt: async (request) => (runs++ > 0 && hasEnded() ? undefined : this.#attempt(worker, request)),
+      attempt: async (request) => (runs++ > 0 && hasEnded(request) ? undefined : this.#attempt(worker, request)),
       record: (attempt, place) => this.#record(attempt, place),
-      runSeed: async (request) => {
-        const attempt = await this.#attempt(worker, request);
-        const [name] = request.planned ?? [];
-        if (attempt !== undefined) this.#record(attempt, { planned: name ? [name] : [], cell: undefined });
-      },
+      accept: (attempt, knownFindings) => this.#accept(attempt, knownFindings),
       reject: (error) => this.#addSetupError(job, error),
     };
   }
@@ -220,8 +217,12 @@ export class SeedLoop {
   async #attempt(worker: number, request: RunRequest): Promise<Attempt | undefined> {
     const { testCase, jobIndex, seed, planned } = request;
     const explored = this.#testCaseAt(testCase);
-    const { toolVersion, buildsTimelines, listener, timeoutMs = explored.cost.timeoutMs } = this.#options;
-    const buildsTimeline = buildsTimelines || explored.isRegression;
+    const {
+      toolVersion,
+      buildsTimelines: buildsTimeline,
+      listener,
+      timeoutMs = explored.cost.timeoutMs,
+    } = this.#options;
     const recording = { toolVersion, knownKinds: this.#knownKindsFor(request) };
     listener.onRunStart?.(request, explored);
     const reply = await this.#pool.run(
@@ -294,6 +295,14 @@ export class SeedLoop {
     if (explored.isRegression ? !result.asExpected : unexpectedResults(result, explored).length > 0)
       this.#stopAt(request);
     this.#showFailures();
+  }
+
+  #accept({ result, request }: Attempt, knownFindings: readonly number[]): void {
+    const index = this.#runs.findLastIndex((ran) => ran.result === result);
+    const ran = itemAt(this.#runs, index);
+    const accepted = { ...ran.result, asExpected: true, knownFindings };
+    if (request.generated !== undefined) this.#generated.set(accepted, request.generated);
+    this.#runs[index] = { ...ran, result: accepted };
   }
 
   /** Shows the failures that no job in progress can precede. Jobs start in order, so no later job can either. */

@@ -122,7 +122,7 @@ function explorationKey({ results: { fingerprint, toolVersion, shard } }: ShardF
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 12;
+const blobFormat = 13;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {

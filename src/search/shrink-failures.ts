@@ -1,4 +1,4 @@
-/** Shrinks the failures that an exploration has shown, on its workers. */
+/** Shrinks the failures that an exploration has shown, and counts their variations, on its workers. */
 
 import type { Deadline } from '../harness/deadline.ts';
 import type { RecordedFailure } from './results.ts';
@@ -8,6 +8,8 @@ import type { Pool } from './workers/pool.ts';
 export interface ShrinkListener {
   onShrinkProgress?(done: number, total: number): void;
   onShrinkRun?(): void;
+  /** Shrinking has ended, and the variations of a failure begin. */
+  onVariations?(): void;
 }
 
 interface ShrinkLimits {
@@ -27,6 +29,25 @@ export async function shrinkFailures(loop: SeedLoop, pool: Pool, limits: ShrinkL
   await shrinkEach(loop.shown, fewElements, loop, pool, limits);
   const unfinished = loop.shown.filter(({ failure }) => failure.counterexample?.isMinimal === false);
   await shrinkEach(unfinished, undefined, loop, pool, limits);
+}
+
+/** Records for each shown failure how many of its variations fail. Each gets an equal share of the time. */
+export async function countVariations(loop: SeedLoop, pool: Pool, { deadline, listener }: ShrinkLimits): Promise<void> {
+  const queue = [...loop.shown];
+  const count = async (recorded: RecordedFailure, worker: number) => {
+    const share = deadline.within(deadline.leftMs * Math.min(1, pool.size / (queue.length + 1)));
+    listener.onVariations?.();
+    const reply = await pool.run(
+      { kind: 'vary', testCase: recorded.testCase, failure: recorded.failure, deadline: share },
+      worker,
+    );
+    if (reply.kind === 'bug') loop.bug = reply;
+    if (reply.kind === 'varied') loop.store({ ...recorded, failure: reply.failure });
+  };
+  await onEachWorker(pool.size, (worker) => {
+    const recorded = deadline.hasPassed || loop.bug !== undefined ? undefined : queue.shift();
+    return recorded && count(recorded, worker);
+  });
 }
 
 /** Each failure gets an equal share of the time that is left. Late violations come last, to get what the others leave. */

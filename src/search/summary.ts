@@ -8,6 +8,7 @@ import { getOrCreate } from '../base/maps.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { type Batch, evaluateBatch, type FailureReport, nameOfRun, type RunIdentity } from '../run/index.ts';
 import { isAllowedExit } from '../run/verdict/allowed-exits.ts';
+import { mayHideFinding, provesNothing } from '../run/verdict/verdict.ts';
 import { kindOfFailed, resultsByFinding, shownFailures, unexpectedResults } from './failure-groups.ts';
 import { type PlanTable, planTableOf } from './plan-table.ts';
 import {
@@ -64,7 +65,11 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
     const own = runs.filter((ran) => ran.testCase === index);
     if (own.length === 0) return [];
     const isAborted = testCasesEndedByError.includes(index);
-    const batch = batchOf(testCase, own, (isPartial || isAborted) && !testCase.isRegression);
+    const batch = batchOf(
+      testCase,
+      testCase.isRegression ? decidingRuns(own) : own,
+      (isPartial || isAborted) && !testCase.isRegression,
+    );
     if (isAborted && batch.asExpected) return [];
     const unfinished = results.runsWithoutResult.filter((run) => run.testCase === index);
     const outcomes = results.plans.flatMap((plan) => (plan.testCase === index ? plan.outcomes : []));
@@ -76,15 +81,18 @@ export function summarize(results: ExplorationResults, save: SaveFailure = (name
   const tables = results.plans.flatMap((plan) => {
     const { testCase, batch } = batches.find((each) => each.testCase === testCases[plan.testCase]) ?? {};
     if (testCase === undefined || batch === undefined || testCasesEndedByError.includes(plan.testCase)) return [];
-    const own = failures.filter((failure) => failure.testCase === testCase);
-    const fileOf = (kind: string, cell?: Cell) =>
-      own.find(
-        (each) =>
-          each.file.recorded.kind === kind && each.cell?.kind === cell?.kind && each.cell?.program === cell?.program,
-      )?.file.name;
-    return planTableOf(testCase, plan, batch.runs, fileOf);
+    const files = failures.flatMap((failure) => (failure.testCase === testCase ? failure.file : []));
+    return planTableOf(testCase, plan, batch.runs, files);
   });
   return { results, batches, failures, allowedExits, coverage: coverageOf(results), tables };
+}
+
+/** Of a regression, the runs that prove something. If there are none, the recorded run says why. */
+function decidingRuns(records: readonly RunRecord[]): readonly RunRecord[] {
+  const counted = records.filter(
+    ({ result, jobIndex }) => !provesNothing(result) || (jobIndex === 0 && mayHideFinding(result)),
+  );
+  return counted.length > 0 ? counted : records.slice(0, 1);
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */
@@ -92,7 +100,7 @@ function batchOf(testCase: TestCase, records: readonly RunRecord[], isPartial: b
   const runs = records.map((ran) => (ran.syncPoint ? { ...ran.result, seed: labelOfRecord(ran) } : ran.result));
   return evaluateBatch(testCase, runs, {
     isPartial,
-    unit: records[0]?.syncPoint ? 'sync' : records[0]?.result.planned.length ? 'run' : 'seed',
+    unit: records[0]?.syncPoint ? 'sync' : records[0]?.result.planned.length || testCase.isRegression ? 'run' : 'seed',
     selfChecks: records.flatMap((ran) =>
       ran.selfCheck
         ? { ...ran.selfCheck, seed: runLabel({ ...ran, seed: ran.result.seed }), planned: ran.result.planned }

@@ -85,6 +85,8 @@ export interface SystemLayout {
   readonly finalReaders?: readonly NodeId[];
   readonly readBack?: ReadBack;
   readonly diagnosis?: Diagnosis;
+  /** The real paths of the user's files that the nodes have read so far. */
+  readonly filesRead?: ReadonlySet<string>;
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;
 }

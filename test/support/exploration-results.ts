@@ -19,6 +19,7 @@ export function testCaseWith(given: Partial<TestCase> = {}): TestCase {
     expect: { kind: 'held' },
     seed: '1',
     sometimes: [],
+    known: [],
     hasChaos: false,
     hasPrograms: true,
     reachable: [],

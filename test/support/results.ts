@@ -124,6 +124,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
     operations: [],
     faults: [],
     eventOrder: 'fifo',
+    known: [],
     mayLose: [],
     deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
     heal: { mode: 'all', withinUs: 10_000_000 },

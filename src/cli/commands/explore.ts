@@ -14,7 +14,7 @@ import { setV8Flags } from '../../search/workers/engine-options.ts';
 import type { RunRequest } from '../../search/workers/seed-tasks.ts';
 import { fraction } from '../../values/units.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { orDefaultScenarios, planScenarios } from '../inputs.ts';
+import { orDefaultScenarios, planScenarios, withOwnRegressions } from '../inputs.ts';
 import { watchInterruptsDuringRuns } from '../interruptible-runs.ts';
 import {
   defaultFolder,
@@ -99,7 +99,7 @@ export async function exploreScenarios(
   requireMode(request, 'exhaustive', ['deviations', 'keepGoing']);
   const { shardOption, ...settings } = readExploreOptions(request, environment);
   const reporters = reportersOf(request.reporter ?? [], environment);
-  const plan = planScenarios(given, request);
+  const plan = planScenarios(withOwnRegressions(given), request);
   if (request.situation !== undefined) for (const { prepared } of plan.scenarios) requireChaos(prepared, '--situation');
   if (plan.skippedNote !== undefined) terminal.log(plan.skippedNote);
   const { json = false, out = defaultFolder } = request;
@@ -138,6 +138,7 @@ export async function exploreScenarios(
           progress.setPlan({ ...results, entries: results.entries.filter(({ group }) => isOwn(group)) });
         },
         onShrinkProgress: (done, total) => progress.setShrunk(done, total),
+        onVariations: () => progress.startVariations(),
         onShrinkRun: () => {
           progress.addShrinkRun();
           show();

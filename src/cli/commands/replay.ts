@@ -1,5 +1,6 @@
 import { InputError } from '../../api/inputs.ts';
-import { type Replay, replay, replayOptionsOf } from '../../failures/replay.ts';
+import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
+import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
@@ -27,6 +28,7 @@ import {
 } from '../pictures.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
+import { type DecidedReplay, decideReplay } from '../variations.ts';
 
 const replayOptions = {
   ...optionGroup('Run:', {
@@ -51,12 +53,14 @@ export const replayCommand = defineCommand({
   arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
-  details: `Exit codes:
-  0   the finding is gone, and there is no new one
-  1   the recorded failure is still there; or the file is a regression, and fails
+  details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
+
+Exit codes:
+  0   the finding is gone, also from the variations, and there is no new one
+  1   the run or a variation has the recorded finding; or the file is a regression, and fails
   2   wrong options, or a file that cannot be replayed
   3   proved nothing: the run is vacuous, or cut short by a limit
-  4   the run fails with a new violation, or differs although the code has not changed
+  4   there is a new finding, or the run differs although the code has not changed
   70  a bug in tutti`,
   action: replayFailure,
 });
@@ -78,19 +82,19 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, ...inputFilesOf(prepared)]);
   for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
   terminal.progress(`${file}  replaying`);
-  const result = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
+  const recorded = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
   const listing =
-    until === undefined && follow === undefined ? undefined : listEvents(openedFailure, result, listingOptions);
-  const exitCode = replayExitCode(result);
+    until === undefined && follow === undefined ? undefined : listEvents(openedFailure, recorded, listingOptions);
+  const { replayed: result, saved, exitCode } = await decideReplay(openedFailure, recorded, terminal);
   const command = commandLine({ command: 'replay', file, options: { found, protocol, set } });
   if (!json) {
     if (listing?.isCutShort) terminal.log('the run is long: only its last two million events are listed');
     const { colors } = terminal;
-    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps }));
+    terminal.print(replayText(result, { colors, file, protocol, found, toolVersion, listing: listing?.steps, saved }));
   }
   // Pictures execute the run again. If they fail, their error is the one object that `--json` prints.
   writePictures(failureToDraw(failure, replayOptionsOf(failure, prepared), command), options, terminal);
-  if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing }), undefined, 2));
+  if (json) terminal.print(JSON.stringify(replayJson(result, { file, exitCode, listing, saved }), undefined, 2));
   return exitCode;
 }
 
@@ -137,17 +141,14 @@ function listEvents(
   throw InputError.of('--follow', message, "give a node's name, a message's id, or ROOM#POSITION");
 }
 
-function replayExitCode(result: Replay): ExitCode {
-  const { outcome, isChanged } = result;
-  if (outcome === 'holds' || result.isFixed) return ExitCode.asExpected;
-  if (outcome === 'proves-nothing') return ExitCode.vacuous;
-  const stillFails = outcome === 'reproduced' || outcome === 'fails' || (outcome === 'diverged' && isChanged);
-  return stillFails ? ExitCode.notAsExpected : ExitCode.diverged;
-}
-
 function replayJson(
   { outcome, failure, result, violation: found, divergence, isChanged, unusedDecisions, ...changes }: Replay,
-  { file, exitCode, listing }: { file: string; exitCode: ExitCode; listing: EventList | undefined },
+  {
+    file,
+    exitCode,
+    listing,
+    saved,
+  }: { file: string; listing: EventList | undefined } & Omit<DecidedReplay, 'replayed'>,
 ): object {
   const { verdict, digest, events, scenario, protocol, mutant, timeline, copiesBeforeLoss } = result;
   const { violation, schedule, counterexample = null } = failure;
@@ -164,7 +165,9 @@ function replayJson(
     recorded: { ...violation, digest: failure.digest ?? null, toolVersion: failure.toolVersion },
     replayed: { verdict, violation: found ?? null, digest, events },
     divergence: divergence ?? null,
+    variations: changes.variations ? variationsJson(changes.variations, failure, saved) : null,
     codeChanged: isChanged,
+    ...(failure.files && { changedFiles: changes.changedFiles }),
     ...(changes.sets.length > 0 && { set: changes.sets }),
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
     ...(changes.isOtherArchitecture && { recordedOn: failure.architecture }),
@@ -176,6 +179,18 @@ function replayJson(
     otherFindings: changes.otherFindings.map(({ violations: [violation], timeline }) => {
       return { kind: kindOfFinding(violation), description: violation?.description, timeline: stepsJson(timeline) };
     }),
+  };
+}
+
+function variationsJson(variations: Variations, failure: Failure, saved: DecidedReplay['saved']): object {
+  const { sameFinding, newFinding, ...counts } = variations;
+  const findingJson = (found: ExplainedFailure | undefined) =>
+    found === undefined ? null : { ...found.failure.violation, file: saved.get(found) };
+  return {
+    ...counts,
+    before: failure.variations ?? null,
+    sameFinding: findingJson(sameFinding),
+    newFinding: findingJson(newFinding),
   };
 }
 

@@ -270,7 +270,8 @@ function checkOutputs(
 
 /** The first run of each kind of failure. If the command makes only one run, that one. */
 function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunToDraw[] {
-  const findings = runs.flatMap((run, nth) => {
+  // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
+  const findings = runs.slice(0, one.regression && 1).flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');
     return withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
   });
@@ -302,13 +303,13 @@ function batchPrinter(planned: readonly ScenarioRuns[], options: RunRequest, out
   const { colors } = terminal;
   const { verbose } = options;
   const widths = batchWidths(
-    planned.map(({ name, prepared: { system, mutant = null }, runs }) => {
+    planned.map(({ name, prepared: { system, mutant = null }, runs, regression }) => {
       return {
         scenario: name,
         protocol: system.name,
         mutant,
         seeds: runs.map(runLabel),
-        unit: runs[0]?.syncPoint ? 'sync' : runs[0]?.planned ? 'run' : 'seed',
+        unit: runs[0]?.syncPoint ? 'sync' : runs[0]?.planned || regression ? 'run' : 'seed',
       };
     }),
   );

@@ -1,9 +1,11 @@
 import { resolve } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
+import { changesSinceRecording } from '../../failures/changes.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { failureText } from '../../failures/file.ts';
-import { changesSinceRecording, replay } from '../../failures/replay.ts';
+import { replay } from '../../failures/replay.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
+import { withVariationCounts } from '../../failures/variations.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
 import { removeIfPossible, requireWritable } from '../../files/write.ts';
 import { changesSinceRecordingSection, commandLine, pluralize, shortDuration, shrinkText } from '../../report/index.ts';
@@ -79,7 +81,7 @@ function shrinkAndReport(
     } else {
       const advice = `to see where the run differs: ${commandLine({ command: 'replay', file })}`;
       const lines = [`${file} does not violate ${failure.violation.signature} any more; ${advice}`];
-      terminal.print([...lines, ...changesSinceRecordingSection(changes, terminal.colors)].join('\n'));
+      terminal.print([...lines, ...changesSinceRecordingSection(changes, file, terminal.colors)].join('\n'));
     }
     return ExitCode.diverged;
   }
@@ -135,7 +137,10 @@ function shrinkUntilInterrupted(
     tryWrite(target, failureText(smaller));
   };
   const shrunk = withInterrupts(() => shrinkAndSave(prepared, failure, { runs, deadline, onRunProgress }, save));
-  return shrunk ?? (smallest && { failure: smallest });
+  if (shrunk === undefined) return smallest && { failure: smallest };
+  const onProgress = (nth: number) => terminal.progress(`${file}  variation ${nth}`);
+  const counted = withInterrupts(() => withVariationCounts(shrunk.failure, prepared, { deadline, onProgress }));
+  return { ...shrunk, failure: counted ?? shrunk.failure };
 }
 
 function printJson(value: object, terminal: Terminal): void {

@@ -23,7 +23,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: npm ci${build === undefined ? '' : ` && ${build}`}
-      # Runs the whole plan. With --for 20m, random runs fill the remaining time.
+      # Runs the regressions and the whole plan. With --for 20m, random runs fill the remaining time.
       - run: npx tutti explore tutti.yaml
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -13,6 +13,7 @@ import {
 } from '../../harness/prepare.ts';
 import { endsAtRealLimit, failureReportOf } from '../../run/index.ts';
 import { causesIn } from '../../timeline/causes.ts';
+import { isCodeChanged } from '../changes.ts';
 import {
   type CounterexampleElement,
   type ExplainedFailure,
@@ -146,17 +147,30 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, run);
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
-  return { ...fields, counterexample, found: failureAsFound(original), ...(checkpoints && { checkpoints }) };
+  // The run as it was found may have read more files. After a change of the code, its hashes and counts are stale.
+  const isSameCode = !isCodeChanged(original, run.prepared);
+  const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
+  const variations = isSameCode ? original.variations : undefined;
+  return {
+    ...fields,
+    ...(files && { files }),
+    ...(variations && { variations }),
+    counterexample,
+    found: failureAsFound(original),
+    ...(checkpoints && { checkpoints }),
+  };
 }
 
 function failureAsFound(failure: Failure): FailureAsFound {
-  const { found, scenario, schedule, violation, otherKinds, cluster, keepGoing, events, digest } = failure;
+  const { found, scenario, schedule, violation, otherKinds, struckFaults, cluster, keepGoing, events, digest } =
+    failure;
   if (found !== undefined) return found;
   return {
     scenario,
     schedule,
     violation,
     ...(otherKinds && { otherKinds }),
+    ...(struckFaults && { struckFaults }),
     ...(cluster && { cluster }),
     ...(keepGoing && { keepGoing }),
     ...(events !== undefined && { events }),

@@ -23,14 +23,18 @@ interface Entry {
   readonly inputs: readonly (readonly [access: Access, path: string, fingerprint: string])[];
   /** Undefined after a first start that has failed, so that it is tried only once. */
   readonly tree: SavedNode | undefined;
+  /** The real paths of the user's files that the command has read. */
+  readonly filesRead: ReadonlySet<string>;
 }
 
 const maxEntries = 32;
 const entries = new Map<string, Entry>();
 let codeHash: string | undefined;
 
-/** The root of the file tree after the command has run. @throws ProgramError */
-export function cachedSetupResult(setup: Setup): Entry['tree'] {
+export type SetupResult = Omit<Entry, 'inputs'>;
+
+/** `tree` is the root of the file tree after the command has run. @throws ProgramError */
+export function cachedSetupResult(setup: Setup): SetupResult {
   codeHash ??= hashOfCode();
   const key = hashOf(JSON.stringify([codeHash, setup.node, setup.processSpec, setup.diskImage, setup.firstStart]));
   const isValid = ({ inputs }: Entry) =>
@@ -41,7 +45,7 @@ export function cachedSetupResult(setup: Setup): Entry['tree'] {
   if (entry !== cached) orUndefined(() => store(key, entry));
   entries.set(key, entry);
   if (entries.size > maxEntries) entries.delete(defined(entries.keys().next().value, 'the oldest entry'));
-  return entry.tree;
+  return entry;
 }
 
 function runAndRecord(setup: Setup): Entry {
@@ -56,8 +60,13 @@ function runAndRecord(setup: Setup): Entry {
     readdir: (path) => realFiles.readdir(recorded('readdir', path)),
     realpath: (path) => realFiles.realpath(recorded('realpath', path)),
   };
-  const tree = runSetup({ ...setup, diskImage: { ...setup.diskImage, real } });
-  return { tree, inputs: accesses.map(([access, path]) => [access, path, fingerprintOf(setup, access, path)]) };
+  const filesRead = new Set<string>();
+  const tree = runSetup({ ...setup, diskImage: { ...setup.diskImage, real, filesRead } });
+  return {
+    tree,
+    filesRead,
+    inputs: accesses.map(([access, path]) => [access, path, fingerprintOf(setup, access, path)]),
+  };
 }
 
 /**

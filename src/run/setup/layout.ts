@@ -52,6 +52,7 @@ export interface Layout extends Required<SystemLayout> {
 const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
+  filesRead: new Set<string>(),
   newDiskReader: () => undefined,
   readBack: { finalReaders: () => [] },
   diagnosis: noDiagnosis,

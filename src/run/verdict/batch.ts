@@ -224,8 +224,10 @@ function unmetByBatch(all: readonly RunResult[], unit: BatchDimension): string[]
   return descriptions;
 }
 
-function batchVerdict(runs: readonly RunResult[], unmet: readonly string[]): Verdict {
-  if (runs.length === 1) return runs[0]?.verdict ?? 'held';
+/** Known findings do not count. */
+function batchVerdict(all: readonly RunResult[], unmet: readonly string[]): Verdict {
+  const runs = all.filter(({ knownFindings }) => knownFindings === undefined);
+  if (all.length === 1) return runs[0]?.verdict ?? 'held';
   const failed = (['violated', 'stuck', 'cut-short'] as const).find((each) => runs.some((run) => run.verdict === each));
   return failed ?? (unmet.length > 0 ? 'vacuous' : 'held');
 }

@@ -54,6 +54,11 @@ export function isUndecided({ verdict, unmet }: Pick<RunResult, 'verdict' | 'unm
   return verdict === 'vacuous' && unmet.some(({ kind }) => kind === 'undecided');
 }
 
+/** Whether the run has no finding only because it could not decide, or reached a limit. */
+export function mayHideFinding(result: Pick<RunResult, 'verdict' | 'unmet'>): boolean {
+  return result.verdict === 'cut-short' || isUndecided(result);
+}
+
 /** A run that a limit cut short is never as expected, because pending messages might still have arrived. */
 function isExpected(verdict: Verdict, run: VerdictInput): boolean {
   const { expect } = run;
@@ -171,19 +176,25 @@ export function unmetByOneRun(unmet: readonly UnmetExpectation[]): readonly Unme
   return unmet.filter(({ ofPpm }) => ofPpm === allSeedsPpm);
 }
 
-/** Judges the run of a failure file, as a replay or as a regression. */
+/** Judges the run of a failure file, as a replay or as a regression. A variation must also have `struckFaults`. */
 export function withVerdictOfRecordedRun(
   result: RunResult,
   schedule: Schedule,
-  { faultCounts }: Pick<Nemesis, 'faultCounts'>,
+  { faultCounts, labels }: Pick<Nemesis, 'faultCounts' | 'labels'>,
+  struckFaults: readonly string[] = [],
 ): RunResult {
   if (isFailed(result.verdict)) return result;
   const isShrunk = seedOf(schedule) === undefined;
   const plannedFaults = schedule.faults?.length ?? (isShrunk ? 0 : faultCounts.length);
   const lacksFaults = plannedFaults > 0 && faultCounts.every((count) => count === 0);
+  const once = { found: 0, wanted: 1, ofPpm: allSeedsPpm };
+  const missed = labels.filter((label, rule) => struckFaults.includes(label) && faultCounts[rule] === 0);
   const unmet: readonly UnmetExpectation[] = lacksFaults
-    ? [{ kind: 'recorded-faults', name: 'faults', found: 0, wanted: 1, ofPpm: allSeedsPpm }]
-    : unmetByOneRun(result.unmet).filter(({ kind }) => isExpectedOfRecordedRun(kind, schedule));
+    ? [{ kind: 'recorded-faults', name: 'faults', ...once }]
+    : [
+        ...unmetByOneRun(result.unmet).filter(({ kind }) => isExpectedOfRecordedRun(kind, schedule)),
+        ...missed.slice(0, 1).map((name) => ({ kind: 'struck-fault' as const, name, ...once })),
+      ];
   return { ...result, unmet, ...decideVerdict({ violations: [], stuck: undefined, unmet, expect: { kind: 'held' } }) };
 }
 
@@ -219,6 +230,8 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
       return `fault "${name}" never happened (to allow this, write \`at-least: { ${name}: 0 }\`)`;
     case 'recorded-faults':
       return 'none of the faults in the file happened';
+    case 'struck-fault':
+      return `fault "${name}" did not happen`;
     case 'trigger':
       return `the event that "${name}" waits for never happened (to allow this, add \`at-least: 0\` to the fault)`;
     case 'at-least':

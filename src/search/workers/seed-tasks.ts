@@ -6,8 +6,9 @@
 import { assert } from '../../base/assert.ts';
 import type { Profile } from '../../chaos/index.ts';
 import { type ExplainedFailure, failureOfRun } from '../../failures/failure.ts';
-import type { Regression } from '../../failures/file.ts';
+import type { Regression } from '../../failures/regressions.ts';
 import { withPowerLossAt } from '../../failures/sync-points.ts';
+import { evidenceOf, keepsGoing, runVariation } from '../../failures/variations.ts';
 import { type Deadline, nowMs, unlessAborted } from '../../harness/deadline.ts';
 import { withGenerated } from '../../harness/generated.ts';
 import {
@@ -16,6 +17,7 @@ import {
   type PreparedScenario,
   runOptionsOf,
   scenarioForSchedule,
+  withPreferredViolationKind,
 } from '../../harness/prepare.ts';
 import {
   checkDeterminism,
@@ -33,7 +35,7 @@ import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { kindOfFailed, unexpectedResults } from '../failure-groups.ts';
 import { type JobId, type PlannedRun, testCaseOf } from '../results.ts';
 
-/** A regression ignores the seed: it has its own schedule. */
+/** A regression ignores the seed. Its first job is the recorded run, and the others are its variations. */
 export interface RunRequest extends PlannedRun, JobId {
   /** It is the first run of a plan. */
   readonly measuresProfile?: boolean;
@@ -130,18 +132,14 @@ export function scenarioOfRun(
 
 function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
-  const regression = 'failureFile' in testCase ? testCase : undefined;
-  const schedule = regression?.failureFile.failure.schedule ?? scheduleOfSeed(seed);
+  if ('failureFile' in testCase)
+    return { kind: 'ran', result: runRegression(testCase, task.jobIndex, hooks), failures: [] };
+  const schedule = scheduleOfSeed(seed);
   const ran = executePrepared(testCase.prepared, schedule, {
     ...hooks,
     keepsTrace: buildsTimeline || measuresProfile || undefined,
   });
   const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
-  if (regression !== undefined) {
-    const judged = withVerdictOfRecordedRun(result, schedule, ran.execution.nemesis);
-    const asExpected = judged.verdict === 'held';
-    return { kind: 'ran', result: { ...judged, scenario: regression.name, asExpected }, failures: [] };
-  }
   if (recording === undefined) return { kind: 'ran', result, failures: [] };
   const unexpected = result.asExpected ? [] : unexpectedResults(result, testCaseOf(testCase.prepared));
   const toRecord = unexpected.length > 0 ? unexpected : resultsOfAllowedExits(result, ran.execution);
@@ -155,6 +153,34 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
     return { kind, failure, report: failureReportOf({ ...failed, timeline }) };
   });
   return { kind: 'ran', result, failures, profile: measuresProfile ? ran.profile() : undefined };
+}
+
+/** `nth` is 0 for the recorded run. */
+function runRegression(
+  { name, failureFile: { failure }, prepared }: Regression,
+  nth: number,
+  hooks: TaskHooks,
+): RunResult {
+  const runRecorded = () => {
+    const keepGoing = hooks.keepGoing ?? keepsGoing(failure, prepared);
+    const ran = executePrepared(withPreferredViolationKind(prepared, failure.violation), failure.schedule, {
+      ...hooks,
+      keepGoing,
+    });
+    const result = withVerdictOfRecordedRun(ran.result, failure.schedule, ran.execution.nemesis);
+    return { ...ran, result, evidence: evidenceOf(result, failure, prepared) };
+  };
+  const { result, evidence, timelineOf } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const isKnown =
+    evidence !== 'same' && evidence !== 'new' && (result.verdict === 'violated' || result.verdict === 'stuck');
+  const asExpected = result.verdict === 'held' || isKnown;
+  return {
+    ...result,
+    scenario: name,
+    asExpected,
+    timeline: asExpected ? [] : timelineOf(result),
+    ...(isKnown && { knownFindings: [] }),
+  };
 }
 
 function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {

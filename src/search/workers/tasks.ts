@@ -6,9 +6,11 @@
 import { defined } from '../../base/assert.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
-import { prepareRegression, type Regression, readRegression, setupErrorIn } from '../../failures/file.ts';
+import { setupErrorIn } from '../../failures/file.ts';
+import { prepareRegression, type Regression, readRegression } from '../../failures/regressions.ts';
 import { shrinkAndSave } from '../../failures/shrink-and-save.ts';
 import { isInAtSyncRule } from '../../failures/sync-points.ts';
+import { withVariationCounts } from '../../failures/variations.ts';
 import type { Deadline } from '../../harness/deadline.ts';
 import {
   asScenarioError,
@@ -49,12 +51,18 @@ interface ShrinkTask {
   readonly deadline: Deadline;
 }
 
+/** Counts the variations of a failure that fail too. At the time of its deadline, it returns the counts so far. */
+interface VaryTask extends Pick<ShrinkTask, 'testCase' | 'failure' | 'deadline'> {
+  readonly kind: 'vary';
+}
+
 /** `testCase` is an index into the list of sources. */
-export type Task = SeedTask | ExpandTask | ShrinkTask;
+export type Task = SeedTask | ExpandTask | ShrinkTask | VaryTask;
 
 export type TaskResult =
   | SeedReply
   | { readonly kind: 'expanded'; readonly expansion: Expansion }
+  | { readonly kind: 'varied'; readonly failure: Failure }
   /** Undefined if the run did not fail again. */
   | { readonly kind: 'shrunk'; readonly shrunk: ExplainedFailure | undefined };
 
@@ -109,6 +117,11 @@ function runTask(
   wrapTask: TaskWrapper = (_, perform) => perform({ onProgress: () => report({ kind: 'alive' }) }),
 ): TaskResult {
   if (task.kind === 'shrink') return shrink(task, testCase, report);
+  if (task.kind === 'vary') {
+    const limits = { deadline: task.deadline, onProgress: () => report({ kind: 'alive' }) };
+    // The scenario of the failure has the values of `--set` already.
+    return { kind: 'varied', failure: withVariationCounts(task.failure, { ...testCase.prepared, sets: [] }, limits) };
+  }
   if (task.kind === 'expand')
     return { kind: 'expanded', expansion: expandBranch(testCase.prepared, task.branch, task.options) };
   const onNotice = (text: string) => report({ kind: 'notice', text });

@@ -22,10 +22,10 @@ function folderWith(failure: Failure): string {
 const missing = { after: { observed: 'delivered' }, nth: 9_999, crash: 'chat1' };
 
 describe('a regression', () => {
-  it('of a folder runs first, and once, for any number of seeds', async () => {
+  it('of a folder runs first, with its variations, for any number of seeds', async () => {
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folderWith(mended())], { seeds: '2' }, terminal)).toBe(0);
-    expect(printed[0]).toMatch(/^✓ {2}held {6}old {2}chat-server {2}seed 1 /);
+    expect(printed[0]).toMatch(/^✓ {2}held {6}old {2}chat-server {2}9 runs /);
     expect(printed[1]).toMatch(/^✓ {2}held {6}a {4}chat-server {2}2 seeds/);
   });
 
@@ -33,7 +33,7 @@ describe('a regression', () => {
     const folder = folderWith({ ...failing(powerLoss, '1', ackBeforeSync).failure, expect: 'held' });
     const { terminal, printed } = fakeTerminal();
     expect(await runScenarios([folder], {}, terminal)).toBe(1);
-    expect(printed[0]).toContain('✗  violated  old  chat-server+ack-before-sync  seed 1');
+    expect(printed[0]).toContain('✗  violated  old  chat-server+ack-before-sync  9 runs');
     expect(printed[0]).toContain(`repeat      npx tutti replay ${join(folder, 'regressions/old.json')}`);
   });
 

@@ -50,7 +50,11 @@ describe('a failure', () => {
     for (const failure of [fresh, told]) {
       const read = readFailure(failureText(failure), 'f.json');
       expect(read).toEqual(failure);
-      const again = prepare({ file: 'f.json', text: JSON.stringify((read as Failure).scenario) }) as PreparedScenario;
+      const again = prepare({
+        file: 'f.json',
+        scenarioFile: failure.scenarioFile,
+        text: JSON.stringify((read as Failure).scenario),
+      }) as PreparedScenario;
       expect(failureOf(again, (read as Failure).schedule, 'tutti 0')).toEqual(failure);
     }
   });

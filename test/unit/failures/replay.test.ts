@@ -82,7 +82,10 @@ describe('a replay', () => {
   });
 
   it('is not reproduced if another property is violated', () => {
-    const other = { ...failure, violation: { ...failure.violation, signature: 'no-stale-reads/stale' } };
+    const other = {
+      ...failure,
+      violation: { ...failure.violation, kind: 'out-of-order' as const, signature: 'no-stale-reads/stale' },
+    };
     expect(replay(other, prepared)).toMatchObject({ outcome: 'not-reproduced', divergence: undefined });
   });
 

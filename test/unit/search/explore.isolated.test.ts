@@ -254,7 +254,8 @@ describe('a run that does not finish', () => {
 it.each([
   [100_000, undefined, 100_000],
   [1_000, undefined, 10_000],
-  [100_000, 120_000, 20_000],
+  // The other half is for variations.
+  [100_000, 120_000, 10_000],
 ])('after a search of %i ms with a limit of %s ms, shrinking gets %i ms', async (searchMs, forMs, budgetMs) => {
   const advance = stopRealTime();
   let leftMs = 0;
@@ -277,11 +278,12 @@ describe('regressions', () => {
   const failureFile = { file: 'regressions/old.json', text: JSON.stringify({ ...failure, expect: 'held' }), failure };
   const regressions = [{ name: 'old', failureFile, prepared }];
 
-  it('run first, once, in the first shard, and get no failure file', async () => {
+  it('run first, with their variations, in the first shard, and get no failure file', async () => {
     const plan = { ...planOf({ a: 'protocol: newsfeed' }), regressions };
     const results = await runExploration(plan, { seeds: 2 });
     expect(results.runs.map(({ testCase, result }) => [testCase, result.scenario, result.verdict])).toEqual([
       [0, 'old', 'violated'],
+      ...Array.from({ length: 8 }, () => [0, 'old', expect.any(String)]),
       [1, 'a', 'held'],
       [1, 'a', 'held'],
     ]);

@@ -8,9 +8,10 @@ import { resultWith, violationOf } from '../../support/results.ts';
 /** The result of a run by its situations, each of which is a letter. Runs that are not listed hold. */
 type Results = Readonly<Record<string, Partial<RunResult> | 'timeout' | 'interrupt'>>;
 
-async function decide(group: string, results: Results = {}, withoutEffect = '') {
+async function decide(group: string, results: Results = {}, withoutEffect = '', knownLosses = '') {
   const runs: string[] = [];
   const blamed: string[] = [];
+  const accepted: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
     plan: { hasHappened: (name) => !withoutEffect.includes(name) },
@@ -22,13 +23,15 @@ async function decide(group: string, results: Results = {}, withoutEffect = '') 
       if (given === 'timeout') return { request, result: undefined, why: 'unfinished', failures: [] };
       return { request, result: resultWith({ planned, situations: situationsOf(planned), ...given }), failures: [] };
     },
+    isKnown: (kind, names) => kind === 'lost' && names.some((name) => knownLosses.includes(name)),
+    accept: ({ request }) => accepted.push(`${request.planned?.join('')}`),
     blame: ({ request }, name) => blamed.push(`${name} in ${request.planned?.join('')}`),
     settle({ name, state, findings, reason }) {
       states[name] = [state, ...findings, ...(reason === null ? [] : [reason])].join(': ');
     },
   };
   await decideGroup([...group], await context.attempt([...group]), context);
-  return { runs, blamed, states };
+  return { runs, blamed, states, ...(accepted.length > 0 && { accepted }) };
 }
 
 const lost = { ...violationOf('persisted/accepted-lost'), kind: 'lost' as const };
@@ -99,4 +102,34 @@ it('a system that fails at its start gets no second run', async () => {
 it('a run without a result decides nothing', async () => {
   const { states } = await decide('ab', { ab: 'timeout' });
   expect(states).toEqual({ a: 'undecided: unfinished', b: 'undecided: unfinished' });
+});
+
+it('a known finding of one situation explains the run of its group', async () => {
+  expect(
+    await decide('abc', { abc: failsIn('abc', 'c'), ab: failsIn('ab', 'a'), a: failsIn('a', 'a') }, '', 'a'),
+  ).toMatchObject({
+    blamed: [],
+    accepted: ['a', 'ab', 'abc'],
+    states: { a: 'known: lost', b: 'held', c: 'held' },
+  });
+});
+
+it('a known finding explains no other kind of finding in the run of its group', async () => {
+  const duplicated = { ...violationOf('exactly-once/delivered-twice'), kind: 'duplicated' as const };
+  const abc = { ...failsIn('abc', 'b'), violations: [lost, duplicated] };
+  expect(await decide('abc', { abc, b: failsIn('b', 'b') }, '', 'b')).toMatchObject({
+    blamed: ['b in abc'],
+    accepted: ['b'],
+    states: { b: expect.stringMatching(/^failed: duplicated/) },
+  });
+});
+
+it('a known finding of another situation is no excuse', async () => {
+  const { blamed } = await decide('abc', { abc: failsIn('abc', 'b'), b: failsIn('b', 'b') }, '', 'a');
+  expect(blamed).toEqual(['b in b']);
+});
+
+it('the end of the search does not turn a known finding into a failure', async () => {
+  const results = { abc: failsIn('abc', 'c'), c: 'interrupt', ab: 'interrupt' } as const;
+  expect(await decide('abc', results, '', 'a')).toMatchObject({ blamed: [], accepted: ['abc'], states: {} });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/harness/deadline.ts';
 import type { RunRecord } from '../../../src/search/results.ts';
-import { type Job, type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
+import { type Job, type JobRunner, type SeedListener, SeedLoop } from '../../../src/search/seed-loop.ts';
 import { shrinkFailures } from '../../../src/search/shrink-failures.ts';
 import type { Pool } from '../../../src/search/workers/pool.ts';
 import type { Task, TaskResult } from '../../../src/search/workers/tasks.ts';
@@ -45,7 +45,11 @@ function loopOn(pool: Pool, stopOnFirst: boolean, listener: SeedListener = {}): 
 function* seedJobs(count: number): Generator<Job> {
   for (let jobIndex = 0; jobIndex < count; jobIndex++) {
     const request = { testCase: 0, jobIndex, seed: String(jobIndex + 1), deadline };
-    yield { ...request, run: (runner) => runner.runSeed(request) };
+    const run = async (runner: JobRunner) => {
+      const attempt = await runner.attempt(request);
+      if (attempt !== undefined) runner.record(attempt, { planned: [], cell: undefined });
+    };
+    yield { ...request, run };
   }
 }
 

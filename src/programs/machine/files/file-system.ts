@@ -88,6 +88,7 @@ export class FileSystem {
     unwatch: (watch) => this.#changes.unwatch(watch),
     // The paths that may differ from the read-only folder. The set only grows, so the caller skips those that it has.
     changedPaths: (knownCount) => [...this.#overlay.changedPaths].slice(knownCount),
+    addFileRead: (realPath) => this.#overlay.addFileRead(realPath),
   };
 
   readonly inodes: InodeCalls = {

@@ -54,6 +54,8 @@ export interface DiskImage {
   readonly owner?: Owner | undefined;
   /** Default: `realFiles`. */
   readonly real?: RealFiles;
+  /** Collects the real paths of the user's files that the machine reads. */
+  readonly filesRead?: Set<string> | undefined;
 }
 
 export const realFiles: RealFiles = {
@@ -213,6 +215,7 @@ export class Overlay implements Volume {
   bytesOf(file: Inode): Uint8Array {
     this.mappings.collectMappedWrites(file);
     if (file.content !== undefined) return file.content.read(0, Infinity);
+    this.addFileRead(file.source?.ownFile);
     file.lowerBytes ??= (file.source && this.#source.read(file.source)) ?? noBytes;
     return file.lowerBytes;
   }
@@ -221,10 +224,15 @@ export class Overlay implements Volume {
   read(file: Inode, offset: number, length: number): Uint8Array {
     this.mappings.collectMappedWrites(file, offset, length);
     if (file.content !== undefined) return file.content.read(offset, length);
+    this.addFileRead(file.source?.ownFile);
     const available = Math.max(0, Math.min(length, file.metadata.size - offset));
     if (file.source !== undefined && file.source.bytes === undefined && file.metadata.size > largeFileBytes)
       return readPart(defined(file.source.realPaths[0], 'the path of a source file'), offset, available);
     return new Uint8Array(this.bytesOf(file).subarray(offset, offset + length));
+  }
+
+  addFileRead(realPath: string | undefined): void {
+    if (realPath !== undefined) this.#image.filesRead?.add(realPath);
   }
 
   linkedInodes(): readonly Inode[] {

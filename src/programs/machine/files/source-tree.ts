@@ -79,6 +79,8 @@ export class SourceNode {
   readonly path: string;
   /** The real file, or the real directories that are merged here, in order of precedence. */
   realPaths: readonly string[] = [];
+  /** The real file of the user whose change would change this one. For a bytecode cache, that is its source. */
+  ownFile: string | undefined;
   /** Of a symbolic link. */
   target = '';
   size = 0;
@@ -302,7 +304,10 @@ export class SourceTree {
       if (mode & 0o100) node.mode = 0o755;
     } else return undefined;
     node.origin = origin;
-    if (origin !== 'system') return node;
+    if (origin !== 'system') {
+      if (node.kind === 'file') node.ownFile = sourceOfBytecode(realPath) ?? realPath;
+      return node;
+    }
     if (node.kind !== 'symlink') node.owner = rootOwner;
     // Python and Java compare these times with those in their compiled files. OS packages have equal times everywhere.
     if (node.kind === 'file') node.mtimeUs = Math.floor(mtimeMs / 1_000) * 1_000_000;

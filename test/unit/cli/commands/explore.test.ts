@@ -58,7 +58,9 @@ describe('tutti explore', () => {
     writeFileSync(join(out, name), earlier);
     const second = name.replace('.json', '-2.json');
     for (const _ of ['writes', 'finds']) {
-      expect((await explored(lossy, { seeds: '1', out })).printed[0]).toContain(`replay ${join(out, second)}`);
+      const { terminal, printed } = fakeTerminal();
+      await exploreScenarios([join(folder, 'a.yaml')], { seeds: '1', workers: '0', shrink: false, out }, terminal, {});
+      expect(printed[0]).toContain(`replay ${join(out, second)}`);
       expect(readdirSync(out).sort()).toEqual([second, name]);
       expect([name, second].map((each) => readFileSync(join(out, each), 'utf8'))).toEqual([earlier, text]);
     }

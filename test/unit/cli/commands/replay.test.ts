@@ -74,7 +74,7 @@ describe('tutti replay', () => {
   });
 
   it.each([
-    ['the finding is gone', 'faults=[]', 0, /^✓ {2}no longer fails .*now there is no violation/s],
+    ['the finding is gone', 'faults=[]', 0, /^✓ {2}no longer fails.*variations +0 of 8 fail now/s],
     ['the finding is still there', 'faults.0.restart=40ms', 1, /^✗ {2}still fails /],
     ['the fault never happens', 'faults.0.nth=999', 3, /vacuous.*none of the faults/s],
     ['a limit ends the run', 'limits.events=30', 3, /proved nothing.*now the limit of 30 events/s],
@@ -176,18 +176,63 @@ describe('tutti replay', () => {
   });
 
   it('exits with 4 if changed code has another violation', async () => {
-    const violation = { ...failure.violation, signature: 'ordered/gap' };
+    const violation = { ...failure.violation, signature: 'ordered/gap', kind: 'out-of-order' as const };
     const { code, printed } = await replayed({ ...failure, fingerprint: '0'.repeat(16), violation });
     expect([code, printed]).toEqual([4, expect.stringContaining('now there is another violation')]);
   });
 
-  it('exits with 0 if the code has changed and the run holds', async () => {
-    const repaired = { ...failure, fingerprint: '0'.repeat(16), schedule: { ...failure.schedule, base: 'defaults' } };
-    const { code, printed } = await replayed(repaired as Failure);
+  const { mutant: _, ...repaired } = { ...failure, fingerprint: '0'.repeat(16) };
+
+  it('exits with 0 if the code has changed, and the run and its variations hold', async () => {
+    const { code, printed } = await replayed({ ...repaired, variations: { counted: 8, failed: 4 } });
     expect(code).toBe(0);
     expect(printed).toMatch(/^✓ {2}no longer fails {2}power-loss /);
-    expect(printed).toContain('next        add "expect": "held" to the file');
-    expect(printed).not.toMatch(/^ {2}differs /m);
+    expect(printed).toContain('variations  4 of 8 failed before, 0 of 8 now');
+    expect(printed).toMatch(/next +keep it as a regression: npx tutti keep \S+failure\.json/);
+    expect(printed).not.toMatch(/^ {2}(differs|weak) /m);
+  });
+
+  it.each([
+    [undefined, 'it is unknown how many failed before'],
+    [{ counted: 8, failed: 3 }, 'so few failed before'],
+    [{ counted: 1, failed: 1 }, 'so few failed before'],
+  ])('calls a fix weak if the variations before it were %j', async (variations, reason) => {
+    const { code, printed } = await replayed({ ...repaired, ...(variations && { variations }) });
+    expect(code).toBe(0);
+    expect(printed).toMatch(/^✓ {2}no longer fails, but the evidence is weak /);
+    expect(printed).toContain(reason);
+  });
+
+  it('exits with 1 if a change only moves the failure to a variation, and saves that', async () => {
+    const moved = { ...failure, fingerprint: '0'.repeat(16), schedule: { ...failure.schedule, base: 'defaults' } };
+    const { code, printed } = await replayed(moved as Failure, { json: true });
+    const { outcome, variations } = JSON.parse(printed);
+    expect([code, outcome, variations.counted]).toEqual([1, 'not-fixed', 8]);
+    const again = fakeTerminal();
+    expect(await replayFailure(variations.sameFinding.file, {}, again.terminal)).toBe(1);
+    expect(again.printed[0]).toMatch(/^✗ {2}reproduced .* seed defaults-v\d/);
+  });
+
+  it('exits with 4 if a variation has another kind of finding', async () => {
+    const violation = { ...failure.violation, signature: 'ordered/gap', kind: 'out-of-order' };
+    const schedule = { ...failure.schedule, base: 'defaults' };
+    const { code, printed } = await replayed({
+      ...failure,
+      fingerprint: '0'.repeat(16),
+      violation,
+      schedule,
+    } as Failure);
+    expect(code).toBe(4);
+    expect(printed).toMatch(/a variation has a new one .*✗ lost /s);
+  });
+
+  it('counts no variation that lacks a fault of the recorded run', async () => {
+    const pause = { at: '1ms', pause: 'chat1', for: '1ms' };
+    const powerLoss = { ...(failure.scenario.faults as object[])[0], nth: 999, 'at-least': 0 };
+    const scenario = { ...failure.scenario, faults: [pause, powerLoss] };
+    const { code, printed } = await replayed({ ...repaired, scenario });
+    expect(code).toBe(3);
+    expect(printed).toMatch(/none of 8 counts: fault "power-loss.*" did not happen/);
   });
 
   it('exits with 1 for a regression file that fails, and says so', async () => {
@@ -197,8 +242,7 @@ describe('tutti replay', () => {
   });
 
   it('exits with 0 for a regression file that holds, and says so', async () => {
-    const quiet = { ...failure.schedule, base: 'defaults' as const };
-    const { code, printed } = await replayed({ ...failure, schedule: quiet, expect: 'held' });
+    const { code, printed } = await replayed({ ...repaired, expect: 'held' });
     expect(code).toBe(0);
     expect(printed).toMatch(/^✓ {2}holds, as expected {2}/);
   });

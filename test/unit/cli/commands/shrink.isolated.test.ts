@@ -83,7 +83,10 @@ describe('tutti shrink', () => {
     const { folder, printed } = await shrunk(failure);
     const kept = (name: string) => readFileSync(join(folder, name), 'utf8');
     expect(printed).toMatch(/\n {2}file {8}f-shrunk\.json\n {2}repeat {6}npx tutti replay f-shrunk\.json$/);
-    expect([kept('f.json'), kept('f-shrunk.json')]).toEqual([failureText(failure), failureText(minimal)]);
+    expect(kept('f.json')).toBe(failureText(failure));
+    const first = kept('f-shrunk.json');
+    const variations = { counted: 8, failed: expect.any(Number) };
+    expect(JSON.parse(first)).toEqual({ ...JSON.parse(failureText(minimal)), variations });
     const again = async (name: string, options: ShrinkRequest = {}) => {
       const { terminal, printed } = fakeTerminal();
       await shrinkFailure(join(folder, name), { json: true, ...options }, terminal);
@@ -96,7 +99,7 @@ describe('tutti shrink', () => {
     answering(other);
     expect(await again('f-shrunk.json')).toBe('f-shrunk-2.json');
     expect(await again('f-shrunk-2.json')).toBe('f-shrunk-2.json');
-    expect(kept('f-shrunk.json')).toBe(failureText(minimal));
+    expect(kept('f-shrunk.json')).toBe(first);
     expect(readdirSync(folder)).toHaveLength(3);
     await expect(again('f.json', { out: join(folder, 'f.json') })).rejects.toThrow('is the file to shrink');
   });

@@ -5,7 +5,7 @@ import { type Answer, type FileStatus, openFlags } from '../../../machine/files/
 import type { SourceNode } from '../../../machine/files/source-tree.ts';
 import { binding, internal, simulator, simulatorOneWay } from '../system.ts';
 import { absolute, applyUmask } from './paths.ts';
-import { findIfUnchanged, sourceTree, whileFilesMayChange } from './source.ts';
+import { findIfUnchanged, readSourceFile, whileFilesMayChange } from './source.ts';
 import { awaitDisk, type ErrorContext, type FsCoroutine, orThrow, type Path, runNow } from './work.ts';
 
 /** Node itself uses the lower numbers. */
@@ -95,7 +95,7 @@ export function* read(fd: number, length: number, offset?: number): FsCoroutine<
   const local = sourceFiles.get(fd);
   if (local === undefined)
     return orThrow(yield* awaitDisk(simulator.files.read(machineFile(fd), length, offset)), 'read');
-  local.bytes ??= sourceTree().read(local.node);
+  local.bytes ??= readSourceFile(local.node);
   const from = offset ?? local.position;
   const bytes = orThrow<Uint8Array>(local.bytes ?? { errno: 'EACCES' }, 'read').subarray(from, from + length);
   if (offset === undefined) local.position += bytes.length;

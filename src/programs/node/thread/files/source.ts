@@ -6,7 +6,7 @@
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import { find } from '../../../machine/files/resolve-path.ts';
 import { childPath, type RealFiles, type SourceNode, SourceTree } from '../../../machine/files/source-tree.ts';
-import { binding, processSpec, simulator } from '../system.ts';
+import { binding, processSpec, simulator, simulatorOneWay } from '../system.ts';
 import type { FsCoroutine } from './work.ts';
 
 const real = { ...binding('fs') };
@@ -41,6 +41,26 @@ let changesInFlight = 0;
 export function sourceTree(): SourceTree {
   tree ??= new SourceTree(realFiles, processSpec.sourceRoot, processSpec.mountPoint);
   return tree;
+}
+
+let onRead = (realPath: string) => simulatorOneWay.files.addFileRead(realPath);
+
+/** Undefined if the real file cannot be read. */
+export function readSourceFile(file: SourceNode): Uint8Array | undefined {
+  if (file.ownFile !== undefined) onRead(file.ownFile);
+  return sourceTree().read(file);
+}
+
+/** Returns the real paths that `action` reads, instead of reporting them to the simulator. */
+export function withFilesRead<Value>(action: () => Value): { value: Value; filesRead: readonly string[] } {
+  const outer = onRead;
+  const filesRead: string[] = [];
+  onRead = (realPath) => void filesRead.push(realPath);
+  try {
+    return { value: action(), filesRead };
+  } finally {
+    onRead = outer;
+  }
 }
 
 /** Looks up an absolute path. Undefined if the path may have changed, so that the caller must make a system call. */

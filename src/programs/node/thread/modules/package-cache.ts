@@ -3,7 +3,7 @@
  * reading take a third of the startup of a process with Socket.IO. The simulator's thread keeps the cache.
  */
 import { isFailure } from '../../../machine/failure.ts';
-import { findIfUnchanged, listChangedPaths } from '../files/source.ts';
+import { findIfUnchanged, listChangedPaths, withFilesRead } from '../files/source.ts';
 import { internal, simulator, simulatorOneWay } from '../system.ts';
 
 const { readFileSync } = internal<typeof import('node:fs')>('fs');
@@ -33,7 +33,8 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
     Reflect.apply(emitWarning, process, args);
   };
   try {
-    const value = compute();
+    // The files that a run reports as read must not depend on the state of this cache.
+    const { value } = withFilesRead(compute);
     const unchanged = findIfUnchanged(path, true);
     const realPath = unchanged === undefined || isFailure(unchanged) ? undefined : unchanged.realPaths[0];
     if (!hasWarned) simulatorOneWay.modules.saveLookup(key, value, realPath);
@@ -47,7 +48,8 @@ export function memoize<Value>(path: string, lookup: string, compute: () => Valu
 const packageSources = new Set<string>();
 
 export function readText(path: string): string {
-  const text = memoize(path, 'text', () => readFileSync(path, 'utf8'));
+  const { value: text, filesRead } = memoize(path, 'text', () => withFilesRead(() => readFileSync(path, 'utf8')));
+  for (const realPath of filesRead) simulatorOneWay.files.addFileRead(realPath);
   if (isInstalled(path)) packageSources.add(text);
   return text;
 }

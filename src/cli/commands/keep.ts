@@ -1,0 +1,75 @@
+/** `tutti keep`: tests a fix with the scenario as it is now, and saves the failure as a regression. */
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { failureText, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
+import { availableFileName } from '../../failures/file-names.ts';
+import { asRegression } from '../../failures/regressions.ts';
+import { replay } from '../../failures/replay.ts';
+import { createFolder, writeAtomically } from '../../files/write.ts';
+import { commandLine, replayText } from '../../report/index.ts';
+import { ExitCode, mostSevere } from '../exit-codes.ts';
+import { openFailure, withErrorsInFile } from '../inputs.ts';
+import { defineCommand, type OptionValues, protocolOption } from '../options.ts';
+import { type Terminal, toolVersion } from '../terminal.ts';
+import { decideReplay } from '../variations.ts';
+
+const keepOptions = { protocol: protocolOption } as const;
+
+type KeepRequest = OptionValues<typeof keepOptions>;
+
+export const keepCommand = defineCommand({
+  arguments: [{ syntax: '<files...>', help: 'failure files of fixed bugs' }],
+  options: keepOptions,
+  example: 'tutti keep failures/FILE.json',
+  details: `Runs the failure and its variations with the scenario's current programs. If they hold, it writes the
+failure to regressions/ beside the scenario. tutti explore then runs it with that scenario.
+
+Exit codes:
+  0    kept
+  1    not kept: the run or a variation fails
+  2    wrong options, or a file that cannot be replayed
+  3    not kept: the run proves nothing
+  70   a bug in tutti
+  130  interrupted`,
+  action: keepFailures,
+});
+
+export async function keepFailures(
+  files: readonly string[],
+  request: KeepRequest,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const codes: ExitCode[] = [];
+  for (const file of files)
+    if (!codes.includes(ExitCode.interrupted)) codes.push(await keepFailure(file, request, terminal));
+  return mostSevere(codes);
+}
+
+async function keepFailure(given: string, { protocol }: KeepRequest, terminal: Terminal): Promise<ExitCode> {
+  const opened = openFailure(given, { ...(protocol !== undefined && { protocol }) }, asRegression);
+  const { file, failure, prepared } = opened;
+  terminal.progress(`${file}  replaying`);
+  const recorded = withErrorsInFile(opened, () => replay(failure, prepared));
+  const { replayed, saved, exitCode } = await decideReplay(opened, recorded, terminal);
+  let next = 'nothing was kept';
+  if (exitCode === ExitCode.asExpected) {
+    const scenarioFile = ownScenarioFile(prepared.scenarioFile);
+    const folder =
+      scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];
+    const regression = { ...failure, ...(protocol !== undefined && { protocol }) };
+    const isInPlace = basename(dirname(resolve(file))) === regressionFolderName;
+    const kept = isInPlace
+      ? file
+      : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
+    // Unlike the files in `failures`, it is a source file of the project, and so is not marked as output.
+    createFolder(dirname(kept));
+    writeAtomically(kept, [failureText(regression)]);
+    next = `commit ${kept}; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
+  }
+  terminal.print(replayText(replayed, { colors: terminal.colors, file, protocol, toolVersion, saved, next }));
+  return exitCode;
+}
+
+/** Undefined for a scenario that comes with a package, where a regression would get lost. */
+function ownScenarioFile(file: string | undefined): string | undefined {
+  return file === undefined || relative('.', file).split(sep).includes('node_modules') ? undefined : file;
+}

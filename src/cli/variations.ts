@@ -1,0 +1,71 @@
+/** Runs the variations of a replay in this thread, and saves those that fail. */
+import { dirname } from 'node:path';
+import { type ExplainedFailure, failureFileName } from '../failures/failure.ts';
+import { needsVariations, type Replay, type TriedVariation, tryVariation, withVariations } from '../failures/replay.ts';
+import { variationCount } from '../failures/variations.ts';
+import { formatError } from '../scenario/index.ts';
+import { ExitCode, mostSevere } from './exit-codes.ts';
+import { type PreparedFailure, withErrorsInFile } from './inputs.ts';
+import { watchInterruptsDuringRuns } from './interruptible-runs.ts';
+import { defaultFolder } from './options.ts';
+import { OutputFolder, saveFailure } from './output-folder.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
+
+export interface DecidedReplay {
+  readonly replayed: Replay;
+  /** The paths of the files with the findings of variations. */
+  readonly saved: ReadonlyMap<ExplainedFailure, string>;
+  readonly exitCode: ExitCode;
+}
+
+/** After an interrupt, the result has the variations so far. */
+export async function decideReplay(
+  opened: PreparedFailure,
+  recorded: Replay,
+  terminal: Terminal,
+): Promise<DecidedReplay> {
+  if (!needsVariations(recorded)) return { replayed: recorded, saved: new Map(), exitCode: exitCodeOf(recorded) };
+  const { file, failure, prepared } = opened;
+  const tried = await tryVariations(opened, recorded, terminal);
+  const replayed = withVariations(recorded, tried);
+  const folder = failure.expect === 'held' ? defaultFolder : dirname(file);
+  const output = new OutputFolder(folder, (problem) => terminal.log(formatError(problem)), prepared.system.projects);
+  const saved = new Map<ExplainedFailure, string>();
+  for (const found of [replayed.variations?.sameFinding, replayed.variations?.newFinding]) {
+    if (found === undefined) continue;
+    saved.set(
+      found,
+      output.pathOf(saveFailure(output, failureFileName(found.failure, prepared.system.name), found.failure)),
+    );
+  }
+  const exitCode = mostSevere([
+    exitCodeOf(replayed),
+    tried.length < variationCount ? ExitCode.interrupted : ExitCode.asExpected,
+    output.problems.length > 0 ? ExitCode.usage : ExitCode.asExpected,
+  ]);
+  return { replayed, saved, exitCode };
+}
+
+async function tryVariations(opened: PreparedFailure, recorded: Replay, terminal: Terminal): Promise<TriedVariation[]> {
+  const interrupts = await watchInterruptsDuringRuns();
+  const tried: TriedVariation[] = [];
+  try {
+    for (let nth = 1; nth <= variationCount; nth++) {
+      terminal.progress(`${opened.file}  the recorded run holds; variation ${nth} of ${variationCount}`);
+      const run = () => withErrorsInFile(opened, () => tryVariation(recorded, opened.prepared, nth, toolVersion));
+      const variation = interrupts.withInterrupts(run);
+      if (variation === undefined) break;
+      tried.push(variation);
+    }
+  } finally {
+    interrupts.stop();
+  }
+  return tried;
+}
+
+function exitCodeOf({ outcome, isChanged, isFixed }: Replay): ExitCode {
+  if (outcome === 'holds' || isFixed) return ExitCode.asExpected;
+  if (outcome === 'proves-nothing') return ExitCode.vacuous;
+  const isOtherRun = outcome === 'not-reproduced' || (outcome === 'diverged' && !isChanged);
+  return isOtherRun ? ExitCode.diverged : ExitCode.notAsExpected;
+}

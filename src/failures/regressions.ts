@@ -1,0 +1,107 @@
+/**
+ * A regression is the failure file of a fixed bug. It lies in a folder `regressions` beside its scenario. It keeps its
+ * own faults and messages, but takes the programs, their claims and the known findings from the scenario as it is now.
+ */
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { kindOf, readFolder, readText } from '../files/read.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
+import { errorAt } from '../scenario/errors.ts';
+import type { Expectation, InvalidScenario, ScenarioError } from '../scenario/index.ts';
+import { readSections } from '../scenario/parse.ts';
+import { systemSections } from './changes.ts';
+import type { Failure } from './failure.ts';
+import {
+  type FailureFile,
+  failureText,
+  findScenarioFile,
+  prepareFailure,
+  readFailure,
+  regressionFoldersOf,
+} from './file.ts';
+
+export interface Regression {
+  /** The name of its file without `.json`. */
+  readonly name: string;
+  readonly failureFile: FailureFile;
+  readonly prepared: PreparedScenario;
+}
+
+/** Replaces `expect` and `seed` of a regression's scenario. The file's schedule takes the place of a seed. */
+export const regressionExpectation: { readonly expect: Expectation; readonly seed: string } = {
+  expect: { kind: 'held' },
+  seed: '',
+};
+
+/**
+ * The files of the regressions of a scenario. If the scenario of a regression has been renamed, every scenario of that
+ * folder runs it, so that it is never skipped. A file that cannot be read is listed too, and gives its error later.
+ *
+ * @throws FileError
+ */
+export function regressionFilesOf(scenarioFile: string): readonly string[] {
+  const files = regressionFoldersOf(scenarioFile)
+    .filter((folder) => kindOf(folder) === 'folder')
+    .flatMap((folder) => readFolder(folder).map(({ name }) => join(folder, name)))
+    .filter((file) => file.endsWith('.json') && !basename(file).startsWith('.') && kindOf(file) === 'file');
+  return files.filter((file) => {
+    const text = readText(file);
+    const failure = readFailure(text, file);
+    // A folder of this name may also hold the data of other tests.
+    if (!('schedule' in failure)) return text.includes('"toolVersion"');
+    if (failure.scenarioFile === undefined) return false;
+    return resolve(findScenarioFile(failure, file) ?? scenarioFile) === resolve(scenarioFile);
+  });
+}
+
+/** Fails for a failure without `expect: held`, which is no regression. */
+export function readRegression(text: string, file: string): FailureFile | ScenarioError {
+  const failure = readFailure(text, file);
+  if (!('schedule' in failure)) return failure;
+  if (failure.expect === 'held') return { file, text, failure };
+  return errorAt(
+    { file, line: 1, column: 1 },
+    'is the failure of a bug that is not marked as fixed, so it is no regression test',
+    `once the bug is fixed: tutti keep ${file}`,
+  );
+}
+
+export function prepareRegression(failureFile: FailureFile): Regression | InvalidScenario {
+  const prepared = prepareFailure(failureFile);
+  return 'errors' in prepared ? prepared : { name: basename(failureFile.file, '.json'), failureFile, prepared };
+}
+
+/**
+ * The failure with the known findings that its scenario file has now. A regression also gets the `systemSections`.
+ * `set` applies to the scenario file. Without that file, the failure stays as it is.
+ *
+ * @throws FileError
+ */
+export function withCurrentScenario(failureFile: FailureFile, set: readonly string[] = []): FailureFile {
+  const { file, failure } = failureFile;
+  const scenarioFile = findScenarioFile(failure, file);
+  const current =
+    scenarioFile && kindOf(scenarioFile) === 'file' && readSections(readText(scenarioFile), scenarioFile, set);
+  if (!current) return failureFile;
+  const hasPrograms = failure.folder !== undefined && ('programs' in current || 'compose' in current);
+  const takesPrograms = hasPrograms && failure.expect === 'held';
+  const keys = ['known', ...(takesPrograms ? systemSections : [])];
+  const update = (scenario: Failure['scenario']) =>
+    Object.fromEntries([
+      ...Object.entries(scenario).filter(([key]) => !keys.includes(key)),
+      ...Object.entries(current).filter(([key]) => keys.includes(key)),
+    ]);
+  const updated: Failure = {
+    ...failure,
+    scenario: update(failure.scenario),
+    ...(takesPrograms && { folder: relative('.', dirname(scenarioFile)) || '.' }),
+    ...(failure.found && { found: { ...failure.found, scenario: update(failure.found.scenario) } }),
+  };
+  // Errors name lines of the text, so it stays if it can.
+  return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
+}
+
+/** Leaves out what only describes the code that had the bug. */
+export function asRegression({ files, binaries, architecture, checkpoints, ...failure }: Failure): Failure {
+  return { ...failure, expect: 'held' };
+}

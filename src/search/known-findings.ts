@@ -1,0 +1,82 @@
+/** Matches findings with the scenario's `known`, finds stale entries, and suggests new ones. */
+import { classesOfKind, isAbout } from '../chaos/index.ts';
+import { nameOfKind, type RunResult } from '../run/index.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
+import { faultClasses, type KnownFinding } from '../scenario/index.ts';
+import type { Cell, SituationOutcome, TestCase } from './results.ts';
+
+/** The indexes of the entries for this kind of finding in one of the cells. Without cells, in any. */
+export function entriesFor(known: readonly KnownFinding[], kind: string, cells?: readonly Cell[]): readonly number[] {
+  // A run that reaches a limit has proved nothing, and cannot be accepted.
+  if (kind === 'cut-short') return [];
+  const matches = (entry: KnownFinding) =>
+    entry.finding === nameOfKind(kind) && (cells?.some((cell) => isAbout(entry, cell)) ?? true);
+  return known.flatMap((entry, index) => (matches(entry) ? index : []));
+}
+
+interface Situation extends Cell, Pick<SituationOutcome, 'findings'> {
+  readonly state: SituationOutcome['state'] | 'not run';
+}
+
+/** The entries that no run has needed, although none of their situations is open, or has another finding. `situations` is the whole plan. */
+export function staleEntries(
+  known: readonly KnownFinding[],
+  situations: readonly Situation[],
+  runs: readonly RunResult[],
+): readonly KnownFinding[] {
+  return known.filter((entry, index) => {
+    const own = situations.filter((situation) => isAbout(entry, situation));
+    const mayApply = ({ state, findings }: Situation) =>
+      state === 'not run' ||
+      state === 'undecided' ||
+      state === 'failed' ||
+      findings.map(nameOfKind).includes(entry.finding);
+    return !own.some(mayApply) && !runs.some(({ knownFindings }) => knownFindings?.includes(index));
+  });
+}
+
+export type SuggestedEntry = Omit<KnownFinding, 'reason'>;
+
+/** A finding of a random run, with the faults of that run after shrinking. */
+export interface RandomFailure {
+  readonly kind: string;
+  readonly faults: RunResult['faults'];
+}
+
+/**
+ * The entries that would accept the findings of a search. A finding in the table gets an entry for its cell. One that
+ * only a class can cover gets the harshest class of its faults: that of a random run, and each one of a protocol.
+ */
+export function suggestedEntries(
+  { known, hasPrograms }: TestCase,
+  situations: readonly Situation[],
+  random: readonly RandomFailure[],
+): readonly SuggestedEntry[] {
+  const ofPlan = situations
+    .filter(({ state }) => state === 'failed')
+    .flatMap((cell) => cell.findings.map((kind) => ({ kind, cell })))
+    .filter(({ kind, cell }) => kind !== 'cut-short' && entriesFor(known, kind, [cell]).length === 0)
+    .map(({ kind, cell }): SuggestedEntry => {
+      const faultClass = hasPrograms
+        ? undefined
+        : faultClasses.findLast((name) => classesOfKind(cell.kind).includes(name));
+      if (faultClass !== undefined) return { finding: nameOfKind(kind), class: faultClass };
+      return {
+        finding: nameOfKind(kind),
+        situation: cell.kind,
+        ...(cell.program !== null && { program: cell.program }),
+      };
+    });
+  const ofRandomRuns = random.flatMap(({ kind, faults }) => {
+    const finding = nameOfKind(kind);
+    const faultClass = faultClasses.findLast((name) =>
+      [...faults.keys()].some((fault) => classOfFault(fault) === name),
+    );
+    const isCovered =
+      kind === 'cut-short' ||
+      ofPlan.some((entry) => entry.finding === finding) ||
+      known.some((entry) => entry.finding === finding && entry.class === faultClass && entry.program === undefined);
+    return faultClass === undefined || isCovered ? [] : { finding, class: faultClass };
+  });
+  return [...new Map([...ofPlan, ...ofRandomRuns].map((entry) => [JSON.stringify(entry), entry])).values()];
+}

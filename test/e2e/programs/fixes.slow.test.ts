@@ -1,0 +1,163 @@
+/** From a finding to a proven fix, a regression and a known finding, with the built command. */
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { Failure } from '../../../src/failures/failure.ts';
+import { type Report, reportSchema } from '../../../src/report/index.ts';
+import { tutti } from '../../support/command.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const client = `
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defineClient } from 'tutti/user';
+
+defineClient({
+  async send(_, { text }) {
+    await fetch('http://server:3000', { method: 'POST', body: text });
+  },
+  async *receive(_, { after = 0 }) {
+    for (; ; await sleep(500)) {
+      const texts = await (await fetch('http://server:3000')).json();
+      for (const text of texts.slice(after)) yield { text, cursor: ++after };
+    }
+  },
+});`;
+
+const server = `
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import copies from 'copies';
+
+const stored = existsSync('/data/log') ? readFileSync('/data/log', 'utf8').split('\\n').slice(0, -1) : [];
+const messages = stored.map((line) => JSON.parse(line));
+createServer(async (request, response) => {
+  if (request.method === 'GET') return response.end(JSON.stringify(messages));
+  const message = await text(request).catch(() => undefined);
+  if (message === undefined) return;
+  for (let copy = 0; copy < copies; copy++) messages.push(message);
+  if (process.env.DISK === 'on') appendFileSync('/data/log', JSON.stringify(message) + '\\n');
+  response.end();
+}).listen(3000);`;
+
+const programs = (disk: string) => `
+programs:
+  server: { run: ./server.mjs, restart: 100ms, files: { /data/: '' }, env: { DISK: '${disk}' } }
+  client: { run: ./client.mjs, role: client, count: 2, after: [server] }
+topology: { rooms: [general] }
+heal: { within: 5s }
+`;
+
+const crash = 'workload: { broadcasts: 3, every: 100ms }\nfaults: [{ at: 2s, crash: server, restart: 100ms }]\n';
+const packageFile = 'node_modules/copies/index.js';
+
+function projectWith(scenario: string, copies = 1): string {
+  return temporaryFolder({
+    'package.json': '{}',
+    'client.mjs': client,
+    'server.mjs': server,
+    [packageFile]: `module.exports = ${copies};`,
+    '.env': 'PASSWORD=secret',
+    'README.md': '',
+    'tutti.yaml': scenario,
+  });
+}
+
+async function failureIn(folder: string): Promise<string> {
+  expect((await tutti(folder, ['run'])).code).toBe(1);
+  return join('failures', readdirSync(join(folder, 'failures')).find((name) => name.endsWith('.json'))!);
+}
+
+it('a change of any file that the run has read counts, also in a package', async () => {
+  const folder = projectWith(`${programs('on')}workload: { broadcasts: 2 }`, 2);
+  writeFileSync(join(folder, 'server.mjs'), `${server}\nreadFileSync('.env');`);
+  const file = await failureIn(folder);
+  const { files } = JSON.parse(readFileSync(join(folder, file), 'utf8')) as Failure;
+  expect(Object.keys(files!).filter((path) => path !== 'package.json')).toEqual([
+    'client.mjs',
+    packageFile,
+    'server.mjs',
+  ]);
+
+  writeFileSync(join(folder, packageFile), 'module.exports = 1;');
+  const { code, out } = await tutti(folder, ['replay', file]);
+  expect(out).toContain(`has changed since the file was written: ${packageFile}`);
+  expect(code).toBe(0);
+});
+
+it('a regression is kept with one command, and runs with the current programs wherever the project is', async () => {
+  const folder = projectWith(programs('off') + crash);
+  const file = await failureIn(folder);
+  expect((await tutti(folder, ['keep', file])).code).toBe(1);
+  expect(existsSync(join(folder, 'regressions'))).toBe(false);
+
+  writeFileSync(join(folder, 'tutti.yaml'), programs('on') + crash);
+  const kept = await tutti(folder, ['keep', file]);
+  expect(kept.out).toMatch(/commit regressions\/\S+\.json; it runs with npx tutti explore tutti\.yaml/);
+  expect(kept.code).toBe(0);
+
+  // The folder gives the scenario its name. Only the regression has the crash now.
+  const checkout = join(temporaryFolder(), 'checkout');
+  cpSync(folder, checkout, { recursive: true });
+  const explore = (scenario: string) => tutti(checkout, ['explore', scenario, '--seeds', '1', '--workers', '1']);
+  writeFileSync(join(checkout, 'tutti.yaml'), `${programs('on')}workload: { broadcasts: 2 }`);
+  expect(await explore('tutti.yaml')).toMatchObject({ code: 0, out: expect.stringContaining(' 9 runs ') });
+  writeFileSync(join(checkout, 'other.yaml'), `${programs('off')}workload: { broadcasts: 2 }`);
+  expect(await explore('other.yaml')).toMatchObject({ code: 0, out: expect.not.stringContaining(' 9 runs ') });
+  renameSync(join(checkout, 'other.yaml'), join(checkout, 'tutti.yaml'));
+  expect(await explore('tutti.yaml')).toMatchObject({ code: 1, out: expect.stringContaining('replay regressions/') });
+});
+
+describe('known findings', () => {
+  const scenario = `${programs('off')}chaos: [crashes]\n`;
+  const knownIn = (where: string) =>
+    `known:\n${['lost', 'not-delivered', 'stuck'].map((finding) => `  - { finding: ${finding}, ${where}, reason: no disk }\n`).join('')}`;
+
+  async function reportOf(text: string, ...words: readonly string[]): Promise<Report> {
+    const { out } = await tutti(projectWith(text), [...words, '--json']);
+    return reportSchema.parse(JSON.parse(out));
+  }
+
+  it('are accepted by the lines that the report prints, and stay in the table', async () => {
+    const folder = projectWith(scenario);
+    const explore = () =>
+      tutti(folder, ['explore', '--situation', 'crashes-when-idle', '--no-shrink', '--workers', '1']);
+    const first = await explore();
+    expect(first.code).toBe(1);
+    const lines = /^( +)known:\n(\1 {2}- .*\n)+/m.exec(first.out)!;
+    writeFileSync(join(folder, 'tutti.yaml'), scenario + lines[0].replaceAll(lines[1]!, ''));
+    const second = await explore();
+    expect(second.out).toMatch(/crashes when idle +known: /);
+    expect(second.code).toBe(0);
+  });
+
+  it('match a random run that holds without their situations, and change no run', async () => {
+    const words = ['run', '--seed', '2', '--seeds', '4'];
+    const plain = await reportOf(scenario, ...words);
+    const known = await reportOf(scenario + knownIn('class: crashes'), ...words);
+    const elsewhere = await reportOf(scenario + knownIn('class: crashes, program: client'), ...words);
+    expect([plain.exitCode, known.exitCode, elsewhere.exitCode]).toEqual([1, 0, 1]);
+    const digests = ({ runs }: Report) => runs.map(({ digest }) => digest);
+    expect(digests(known)).toEqual(expect.arrayContaining(digests(plain)));
+  });
+
+  it('only warn once they are stale', async () => {
+    const text = 'protocol: chat-server\nchaos: []\nknown: [{ finding: lost, situation: hard-texts, reason: old }]';
+    const { code, out } = await tutti(temporaryFolder({ 'tutti.yaml': text }), ['explore', '--workers', '0']);
+    expect(out).toContain('the known finding "lost in hard-texts" did not happen');
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    ['finding: lost, situation: crashes-at-each-step/server/3, reason: x', 'write crashes-at-each-step'],
+    ['finding: lost, situation: hard-text, reason: x', 'did you mean "hard-texts"?'],
+    ['finding: lots, class: crashes, reason: x', 'did you mean "lost"?'],
+    ['finding: lost, class: crashes, program: sever, reason: x', 'did you mean "server"?'],
+    ['finding: lost, reason: x', 'expected either situation or class'],
+    ['finding: lost, class: crashes', 'reason'],
+  ])('reject { %s }', async (entry, message) => {
+    const { code, err } = await tutti(projectWith(`${scenario}known: [{ ${entry} }]`), ['explore']);
+    expect(err).toMatch(/^tutti\.yaml:8:/);
+    expect([code, err]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
