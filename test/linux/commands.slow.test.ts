@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { run } from '../../src/run/index.ts';
+import type { TraceEntry } from '../../src/simulator/index.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { describeLinux } from './compare.ts';
@@ -14,10 +16,18 @@ function runWith(commands: object, operation: object = {}) {
 
 describeLinux("an operator's command", [], () => {
   it("runs on the program's machine, with its arguments as variables", () => {
-    const run = () => runWith({ work: 'echo $KEY $HOSTNAME $keep > state', end: 'sync' }, { arguments: { keep: 7 } });
-    const { lines, result } = run();
+    const work = () => runWith({ work: 'echo $KEY $HOSTNAME $keep > state', end: 'sync' }, { arguments: { keep: 7 } });
+    const { lines, result } = work();
     expect([lines, result.warnings]).toEqual([['word main 7'], []]);
-    expect(run().result.digest).toBe(result.digest);
+    expect(work().result.digest).toBe(result.digest);
+  });
+
+  it('has its output in the trace, and not in the digest', () => {
+    const { runOptions, result } = runWith({ work: 'echo first row', end: 'sync' });
+    const outputs: unknown[] = [];
+    const record = ({ what, name, detail }: TraceEntry) => what === 'output' && outputs.push([name, detail]);
+    expect(run({ ...runOptions, tracer: { record } }).digest).toBe(run(runOptions).digest);
+    expect([outputs, result.warnings]).toEqual([[['work', 'first row\n']], []]);
   });
 
   it.each([

@@ -29,7 +29,7 @@ export function describeElements({
       ({ event, what, other }) =>
         event > after &&
         event <= until &&
-        !['observe', 'exit-reason', 'data-loss', 'preemption'].includes(what) &&
+        !['observe', 'output', 'exit-reason', 'data-loss', 'preemption'].includes(what) &&
         other === 0,
     );
     const effects = [...new Set(faultEntries.map((entry) => describeEvent(entry, nodeName)))];

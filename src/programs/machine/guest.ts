@@ -41,6 +41,8 @@ export interface ThrownError {
   readonly name: string;
   readonly message: string;
   readonly stack: string;
+  /** The text that Node prints for an uncaught error: the stack, the properties and the causes. */
+  readonly printed?: string;
   /** The error comes from an unsupported call, which is already reported. */
   readonly isReported?: boolean;
 }
@@ -50,6 +52,8 @@ export interface ProcessCalls {
   random(name: string): number;
   /** Standard output or standard error. */
   print(text: string): void;
+  /** Like `print`, but only for the trace. It also works while the process is being killed. */
+  traceOutput(text: string): void;
   /** A call of `tutti/user`. */
   report(report: UserReport): void;
   /** Records the duration of a timer or timeout. Some generated faults last about as long, to race with it. */

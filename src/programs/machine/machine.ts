@@ -209,7 +209,8 @@ export class ProgramMachine implements Machine<Packet> {
     };
     if (declared?.words !== undefined) {
       const env = Object.fromEntries(Object.entries(operation.arguments).map(([name, value]) => [name, `${value}`]));
-      this.#process?.notify(commandEvent({ words: declared.words, env }, onEnd));
+      const onOutput = (text: string) => this.#host.traceOutput?.(text, operation.name);
+      this.#process?.notify(commandEvent({ words: declared.words, env }, onEnd, onOutput));
     } else if (declared !== undefined && !diagnostics.handledRequests.has('command')) {
       onEnd("has no listener; give defineClient a `command`, or call user.on('command', …)");
     } else this.#request(operation);
@@ -255,6 +256,7 @@ export class ProgramMachine implements Machine<Packet> {
         observe.printed(text);
         diagnostics.printed(text, this.#host.nowUs());
       },
+      traceOutput: (text) => this.#host.traceOutput?.(text),
       report: (report) => {
         if (report.type === 'held') this.#host.countHeldMessage();
         else user.report(report, observe);
@@ -291,6 +293,7 @@ export class ProgramMachine implements Machine<Packet> {
     const isDone = exit.code === 0 && this.#options.restartsOnlyOnFailure;
     const restartUs = signal?.[1] ?? (isDone ? undefined : this.#options.restartUs);
     this.#endProcess();
+    if (exit.error?.printed !== undefined) host.traceOutput?.(`${exit.error.printed}\n`);
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     host.reportExitReason(`${diagnostics.exitReason}`);
     if (mayExit) return;

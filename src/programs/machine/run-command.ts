@@ -9,6 +9,7 @@ export const timeoutSeconds = 30;
 export function commandEvent(
   { words, env }: Pick<CommandEvent, 'words' | 'env'>,
   onEnd: (failure: string | undefined) => void,
+  onOutput?: (text: string) => void,
 ): CommandEvent {
   const output = new LastWords();
   return {
@@ -16,7 +17,10 @@ export function commandEvent(
     words,
     env,
     timeoutUs: timeoutSeconds * 1_000_000,
-    print: (text) => output.add(text, 0),
+    print: (text) => {
+      output.add(text, 0);
+      onOutput?.(text);
+    },
     onEnd: (exit) => {
       if (exit === 'timeout') onEnd(withOutput(`does not end within ${timeoutSeconds}s`, output));
       else if (exit.code !== 0) onEnd(withOutput(`ends with ${exit.signal ?? `exit code ${exit.code}`}`, output));

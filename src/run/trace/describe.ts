@@ -49,6 +49,8 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
     case 'exit-reason':
       return `${node} ${firstLine(`ends with ${entry.detail}`)}`;
+    case 'output':
+      return `${entry.name === undefined ? node : `${entry.name} on ${node}`} prints: ${firstLine(entry.detail)}`;
     case 'preemption':
       return `${node}: ${printable(entry.detail)}`;
     case 'signal':

@@ -120,6 +120,9 @@ export class NodeControl {
       countHeldMessage: () => this.#log.counters.count('held-message'),
       reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
+      traceOutput:
+        this.#log.tracer &&
+        ((detail: string, name?: string) => this.#log.trace({ what: 'output', name, detail }, node.id)),
       tracePreemption:
         this.#log.tracer && ((detail: string) => this.#log.trace({ what: 'preemption', detail }, node.id)),
       exit: ({ restartUs, hasFailed, isRequested }: ProcessExit) => {

@@ -72,6 +72,8 @@ export const eventKinds = byName({
   duplicate: duringEvent('duplicate', { fault: 'packet' }),
   straggler: duringEvent('straggler', { fault: 'packet' }),
   observe: duringEvent('observe'),
+  /** Output that the digest ignores, unlike the observation `printed`. */
+  output: duringEvent('output'),
   socket: duringEvent('socket'),
   /** No fault: a healthy machine preempts threads too. */
   preemption: duringEvent('preemption'),

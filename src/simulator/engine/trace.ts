@@ -29,6 +29,7 @@ export type Happening =
   | Named<'lost', LossReason | 'down', AnyPacket>
   | Unnamed<'operation', Operation>
   | Observation
+  | Output
   | DiskCompleted
   | SocketCall
   | Unnamed<'data-loss', LostData>
@@ -63,6 +64,12 @@ export type LossReason = 'drop' | 'cut' | 'grey-drop' | 'tail-drop';
 export type Observation = {
   readonly [Name in ObservationName]: Named<'observe', Name, Readonly<Parameters<Observer[Name]>>>;
 }[ObservationName];
+
+/**
+ * The output of the command `name`. Without a name, the last output of a process: its uncaught error, or the line that
+ * it had not finished when it was killed.
+ */
+type Output = Named<'output', string | undefined, string>;
 
 /** `create` makes a file without writing to it. Only the file system of programs uses it. */
 export type OperationKind = keyof Disk | 'create';

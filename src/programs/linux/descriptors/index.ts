@@ -24,6 +24,7 @@ export const descriptorCalls: CallTable = {
 
 export class Descriptors implements Subsystem {
   #program: Process | undefined;
+  #outputs: readonly StandardOutput[] = [];
 
   /** Process 1 keeps the standard streams, so /proc/1/fd/1 works after the program has redirected its own. */
   onProcessStart(process: Process): void {
@@ -32,7 +33,8 @@ export class Descriptors implements Subsystem {
     if (this.#program !== undefined) return;
     this.#program = process;
     const print = (text: string) => kernel.machine.process.print(text);
-    for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)]) {
+    this.#outputs = [new StandardOutput(print), new StandardOutput(print)];
+    for (const stream of [new StandardInput(), ...this.#outputs]) {
       descriptorsOf(kernel.init).add(stream);
       descriptors.add(stream);
     }
@@ -49,5 +51,10 @@ export class Descriptors implements Subsystem {
     const descriptors = descriptorsOf(process);
     for (const descriptor of descriptors.numbers) descriptors.close(descriptor);
     if (process === this.#program) this.onProcessExit(process.kernel.init);
+  }
+
+  onKill(): void {
+    for (const { unprinted } of this.#outputs)
+      if (unprinted !== '') this.#program?.kernel.machine.process.traceOutput(`${unprinted}\n`);
   }
 }

@@ -33,6 +33,11 @@ export class StandardOutput extends OpenDescription {
     this.#print = print;
   }
 
+  /** The start of a line that has no end yet. */
+  get unprinted(): string {
+    return this.#unprinted;
+  }
+
   override poll(): number {
     return POLLOUT;
   }

@@ -3,6 +3,7 @@
  * and exit.
  */
 import { defined } from '../../../base/assert.ts';
+import type { ThrownError } from '../../machine/guest.ts';
 import { activeHandles, queueTask, subscribe } from './event-loop.ts';
 import {
   BuiltinModule,
@@ -121,9 +122,19 @@ function onUncaught(error: unknown, isFromPromise: boolean): true {
   try {
     if (internal('internal/process/execution').onGlobalUncaughtException(error, isFromPromise)) return true;
   } catch (thrownByHandler) {
-    exit({ code: exitCodes.failedHandler, error: errorOf(thrownByHandler) });
+    exit({ code: exitCodes.failedHandler, error: uncaught(thrownByHandler) });
   }
-  exit({ code: exitCode(exitCodes.uncaughtException), error: errorOf(error) });
+  exit({ code: exitCode(exitCodes.uncaughtException), error: uncaught(error) });
+}
+
+/** Follows `afterInspector` of Node's lib/internal/errors.js. */
+function uncaught(thrown: unknown): ThrownError {
+  const error = errorOf(thrown);
+  try {
+    return { ...error, printed: internal('util').inspect(thrown, { customInspect: false, depth: 5 }) };
+  } catch {
+    return { ...error, printed: error.stack };
+  }
 }
 
 export function emitBeforeExit(): void {
