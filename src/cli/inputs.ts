@@ -254,18 +254,27 @@ export function parseScenarioAndSeed(
 /** A command needs a failure, and the named run has none. */
 export class NoFailureError extends InputError {}
 
-/**
- * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
- */
-function recordFailure(given: string, protocol: string | undefined): string {
+/** The scenario and the seed that a name such as `my.yaml:55` stands for. @throws InputError */
+export function prepareSeed(
+  given: string,
+  { protocol, set }: { readonly protocol?: string | undefined; readonly set?: readonly string[] },
+): { readonly prepared: PreparedScenario; readonly seed: string } {
   const { file = given, mutant, seed } = parseScenarioAndSeed(given) ?? {};
   const request = { ...(mutant !== undefined && { mutant }), ...(protocol !== undefined && { protocol }) };
-  const [planned] = planScenarios([file], request).scenarios;
+  const [planned] = planScenarios([file], { ...request, ...(set && { set }) }).scenarios;
   if (planned === undefined) throw InputError.of(given, 'is no scenario');
   const { prepared } = planned;
   const chosenSeed = seed ?? prepared.scenario.seed;
   const problem = seedError(chosenSeed);
   if (problem !== undefined) throw InputError.of(given, problem);
+  return { prepared, seed: chosenSeed };
+}
+
+/**
+ * Writes the failure of a run to its file in `failures`. Returns the path. @throws InputError if the run does not fail.
+ */
+function recordFailure(given: string, protocol: string | undefined): string {
+  const { prepared, seed: chosenSeed } = prepareSeed(given, { protocol });
   const failure = withInputErrors(prepared, () => failureOfSeed(prepared, chosenSeed, nameAndVersion));
   if (failure !== undefined) return writeFailure(failure, prepared);
   throw new NoFailureError([

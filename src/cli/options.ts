@@ -18,6 +18,8 @@ interface OptionSpec {
   readonly short?: string;
   /** The name of the value in `--help`; an option without one is a switch. */
   readonly value?: string;
+  /** Whether the value may be left out. It is then true. */
+  readonly isValueOptional?: true;
   /** Whether it may be given several times. */
   readonly isList?: true;
   /** Whether it switches something off: `shrink` is then `--no-shrink`, and false when given. */
@@ -33,7 +35,7 @@ export type OptionValues<Table extends OptionTable> = {
   readonly [Name in keyof Table]?: Table[Name] extends { isList: true }
     ? readonly string[]
     : Table[Name] extends { value: string }
-      ? string
+      ? string | (Table[Name] extends { isValueOptional: true } ? true : never)
       : boolean;
 };
 
@@ -68,7 +70,8 @@ export function defineCommand<const Arguments extends readonly ArgumentSpec[], c
     for (const [name, spec] of Object.entries<OptionSpec>(definition.options)) {
       const flag = optionFlag(name, spec.isNegated !== true);
       const flags = `${spec.short === undefined ? '' : `-${spec.short}, `}${flag}`;
-      const option = new Option(spec.value === undefined ? flags : `${flags} <${spec.value}>`, spec.help);
+      const value = spec.isValueOptional ? `[${spec.value}]` : `<${spec.value}>`;
+      const option = new Option(spec.value === undefined ? flags : `${flags} ${value}`, spec.help);
       if (spec.isList === true) option.argParser(appendValue);
       if (spec.group !== undefined) option.helpGroup(spec.group);
       command.addOption(option);

@@ -76,6 +76,8 @@ export interface Colors {
   strong(text: string): string;
   /** Details. */
   faint(text: string): string;
+  /** Tells the nodes of a log apart. */
+  ofNode(nth: number, text: string): string;
 }
 
 /** `level` as chalk defines it: 0 is no colour, 3 is all colours. */
@@ -87,5 +89,9 @@ export function colorsAt(level: 0 | 1 | 2 | 3): Colors {
     warn: (text) => chalk.yellow(text),
     strong: (text) => chalk.bold(text),
     faint: (text) => chalk.dim(text),
+    ofNode: (nth, text) => chalk[nodeColors[nth % nodeColors.length] ?? 'cyan'](text),
   };
 }
+
+/** Red and yellow are for violations and faults. */
+const nodeColors = ['cyan', 'green', 'magenta', 'blue', 'cyanBright', 'greenBright', 'magentaBright'] as const;

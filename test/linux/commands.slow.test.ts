@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { run } from '../../src/run/index.ts';
+import { printableLines, RunLog } from '../../src/run/trace/run-log.ts';
 import type { TraceEntry } from '../../src/simulator/index.ts';
 import { runAlone } from '../support/single-program.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -28,6 +29,17 @@ describeLinux("an operator's command", [], () => {
     const record = ({ what, name, detail }: TraceEntry) => what === 'output' && outputs.push([name, detail]);
     expect(run({ ...runOptions, tracer: { record } }).digest).toBe(run(runOptions).digest);
     expect([outputs, result.warnings]).toEqual([[['work', 'first row\n']], []]);
+  });
+
+  it('is in the log, as is the unfinished line of a killed program', () => {
+    const programs = { main: { exec: 'printf begun; sleep 1000', commands: { work: 'printf row' } } };
+    const operations = ['1s', '2s'].map((at) => ({ at, node: 'main', command: 'work' }));
+    const faults = [{ at: '3s', 'power-loss': 'main', restart: '1s' }];
+    const { runOptions } = runAlone(temporaryFolder(), '', { scenario: { programs, operations, faults } });
+    const log = new RunLog(runOptions);
+    run({ ...runOptions, tracer: log });
+    const lines = log.entries.flatMap((each) => (each.output === undefined ? each.entry.what : printableLines(each)));
+    expect(lines.join()).toMatch(/^operation,\[work] row,operation,\[work] row,begun,power-loss,.*boot.*,begun$/);
   });
 
   it.each([

@@ -26,6 +26,7 @@ import {
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
+import { replayLogs } from '../replay-logs.ts';
 import { type Terminal, toolVersion } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { type DecidedReplay, decideReplay } from '../variations.ts';
@@ -39,6 +40,11 @@ const replayOptions = {
   ...optionGroup('Events:', {
     until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
     follow: { value: 'node|message', help: 'print every event of one node or message: c3, c1-7 or general#4' },
+    logs: {
+      value: 'program',
+      isValueOptional: true,
+      help: 'print only the output of all programs, or of one program or node, with the faults; exits with 0',
+    },
   }),
   ...optionGroup('Output:', {
     ...traceOptions,
@@ -68,6 +74,7 @@ Exit codes:
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
   const { until, follow, found, protocol, set, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
+  if (options.logs !== undefined) return replayLogs(given, options, listingOptions.until, terminal);
   let openedFailure: PreparedFailure;
   try {
     openedFailure = openFailure(given, options);

@@ -13,6 +13,7 @@ export const colors: Colors = {
   warn: paint('warn'),
   strong: paint('strong'),
   faint: paint('faint'),
+  ofNode: (_, text) => text,
 };
 
 export function inColors(line: string): Markup {

@@ -58,15 +58,16 @@ export function eventListOf(
   const { simulator } = execute(options, { tracer: { record } });
   const nodes = simulator.nodes.flatMap((node) => (node === undefined ? [] : [node.name]));
   const isFollowed = follow === undefined ? () => true : followFilter(follow, nodes, entries);
-  const isWithin = ({ event, atUs }: TraceEntry) => {
-    if (until === undefined) return true;
-    return 'event' in until ? event <= until.event : atUs <= until.atUs;
-  };
   const nameOf = (id: NodeId) => nodes[id - 1] ?? 'the environment';
   const steps = entries
-    .filter((entry) => isWithin(entry) && isFollowed(entry))
+    .filter((entry) => isUntil(entry, until) && isFollowed(entry))
     .map((entry) => stepOf(entry, nameOf, violating));
   return { steps, nodes, isCutShort: (entries[0]?.event ?? 0) > 1 };
+}
+
+export function isUntil({ event, atUs }: Pick<TraceEntry, 'event' | 'atUs'>, until: EventFilter['until']): boolean {
+  if (until === undefined) return true;
+  return 'event' in until ? event <= until.event : atUs <= until.atUs;
 }
 
 function followFilter(followed: string, nodes: readonly string[], entries: readonly TraceEntry[]) {

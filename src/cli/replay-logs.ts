@@ -1,0 +1,113 @@
+/** `tutti replay --logs`: executes a run once, and prints only its log. */
+import { InputError, withInputErrors } from '../api/inputs.ts';
+import { replayOptionsOf } from '../failures/replay.ts';
+import { runOptionsOf } from '../harness/prepare.ts';
+import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
+import { nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
+import { type EventFilter, isUntil } from '../run/trace/event-list.ts';
+import { RunLog } from '../run/trace/run-log.ts';
+import type { TraceEntry } from '../simulator/index.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
+import { didYouMean } from '../values/wording.ts';
+import { ExitCode } from './exit-codes.ts';
+import { openFailure, parseScenarioAndSeed, prepareSeed, withErrorsInFile } from './inputs.ts';
+import { allowOnly } from './options.ts';
+import { type Terminal, toolVersion } from './terminal.ts';
+
+interface LogsRequest {
+  /** A program or a node; true for all. */
+  readonly logs?: string | true;
+  readonly found?: boolean;
+  readonly protocol?: string;
+  readonly set?: readonly string[];
+  readonly json?: boolean;
+}
+
+type Until = EventFilter['until'];
+
+/** The exit code says nothing about the run, so that a pipeline with `pipefail` works. */
+export function replayLogs(given: string, request: LogsRequest, until: Until, terminal: Terminal): ExitCode {
+  allowOnly(request, 'logs', ['found', 'protocol', 'set', 'until', 'json']);
+  terminal.progress(`${given}  replaying`);
+  const { log, recordedDigest } = recordGiven(given, request, until);
+  const { result, lines, printers, endUs } = log;
+  const isRecordedRun = recordedDigest === undefined ? null : recordedDigest === result.digest;
+  if (request.json) {
+    const head = { toolVersion, file: given, verdict: result.verdict, isRecordedRun };
+    printInBatches(jsonLines(head, lines), (text) => text, terminal);
+  } else printInBatches(lines, logLineFormatter(printers, endUs, terminal.colors), terminal);
+  if (printers.length === 0) {
+    const hint = result.protocol === 'programs' ? '' : '; a protocol prints with host.observe.printed(text)';
+    terminal.log(`no output${typeof request.logs === 'string' ? ` of ${request.logs}` : ''}${hint}`);
+  }
+  if (isRecordedRun === false) {
+    const cause = request.set === undefined ? 'the code has changed, or is not deterministic' : '--set has changed it';
+    terminal.log(`${given}: these are not the logs of the recorded run: ${cause}`);
+  }
+  return ExitCode.asExpected;
+}
+
+/** The run of a seed needs no failure. */
+function recordGiven(given: string, request: LogsRequest, until: Until) {
+  if (parseScenarioAndSeed(given) !== undefined) {
+    const { prepared, seed } = prepareSeed(given, request);
+    const log = withInputErrors(prepared, () => record(runOptionsOf(prepared, scheduleOfSeed(seed)), request, until));
+    return { log, recordedDigest: undefined };
+  }
+  const opened = openFailure(given, request);
+  const log = withErrorsInFile(opened, () => record(replayOptionsOf(opened.failure, opened.prepared), request, until));
+  return { log, recordedDigest: opened.failure.digest };
+}
+
+/** The faults of all nodes stay: the crash of a database explains the log of its client. */
+function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
+  const names = nodeNamesOf(options);
+  const nameOf = (id: number) => names[id - 1] ?? 'the environment';
+  const chosen = new Set(typeof logs === 'string' ? nodesOf(logs, names, options) : names);
+  const log = new RunLog(options);
+  const tracer = { record: (entry: TraceEntry) => isUntil(entry, until) && log.record(entry) };
+  const { result } = runWithDetails(options, { tracer });
+  const entries = log.entries.filter(({ entry, output }) => output === undefined || chosen.has(nameOf(entry.node)));
+  const findings = findingLogLines(result).filter((finding) => isUntil(finding, until));
+  const printing = new Set(entries.flatMap(({ entry, output }) => (output === undefined ? [] : nameOf(entry.node))));
+  return {
+    result,
+    lines: logLines(entries, findings, nameOf),
+    printers: names.filter((name) => printing.has(name)),
+    endUs: Math.max(entries.at(-1)?.entry.atUs ?? 0, findings.at(-1)?.atUs ?? 0),
+  };
+}
+
+const maxListedNames = 20;
+
+/** @throws InputError unless the name is that of a program or a node. */
+function nodesOf(name: string, nodes: readonly string[], { scenario: { programs = [] } }: RunOptions): string[] {
+  const program = programs.find((each) => each.name === name);
+  if (program !== undefined)
+    return nodes.filter((node) => program.nodes.includes(node) || node === program.finalReader);
+  if (nodes.includes(name)) return [name];
+  const known = [...new Set([...programs.map((each) => each.name), ...nodes])];
+  const listed = known.length > maxListedNames ? [...known.slice(0, maxListedNames), '…'] : known;
+  const message = `this run has no program or node ${JSON.stringify(name)}${didYouMean(name, known)}`;
+  throw InputError.of('--logs', message, `it has ${listed.join(', ')}`);
+}
+
+/** One object, in pieces: a whole log may exceed the longest string. */
+function* jsonLines(head: object, lines: Iterable<LogLine>): Generator<string> {
+  let previous = `${JSON.stringify(head).slice(0, -1)},"logs":[`;
+  let separator = '';
+  for (const line of lines) {
+    yield previous + separator;
+    previous = JSON.stringify(line);
+    separator = ',';
+  }
+  yield `${previous}\n]}`;
+}
+
+const linesPerWrite = 1_000;
+
+function printInBatches<Line>(lines: Iterable<Line>, format: (line: Line) => string, terminal: Terminal): void {
+  const batch: string[] = [];
+  for (const line of lines) if (batch.push(format(line)) === linesPerWrite) terminal.print(batch.splice(0).join('\n'));
+  if (batch.length > 0) terminal.print(batch.join('\n'));
+}

@@ -1,0 +1,60 @@
+/** The log of a run as text, in the layout of `docker compose logs --timestamps`. */
+import { describeEvent, type NameOf, type RunResult, signatureOf, withEachKindFirst } from '../run/index.ts';
+import { printable } from '../run/trace/describe.ts';
+import { type LogEntry, printableLines } from '../run/trace/run-log.ts';
+import { type Colors, formatTimestamp } from './format.ts';
+import { failureTitle } from './violation.ts';
+
+export interface LogLine {
+  readonly atUs: number;
+  readonly event: number;
+  /** `fault` also stands for the end of a fault, an exit and a restart. */
+  readonly kind: 'output' | 'fault' | 'violation';
+  /** The node that has printed the line. Null for the other kinds. */
+  readonly node: string | null;
+  readonly text: string;
+}
+
+/** The first finding of a failed run. */
+export function findingLogLine(result: RunResult): LogLine {
+  const [violation] = result.violations;
+  const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
+  const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
+  return { atUs, event, kind: 'violation', node: null, text: printable(text) };
+}
+
+/** The first finding of each kind, in the order of events. */
+export function findingLogLines(result: RunResult): LogLine[] {
+  const lines = signatureOf(result) === undefined ? [] : withEachKindFirst(result).map(findingLogLine);
+  return lines.sort((one, other) => one.event - other.event);
+}
+
+/** A finding follows the lines of its event. */
+export function* logLines(
+  entries: readonly LogEntry[],
+  findings: readonly LogLine[],
+  nameOf: NameOf,
+): Generator<LogLine> {
+  const remaining = [...findings];
+  for (const logged of entries) {
+    const { entry, output } = logged;
+    const { atUs, event } = entry;
+    yield* remaining.splice(0, remaining.filter((finding) => finding.event < event).length);
+    if (output === undefined) yield { atUs, event, kind: 'fault', node: null, text: describeEvent(entry, nameOf) };
+    for (const text of printableLines(logged)) yield { atUs, event, kind: 'output', node: nameOf(entry.node), text };
+  }
+  yield* remaining;
+}
+
+/** `nodes` are the names of those that print, and `endUs` is the time of the last line. */
+export function logLineFormatter(nodes: readonly string[], endUs: number, colors: Colors): (line: LogLine) => string {
+  const nameWidth = nodes.reduce((width, { length }) => Math.max(width, length), 0);
+  const timeWidth = formatTimestamp(endUs).length;
+  const prefixes = new Map(nodes.map((name, nth) => [name, colors.ofNode(nth, `${name.padEnd(nameWidth)} |`)]));
+  return ({ atUs, kind, node, text }) => {
+    const time = formatTimestamp(atUs).padStart(timeWidth);
+    if (node !== null) return `${prefixes.get(node)} ${colors.faint(time)} ${text}`;
+    const indent = ' '.repeat(nameWidth);
+    return kind === 'fault' ? colors.warn(`${indent} ! ${time} ${text}`) : colors.bad(`${indent} ✗ ${time} ${text}`);
+  };
+}
