@@ -3,17 +3,20 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Failure } from '../failures/failure.ts';
+import { replayOptionsOf } from '../failures/replay.ts';
 import { requireWritable, writeAtomically } from '../files/write.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
+import type { DiagramData } from '../report/pictures/diagram-data.ts';
 import type { Overview } from '../report/pictures/overview.ts';
-import { type PicturedRun, pageOf } from '../report/pictures/page.ts';
+import { type PageRun, pictureOf, reportPageOf, runPageOf } from '../report/pictures/page.ts';
 import { perfettoChunks } from '../report/pictures/perfetto.ts';
 import { type DiagramLimits, recordDiagram } from '../report/pictures/record.ts';
 import { svgOf } from '../report/pictures/svg.ts';
-import { type RunOptions, SetupError, signatureOf } from '../run/index.ts';
+import { type RunOptions, type RunResult, SetupError, signatureOf } from '../run/index.ts';
 import { InputError } from '../scenario/errors.ts';
 import { writeHistory } from './history.ts';
 import type { OptionValues } from './options.ts';
+import { projectNameOf } from './project-name.ts';
 import type { Terminal } from './terminal.ts';
 
 export const pictureOptions = {
@@ -32,17 +35,28 @@ const pageLimits: DiagramLimits = { entries: 50_000, nodes: 40 };
 const formats: Readonly<
   Record<Exclude<Format, 'history'>, readonly [DiagramLimits, (run: PicturedRun) => Iterable<string>]>
 > = {
-  html: [pageLimits, (run) => [pageOf([run])]],
+  html: [pageLimits, (run) => [pageOfRun(run)]],
   svg: [pageLimits, ({ timeline }) => [svgOf(timeline).text]],
   perfetto: [{ entries: 500_000, nodes: 1_000 }, ({ timeline }) => perfettoChunks(timeline)],
 };
 
-export interface RunToDraw extends Pick<PicturedRun, 'counterexample' | 'command'> {
+interface PicturedRun extends PageRun, Pick<RunToDraw, 'folder'> {
+  readonly result: RunResult;
+  readonly timeline: DiagramData;
+}
+
+export interface RunToDraw extends Pick<PageRun, 'counterexample' | 'command'> {
+  /** The folder of its scenario. It gives the page its name. */
+  readonly folder: string;
   readonly options: RunOptions;
   /** The names of the nodes of its violation. */
   readonly involvedNodes: readonly string[];
   /** Undefined if the run passes. The run is executed again for the picture, and has to end in the same way. */
   readonly signature: string | undefined;
+}
+
+/** A failure of a report, with the result that the search has found. */
+export interface ReportedRun extends RunToDraw, Pick<PageRun, 'result' | 'file'> {
   /** The scenario expects this result, so a report shows it after the unexpected ones. */
   readonly isExpected?: boolean;
 }
@@ -101,52 +115,67 @@ function record({ options, involvedNodes, signature, ...rest }: RunToDraw, limit
   const { timeline, result } = recordDiagram(options, limits, involvedNodes, signature);
   if (signatureOf(result) === signature) return { ...rest, timeline, result };
   const warning = `This is not the original run, whose result was ${signature ?? 'held'}: the code has changed, or is not deterministic.`;
-  return { command: rest.command, result, warning, timeline: { ...timeline, omitted: [warning, ...timeline.omitted] } };
+  return {
+    ...rest,
+    counterexample: undefined,
+    result,
+    warning,
+    timeline: { ...timeline, omitted: [warning, ...timeline.omitted] },
+  };
+}
+
+function pageOfRun(run: PicturedRun): string {
+  return runPageOf(projectNameOf(run.folder), { ...run, picture: pictureOf(run.timeline) });
 }
 
 export function runPage(run: RunToDraw): string {
-  return pageOf([record(run, pageLimits)]);
+  return pageOfRun(record(run, pageLimits));
 }
 
 /** Each picture costs a run or two, and up to 1 MB. */
 const maxPictures = 20;
 
-/** After an interrupt nothing is executed again, so the page only names the commands that show the runs. */
-export function reportPage(
-  all: readonly RunToDraw[],
-  { notes, ...overview }: Overview,
-  isInterrupted: boolean,
-): string {
+/**
+ * The report with all its failures, and then again after each picture. A picture executes its run again, so a signal
+ * may end the process at any time. `folder` is that of the scenarios.
+ */
+export function* reportPages(
+  all: readonly ReportedRun[],
+  overview: Overview,
+  folder: string,
+  terminal: Terminal,
+): Generator<string> {
+  const project = projectNameOf(folder);
   const runs = [...all.filter(({ isExpected }) => !isExpected), ...all.filter(({ isExpected }) => isExpected)];
-  if (isInterrupted) {
-    const skipped = runs.map(({ command }) => `Not drawn: ${command} --html run.html`);
-    return pageOf([], { ...overview, notes: ['The command was interrupted.', ...notes, ...skipped] });
+  const toDraw = runs.slice(0, maxPictures);
+  const limits = { ...pageLimits, entries: Math.min(pageLimits.entries, Math.floor(200_000 / toDraw.length)) };
+  const sections: PageRun[] = [...runs];
+  yield reportPageOf(project, sections, overview);
+  for (const [nth, run] of toDraw.entries()) {
+    terminal.progress(`drawing failure ${nth + 1} of ${toDraw.length}; Ctrl-C leaves out the remaining pictures`);
+    sections[nth] = withPicture(run, limits);
+    yield reportPageOf(project, sections, overview);
   }
-  const missing = runs
-    .slice(maxPictures)
-    .map(({ command }) => `Not drawn, because a page has at most ${maxPictures} pictures: ${command}`);
-  const limits = {
-    ...pageLimits,
-    entries: Math.min(pageLimits.entries, Math.floor(200_000 / Math.min(maxPictures, runs.length))),
-  };
-  const pictured = runs.slice(0, maxPictures).flatMap((run) => {
-    try {
-      return record(run, limits);
-    } catch (error) {
-      if (!(error instanceof SetupError)) throw error;
-      missing.push(`Not drawn: ${run.command}: ${error.message}`);
-      return [];
-    }
-  });
-  return pageOf(pictured, { ...overview, notes: [...notes, ...missing] });
 }
 
-export function failureToDraw(failure: Failure, options: RunOptions, command: string): RunToDraw {
+function withPicture(run: ReportedRun, limits: DiagramLimits): PageRun {
+  const { scenario, seed, planned } = run.result;
+  try {
+    const { timeline, result, ...rest } = record(run, limits);
+    return { ...rest, result: { ...result, scenario, seed, planned }, picture: pictureOf(timeline) };
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    return { ...run, warning: `Not drawn: ${error.message}` };
+  }
+}
+
+export function failureToDraw(failure: Failure, prepared: PreparedScenario, command: string): RunToDraw {
   const { violation, counterexample, expect } = failure;
   // A saved failure expects `held` once its bug is fixed.
   const signature = expect === 'held' ? undefined : violation.signature;
   return {
-    options,
+    options: replayOptionsOf(failure, prepared),
+    folder: prepared.folder ?? '.',
     command,
     signature,
     involvedNodes: violation.nodes,

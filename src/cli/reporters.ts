@@ -2,9 +2,9 @@
  * Writes the reports of `run`, `explore` and `merge`: text or JSON to stdout, annotations for GitHub, and other reports
  * as files in the folder of the failure files. Also finds out which shard of the seeds this machine runs.
  */
+import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
 import { appendText } from '../files/write.ts';
 import {
   annotations,
@@ -29,7 +29,7 @@ import { type ExplorationSummary, savedFileNames, summarize } from '../search/su
 import { bugReport, errorJson, fileProblem, pickOne, usageError } from './errors.ts';
 import { batchExitCode, ExitCode, mostSevere } from './exit-codes.ts';
 import { type OutputFolder, saveFailure } from './output-folder.ts';
-import { failureToDraw, reportPage } from './pictures.ts';
+import { failureToDraw, type ReportedRun, reportPages } from './pictures.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `blob` is the file of one shard, for `tutti merge`. `ndjson` has one line for each run. */
@@ -69,7 +69,8 @@ export interface ReportRequest {
 /** The reports for people, which differ between commands. */
 export interface Presentation {
   printText(): void;
-  htmlPage(errors: readonly string[]): string;
+  /** Each version of the page has more pictures than the one before. */
+  htmlPages(errors: readonly string[]): Iterable<string>;
 }
 
 /** Saves the failures and writes the reports. Returns the exit code. */
@@ -79,7 +80,7 @@ export function reportExploration(results: ExplorationResults, request: ReportRe
   output.removeCreatedExcept(new Set(savedFileNames(exploration)));
   return writeReports(exploration, request, {
     printText: () => printExploration(exploration, request),
-    htmlPage: (errors) => explorationPage(exploration, errors, output.path),
+    htmlPages: (errors) => explorationPages(exploration, errors, request),
   });
 }
 
@@ -134,7 +135,11 @@ export function writeReports(
   if (request.reporters.has('html')) {
     const page = reportFiles(results.shard).html;
     const errorTexts = errors().map(({ file, message }) => `${file}: ${message}`);
-    output.write(page, presentation.htmlPage(errorTexts));
+    const notes = results.ended === 'interrupted' ? ['The command was interrupted.', ...errorTexts] : errorTexts;
+    for (const version of presentation.htmlPages(notes)) {
+      output.write(page, version);
+      if (output.failedFiles.has(page)) break;
+    }
     if (!output.failedFiles.has(page)) terminal.log(`wrote ${output.pathOf(page)}`);
   }
   return exitCode();
@@ -155,34 +160,32 @@ function writeFiles(
   if (wanted.has('json')) output.writeChunks(files.json, json());
 }
 
-/** `out` is the folder of failure files. */
-function explorationPage(
+function explorationPages(
   { batches, failures, results, tables: planTables }: ExplorationSummary,
   errors: readonly string[],
-  out: string,
-): string {
+  { output: { path: out }, terminal }: ReportRequest,
+): Iterable<string> {
   const notes = [...errors, ...results.runsWithoutResult.map((run) => `No result for ${nameOfRun(run)}: ${run.why}`)];
-  const runs = failures
-    .filter(({ isShown }) => isShown)
-    .flatMap(({ file: saved }) => {
-      const file = pathInFolder(out, saved.name);
-      const { failure } = saved.recorded;
-      const prepared = prepareFailure({ file, failure, text: failureText(failure) });
-      if (!('errors' in prepared))
-        return failureToDraw(failure, replayOptionsOf(failure, prepared), commandLine({ command: 'replay', file }));
+  // The other failures are cells of the table.
+  const inOrder = [...failures.filter(({ isShown }) => isShown), ...failures.filter(({ isShown }) => !isShown)];
+  const runs = inOrder.flatMap(({ file: saved, report, testCase, seed, planned }): ReportedRun | [] => {
+    const file = pathInFolder(out, saved.name);
+    const { failure } = saved.recorded;
+    const prepared = prepareFailure({ file, failure, text: failureText(failure) });
+    if ('errors' in prepared) {
       notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
       return [];
-    });
+    }
+    const result = { ...report, scenario: testCase.name, mutant: testCase.mutant, seed, planned };
+    return { ...failureToDraw(failure, prepared, commandLine({ command: 'replay', file })), result, file };
+  });
   const tables = new Map(
     batches.flatMap(({ batch, testCase }) =>
       planTables.filter((one) => one.testCase === testCase).map((one) => [batch, resultTable(one, out)] as const),
     ),
   );
-  return reportPage(
-    runs,
-    { batches: batches.map(({ batch }) => batch), notes, tables },
-    results.ended === 'interrupted',
-  );
+  const overview = { batches: batches.map(({ batch }) => batch), notes, tables };
+  return reportPages(runs, overview, dirname(results.testCases.at(-1)?.file ?? '.'), terminal);
 }
 
 function* runLines({ results }: ExplorationSummary): Generator<string> {

@@ -1,5 +1,6 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import chalk from 'chalk';
 import { Deadline } from '../harness/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
@@ -101,6 +102,11 @@ export const stopSignals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM'];
 
 /** One Ctrl-C may arrive twice, from the terminal and from npx. */
 const duplicateSignalMs = 1_000;
+
+/** After an interrupt, call this before signals get their default effect back. */
+export function awaitDuplicateSignal(): Promise<void> {
+  return setTimeout(duplicateSignalMs);
+}
 
 /** The first signal calls `onInterrupt`. A second one ends the process. */
 export function watchInterrupts(

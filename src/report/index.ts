@@ -22,4 +22,4 @@ export {
 export { changesSinceRecordingSection } from './sections.ts';
 export { resultTable } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
-export { failureTitle, violationLines } from './violation.ts';
+export { violationLines } from './violation.ts';

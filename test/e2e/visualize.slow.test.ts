@@ -1,5 +1,5 @@
 /** Pictures as the command writes them, and as a real browser shows them. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -42,6 +42,17 @@ it('a picture never replaces the failure file', async () => {
   symlinkSync(failureFile, join(folder, 'link.json'));
   const { code, err } = await tutti(folder, ['replay', failureFile, '--perfetto', 'link.json']);
   expect([code, err]).toEqual([2, expect.stringContaining('would be overwritten')]);
+});
+
+it.each([
+  ['run', 'SIGINT'],
+  ['explore', 'SIGTERM'],
+] as const)('the page of %s has its pictures after %s', async (command, signal) => {
+  const out = join(folder, signal);
+  const words = [command, ...failing, '--seeds', '100000', '--reporter', 'html', '--out', out];
+  const interruptAt = () => existsSync(out) && readdirSync(out).some((name) => name.endsWith('.json'));
+  expect((await tutti(folder, [...words, '--set', 'expect=held'], { signal, interruptAt })).code).toBe(130);
+  expect(readFileSync(join(out, 'report.html'), 'utf8')).toMatch(/was interrupted.*✗ lost.*<figure/s);
 });
 
 /** Keeps the texts of the latest frame that lie within the canvas. */
@@ -120,9 +131,28 @@ describe.skipIf(chromiumPath === undefined)('in a browser (skipped if Chromium i
 
   it('an exploration lists verdicts and faults, and prints each failure as a picture', async () => {
     const { page } = await open('failures/report.html');
-    expect(await page.textContent('body')).toMatch(/violated +chat-server.*power-loss \d/s);
+    expect(await page.textContent('body')).toMatch(/chat-server +✗.violated.*power-loss \d/s);
     await page.emulateMedia({ media: 'print' });
     expect([await page.isVisible('svg'), await page.isVisible('canvas')]).toEqual([true, false]);
+  });
+
+  it('has the logs beside the picture, folds a long one, and shows no handshake', async () => {
+    await tutti(folder, ['init', '--program', 'noisy']);
+    const server = join(folder, 'noisy/server.mjs');
+    const noise = "for (let nth = 0; nth < 5000; nth++) console.log('<img src=x>', nth);";
+    writeFileSync(server, `${readFileSync(server, 'utf8')}\n${noise}`);
+    await tutti(folder, ['run', 'noisy/tutti.yaml', '--html', 'noisy.html']);
+    const { page, drawn } = await open('noisy.html', 1900);
+    expect(await page.title()).toBe('noisy');
+    await page.locator('.lines .violation').hover();
+    expect(await page.textContent('.event')).toContain('never got');
+    expect(await drawn()).toContain('GET /general');
+    expect(await drawn()).not.toMatch(/SYN|timer|prints/);
+    await page.evaluate('document.querySelector(".scroller").scrollTop = 0');
+    await page.getByText('4998 more lines of server').click();
+    await page.getByText('<img src=x> 3', { exact: false }).first().waitFor();
+    expect(await page.locator('.lines > div').count()).toBeLessThan(50);
+    expect(await page.locator('img').count()).toBe(0);
   });
 
   it('hostile packets, errors and seeds stay text', async () => {

@@ -43,7 +43,7 @@ import {
   type ShardOption,
 } from '../reporters.ts';
 import { requireChaos } from '../run-plan.ts';
-import { stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
+import { awaitDuplicateSignal, stopSignals, type Terminal, watchInterrupts } from '../terminal.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { exhaustiveOptions, exploreExhaustively } from './explore-exhaustive.ts';
 
@@ -152,9 +152,12 @@ export async function exploreScenarios(
         },
       },
     });
-    // Pictures take long, and a signal must end them. After an interrupt there are none, and npx repeats the signal.
-    if (results.ended !== 'interrupted' && reporters.has('html')) interrupts.stop();
     const timing = { ...results.timing, wallMs: performance.now() - startedMs };
+    // Pictures take long, and a signal must end them.
+    if (reporters.has('html')) {
+      if (results.ended === 'interrupted') await awaitDuplicateSignal();
+      interrupts.stop();
+    }
     return reportExploration({ ...results, timing }, { reporters, json, output, terminal, environment });
   } finally {
     clearInterval(progressTimer);

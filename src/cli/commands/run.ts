@@ -3,6 +3,7 @@
  * each kind of failure as soon as it is found, and each scenario as soon as it is done.
  */
 
+import { dirname } from 'node:path';
 import { InputError } from '../../api/inputs.ts';
 import { defined } from '../../base/assert.ts';
 import { formatSyncPoint } from '../../failures/sync-points.ts';
@@ -48,8 +49,8 @@ import {
   inputFilesOf,
   pictureFiles,
   pictureOptions,
-  type RunToDraw,
-  reportPage,
+  type ReportedRun,
+  reportPages,
   requireDistinctFiles,
   writePictures,
 } from '../pictures.ts';
@@ -63,7 +64,7 @@ import {
   writeReports,
 } from '../reporters.ts';
 import { planRuns, type ScenarioRuns } from '../run-plan.ts';
-import type { Terminal } from '../terminal.ts';
+import { awaitDuplicateSignal, type Terminal } from '../terminal.ts';
 import { openTrace, traceFiles, traceOptions } from '../trace-file.ts';
 import { watchFailures } from '../watch-failures.ts';
 import { watchRuns } from '../watch-runs.ts';
@@ -105,7 +106,7 @@ export const runCommand = defineCommand({
 /** The results so far. */
 interface RunOutcome {
   readonly summaries: ExplorationSummary[];
-  readonly toDraw: RunToDraw[];
+  readonly toDraw: ReportedRun[];
   /** Traces and pictures that could not be written. */
   readonly errors: ScenarioError[];
   /** The virtual time at which an interrupt ended a run. */
@@ -173,6 +174,7 @@ export async function runScenarios(
       }
       if (deadline.isInterrupted || results.bug !== undefined) break;
     }
+    if (deadline.isInterrupted && reporters.has('html')) await awaitDuplicateSignal();
   } finally {
     interrupts.stop();
     addError(trace?.close());
@@ -205,7 +207,8 @@ function presentationOf(
       if (scenarios.length > 1 && batches.length > 0)
         terminal.print(batchesSummary(batches, timing.wallMs, terminal.colors));
     },
-    htmlPage: (notes) => reportPage(toDraw, { batches, notes }, isInterrupted),
+    htmlPages: (notes) =>
+      reportPages(toDraw, { batches, notes }, dirname(scenarios.at(-1)?.prepared.file ?? '.'), terminal),
   };
 }
 
@@ -269,9 +272,10 @@ function checkOutputs(
 }
 
 /** The first run of each kind of failure. If the command makes only one run, that one. */
-function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): RunToDraw[] {
+function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, request: RunRequest): ReportedRun[] {
   // A variation has another scenario and schedule. `tutti replay` saves it as a failure, which can be drawn.
-  const findings = runs.slice(0, one.regression && 1).flatMap((run, nth) => {
+  const drawable = one.regression === undefined ? runs : runs.filter(({ seed }) => seed === one.runs[0]?.seed);
+  const findings = drawable.flatMap((run, nth) => {
     const planned = defined(one.runs[nth], 'the plan of a run');
     return withEachKindFirst(run).map((result) => ({ result, signature: signatureOf(result), planned }));
   });
@@ -283,7 +287,8 @@ function runsToDraw(one: ScenarioRuns, { runs }: Batch, isOnlyRun: boolean, requ
     const names = nodeNamesOf(options);
     const involvedNodes = result.violations[0]?.nodes.flatMap((id) => names[id - 1] ?? []) ?? [];
     const command = commandLine(rerunOf(one, result, request));
-    return { options, involvedNodes, signature, command, isExpected: result.asExpected };
+    const folder = one.prepared.folder ?? dirname(one.prepared.file);
+    return { options, folder, result, involvedNodes, signature, command, isExpected: result.asExpected };
   });
 }
 

@@ -76,7 +76,7 @@ function writeReport(run: Run): string {
   try {
     createFolder(defaultFolder);
     // The page replays the run, and must get the same signature.
-    writeAtomically(file, [runPage({ options, signature: signatureOf(run), involvedNodes: [] })]);
+    writeAtomically(file, [runPage({ options, folder: '.', signature: signatureOf(run), involvedNodes: [] })]);
     return `See it: open ${file} in a browser.`;
   } catch (error) {
     return formatError(fileProblem(error));

@@ -18,9 +18,19 @@ export interface Row {
   readonly node: number;
   /**
    * `copy`: a packet that has arrived before. `request`: a user or an operator asks a node to act. `step`: a timer, a
-   * disk operation, a boot, or a fault's end.
+   * disk operation, a boot, or a fault's end. `output`: one line of the log, which is the `text`.
    */
-  readonly kind: 'packet' | 'copy' | 'corrupt' | 'lost' | 'request' | 'observation' | 'fault' | 'step' | 'violation';
+  readonly kind:
+    | 'packet'
+    | 'copy'
+    | 'corrupt'
+    | 'lost'
+    | 'request'
+    | 'observation'
+    | 'output'
+    | 'fault'
+    | 'step'
+    | 'violation';
   /** A few words. */
   readonly label: string;
   /** A sentence, then further lines: the content, and the packets that were sent. */
@@ -31,6 +41,8 @@ export interface Row {
   readonly messageIds: readonly string[];
   /** `cause`: it led to the violation. `routine`: a timer or a heartbeat without any further effect. */
   readonly rank: 'cause' | 'normal' | 'routine';
+  /** A timer, or a segment that opens a TCP connection or only acknowledges. It is never a main event. */
+  readonly isBackground?: boolean;
 }
 
 /** A fault with a duration. */

@@ -29,6 +29,7 @@ const colorOfKind: Readonly<Record<Row['kind'], Color>> = {
   request: 'ink',
   observation: 'observation',
   step: 'faint',
+  output: 'ink',
   violation: 'violation',
   copy: 'fault',
   corrupt: 'fault',
@@ -44,10 +45,9 @@ export interface Viewport {
   readonly height: number;
 }
 
-/** The indices of the chosen rows, and of the rows in which their packets were sent. */
-export function selectRows({ rows }: DiagramData, isChosen: (row: Row, index: number) => boolean): number[] {
-  const indices = rows.flatMap((row, index) => (isChosen(row, index) ? [row.sentIn ?? index, index] : []));
-  return [...new Set(indices)].sort((a, b) => a - b);
+/** Adds the rows in which the packets of these rows were sent. In the order of events. */
+export function withSenders({ rows }: DiagramData, chosen: readonly number[]): number[] {
+  return [...new Set(chosen.flatMap((index) => [rows[index]?.sentIn ?? index, index]))].sort((a, b) => a - b);
 }
 
 export function formatTime(atUs: number): string {
@@ -66,11 +66,27 @@ export class Diagram {
   readonly #nodes: readonly number[];
   readonly #columnWidth: number;
 
-  /** Only nodes with a row get a column. The diagram is wider than `width` if they do not fit. */
-  constructor(timeline: DiagramData, indices: readonly number[], width: number) {
+  /**
+   * Only nodes with a row get a column. The diagram is wider than `width` if they do not fit. A row for which `labelOf`
+   * gives undefined leaves its line empty.
+   */
+  constructor(
+    timeline: DiagramData,
+    chosen: readonly number[],
+    width: number,
+    labelOf: (row: Row, index: number) => string | undefined = ({ label }) => label,
+  ) {
+    const indices = withSenders(timeline, chosen);
+    const isChosen = new Set(chosen);
     this.#timeline = timeline;
     this.indices = indices;
-    this.#rows = indices.map((index) => timeline.rows[index] as Row);
+    this.#rows = indices.map((index) => {
+      const row = timeline.rows[index] as Row;
+      // An arrow needs a start, but a timer or a handshake there says nothing.
+      if (row.isBackground && !isChosen.has(index)) return { ...row, kind: 'step', label: '', sentIn: undefined };
+      const label = labelOf(row, index);
+      return label === undefined ? { ...row, node: -1, label: '' } : { ...row, label };
+    });
     const lines = new Map(indices.map((index, line) => [index, line]));
     this.#sentLines = this.#rows.map(({ sentIn = -1 }) => lines.get(sentIn));
     this.#nodes = [...new Set(this.#rows.map(({ node }) => node))].filter((node) => node >= 0).sort((a, b) => a - b);
@@ -115,7 +131,9 @@ export class Diagram {
     pen.box(left, top, gutterWidth, height, 'paper', 1);
     for (const [nth, { atUs, kind }] of visible.entries()) {
       const y = this.yOf(first + nth);
-      if (atUs !== this.#rows[first + nth - 1]?.atUs) pen.text(left + 4, y, formatTime(atUs).padStart(11), 'faint');
+      const isAtTop = first + nth === this.lineAt(top + headerHeight + rowHeight / 2);
+      if (isAtTop || atUs !== this.#rows[first + nth - 1]?.atUs)
+        pen.text(left + 4, y, formatTime(atUs).padStart(11), 'faint');
       const highlight = kind === 'violation' ? kind : first + nth === selectedLine ? 'packet' : undefined;
       if (highlight !== undefined) pen.box(left, y - rowHeight / 2, width, rowHeight, highlight, 0.14);
     }
@@ -212,6 +230,7 @@ export class Diagram {
     const hasMark = node >= 0 && kind !== 'violation';
     if (kind === 'lost') for (const side of [-4, 4]) pen.line([x - 4, y - side, x + 4, y + side], color);
     else if (hasMark) pen.dot(x, y, color);
+    if (label === '') return;
     if (!hasMark) {
       pen.text(min, y, shorten(kind === 'violation' ? `✗ ${label}` : label, (max - min) / letterWidth), color);
       return;

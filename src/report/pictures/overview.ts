@@ -12,27 +12,27 @@ export interface Overview {
   readonly batches: readonly Batch[];
   /** Only a scenario with a plan has a table. */
   readonly tables?: ReadonlyMap<Batch, ResultTable>;
-  /** Problems that belong to no scenario, and failures without a picture. */
+  /** Problems that belong to no scenario. */
   readonly notes: readonly string[];
 }
 
-/** The address of a failure file's picture, if the page has one. */
+/** The address of a failure file's section, if the page has one. */
 type LinkTo = (file: string) => string | undefined;
 
-export function answerOf({ batches, tables, notes }: Overview, linkTo: LinkTo): Markup {
+export function answerOf(name: string, { batches, tables, notes }: Overview, linkTo: LinkTo): Markup {
   const only = batches.length === 1 ? batches[0] : undefined;
   const table = only && tables?.get(only);
   const unexpected = batches.filter(({ asExpected }) => !asExpected);
   const expected = batches.filter(({ asExpected }) => asExpected);
   const title = only
-    ? markup`${verdictOf(only)}  ${only.scenario}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
+    ? markup`${verdictOf(only)}  <span class="faint">${pluralize(only.runs.length, 'run')}</span>`
     : [pluralize(expected.length, 'scenario'), ' as expected', unexpected.length > 0 && `, ${unexpected.length} not`];
   const rows = [...unexpected, ...expected].map(
     (batch) =>
       markup`<tr><th>${batch.scenario}<td>${protocolLabel(batch)}<td>${formatCount(batch.runs.length)}<td>${verdictOf(batch)}`,
   );
   return markup`<header>
-<h1>${title}</h1>
+<h1>${name}  ${title}</h1>
 ${notes.map((note) => markup`<p class="warn">${note}</p>`)}
 ${only && problemsOf(only, table)}
 ${table && tableOf(table, linkTo)}
@@ -64,14 +64,20 @@ function problemsOf({ problems }: Batch, table: ResultTable | undefined): Markup
 
 function tableOf({ title, columns, rows }: ResultTable, linkTo: LinkTo): Markup {
   const body = rows.map(({ name, cells }) => {
-    const findings = cells.map(({ text, mark, files }) => {
-      const link = files.map(linkTo).find((address) => address !== undefined);
-      return markup`<td class="${mark}">${link ? markup`<a href="${link}">${text}</a>` : text}`;
-    });
+    const findings = cells.map(({ text, mark, files }) => markup`<td class="${mark}">${linked(text, files, linkTo)}`);
     return markup`<tr><th>${name}${findings}`;
   });
   const titles = columns.map((column) => markup`<th>${column}`);
   return markup`<div class="table"><table class="results" aria-label="${title}"><tr><td>${titles}${body}</table></div>`;
+}
+
+/** A cell with several kinds of findings has their files in the same order. */
+function linked(text: string, files: readonly string[], linkTo: LinkTo): Markup[] {
+  const kinds = text.split(', ');
+  return (kinds.length === files.length ? kinds : [text]).map((part, nth) => {
+    const link = linkTo(files[nth] ?? '');
+    return markup`${nth > 0 && ', '}${link === undefined ? part : markup`<a href="${link}">${part}</a>`}`;
+  });
 }
 
 function factsOf({ columns, rows, facts, advice }: ResultTable, { runs }: Batch): Markup {

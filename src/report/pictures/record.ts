@@ -11,8 +11,10 @@ import {
   signatureOf,
   withEachKindFirst,
 } from '../../run/index.ts';
+import { printableLines, RunLog } from '../../run/trace/run-log.ts';
 import {
   eventKinds,
+  isObservation,
   operationOf,
   type SimNode,
   type Simulator,
@@ -20,12 +22,14 @@ import {
   type Tracer,
 } from '../../simulator/index.ts';
 import { causesIn, TraceRecorder } from '../../timeline/causes.ts';
-import { failureTitle, formatCount, pluralize } from '../index.ts';
+import { formatCount, pluralize } from '../index.ts';
+import { findingLogLine } from '../log-text.ts';
+import { shorten } from './diagram.ts';
 import type { DiagramData, Row, Span } from './diagram-data.ts';
-import { rowsOf } from './rows.ts';
+import { type OutputLine, rowsOf } from './rows.ts';
 
 export interface DiagramLimits {
-  /** The maximum number of trace entries. An event has two or three. */
+  /** The maximum number of trace entries. An event has two or three. The logs get about as much room again. */
   readonly entries: number;
   readonly nodes: number;
 }
@@ -42,7 +46,7 @@ export function recordDiagram(
   signature?: string,
 ): { readonly timeline: DiagramData; readonly result: RunResult } {
   const recordUntil = (lastEvent: number, tracer?: Tracer) => {
-    const recorder = new Recorder(limits, involvedNodes);
+    const recorder = new Recorder(limits, involvedNodes, new RunLog(options));
     const ran = runWithDetails(options, {
       tracer: joinTracers(tracer, { record: (entry) => entry.event <= lastEvent && recorder.record(entry) }),
       onStart: ({ simulator }) => recorder.follow(simulator),
@@ -60,15 +64,16 @@ export function recordDiagram(
   const { nodes } = execution.simulator;
   const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
   const { columns, messageIds, spans, unsynced } = recorder;
-  const entries = recorder.entries.filter(({ event }) => event <= lastEvent);
+  const { entries, isLogTruncated } = recorder.entriesUntil(lastEvent);
   const violatedMessageId = result.violations[0]?.messageId;
   const rows = rowsOf(entries, { columns, nameOf, messageIds, violatedMessageId, unsynced, timeline: result.timeline });
-  const firstEvent = entries[0]?.event ?? 1;
+  const firstEvent = entries.find((entry) => entry.what !== 'line')?.event ?? 1;
   const hiddenNodes = nodes.length - 1 - columns.size;
   const omitted = [
     ...(recorder.isTruncated
       ? [`The first ${formatCount(firstEvent - 1)} of ${formatCount(result.events)} events are left out.`]
       : []),
+    ...(isLogTruncated ? ['The start of the logs is left out; tutti replay --logs prints all.'] : []),
     ...(hiddenNodes > 0
       ? [`${formatCount(hiddenNodes)} of ${formatCount(nodes.length - 1)} nodes are left out, with their events.`]
       : []),
@@ -87,12 +92,16 @@ export function recordDiagram(
 function violationRow(result: RunResult, columns: ReadonlyMap<NodeId, number>): Row[] {
   const [violation] = result.violations;
   if (signatureOf(result) === undefined) return [];
-  const text = `${failureTitle(result)}: ${violation?.description ?? result.reason}`;
-  const { event, atUs } = violation ?? { event: result.events, atUs: result.virtualUs };
+  const { event, atUs, text } = findingLogLine(result);
   const node = columns.get(violation?.nodes[0] ?? 0) ?? -1;
   const messageIds = violation?.messageId === undefined ? [] : [violation.messageId];
   return [{ event, atUs, node, kind: 'violation', label: text, text, messageIds, rank: 'cause' }];
 }
+
+/** In characters: the room of one trace entry, the room of a line without its text, and the longest text. */
+const entrySize = 80;
+const lineSize = 160;
+const maxLineLength = 4_000;
 
 type OpenSpan = { -readonly [Key in keyof Span]: Span[Key] };
 
@@ -104,31 +113,59 @@ class Recorder {
   readonly unsynced = new Map<number, string>();
   readonly #limits: DiagramLimits;
   readonly #involvedNodes: readonly string[];
+  readonly #log: RunLog;
+  /** For each entry with output, the number of other entries before it. Output does not push those out. */
+  readonly #positions = new Map<TraceEntry, number>();
   /** The spans that have not ended, each with the entry that began it. */
   #open: { readonly start: TraceEntry; readonly span: OpenSpan }[] = [];
   #entries: TraceEntry[] = [];
   #count = 0;
   #simulator: Simulator | undefined;
 
-  constructor(limits: DiagramLimits, involvedNodes: readonly string[]) {
+  constructor(limits: DiagramLimits, involvedNodes: readonly string[], log: RunLog) {
+    this.#log = log;
     this.#limits = limits;
     this.#involvedNodes = involvedNodes;
   }
 
-  get entries(): readonly TraceEntry[] {
-    return this.#entries.slice(-this.#limits.entries);
+  /** The last entries, and between them the last lines of output. */
+  entriesUntil(lastEvent: number): { entries: (TraceEntry | OutputLine)[]; isLogTruncated: boolean } {
+    const kept = this.#entries.slice(-this.#limits.entries);
+    const entries = kept.map((entry, nth) => [this.#count - kept.length + nth, entry] as const);
+    const { lines, isLogTruncated } = this.#lastLines(lastEvent);
+    const all = [
+      ...lines.map((line) => [this.#positions.get(line.entry) ?? 0, line] as const),
+      ...entries.filter(([, { event }]) => event <= lastEvent),
+    ];
+    return { entries: all.sort(([a], [b]) => a - b).map(([, entry]) => entry), isLogTruncated };
+  }
+
+  #lastLines(lastEvent: number): { lines: OutputLine[]; isLogTruncated: boolean } {
+    const lines: OutputLine[] = [];
+    let room = this.#limits.entries * entrySize;
+    for (const logged of this.#log.entries.toReversed()) {
+      const { entry } = logged;
+      if (entry.event > lastEvent) continue;
+      for (const line of printableLines(logged).reverse()) {
+        const text = shorten(line, maxLineLength);
+        room -= lineSize + text.length;
+        if (room < 0) return { lines: lines.reverse(), isLogTruncated: true };
+        lines.push({ what: 'line', entry, text });
+      }
+    }
+    return { lines: lines.reverse(), isLogTruncated: false };
   }
 
   get isTruncated(): boolean {
     return this.#count > this.#limits.entries;
   }
 
-  /** Shows the involved nodes, and the first ones of each role. A final reader is shown only if it is involved. */
+  /** Shows the involved nodes, and the first ones of each role. */
   follow(simulator: Simulator): void {
     this.#simulator = simulator;
     const counts = { client: 0, gateway: 0, replica: 0, server: 0 };
     const isInvolved = ({ name }: SimNode) => this.#involvedNodes.includes(name);
-    const candidates = [...simulator.participants, ...simulator.standbyNodes.filter(isInvolved)].map((node) => ({
+    const candidates = [...simulator.participants, ...simulator.standbyNodes].map((node) => ({
       id: node.id,
       order: isInvolved(node) ? 0 : ++counts[node.spec.role],
     }));
@@ -144,6 +181,11 @@ class Recorder {
     const isLinkFault = what === 'cut' || what === 'clog' || what === 'grey';
     // A packet from a hidden node is kept, without an arrow, because its handler may send other packets.
     if (!isLinkFault && !(isShown(node) && (isShown(other) || what === 'receive'))) return;
+    this.#log.record(entry);
+    if (what === 'output' || isObservation(entry, 'printed')) {
+      this.#positions.set(entry, this.#count);
+      return;
+    }
     this.#trackSpans(entry);
     this.#count++;
     this.#entries.push(entry);

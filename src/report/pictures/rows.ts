@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../contract/index.ts';
 import { describeAtNode, describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
-import { idFinder } from '../../run/trace/mentions.ts';
+import { idFinder, isTcpPacket } from '../../run/trace/mentions.ts';
 import {
   diskArgumentsOf,
   eventKinds,
@@ -29,11 +29,18 @@ interface RowContext {
   readonly timeline: readonly TimelineStep[];
 }
 
+/** One line that a node has printed. */
+export interface OutputLine {
+  readonly what: 'line';
+  readonly entry: TraceEntry;
+  readonly text: string;
+}
+
 type DraftRow = { -readonly [Key in keyof Row]: Row[Key] };
 
 const maxContentLength = 1_500;
 
-export function rowsOf(entries: readonly TraceEntry[], context: RowContext): readonly Row[] {
+export function rowsOf(entries: readonly (TraceEntry | OutputLine)[], context: RowContext): readonly Row[] {
   const { columns, nameOf, timeline } = context;
   const idsIn = idFinder(context.messageIds);
   const rows: DraftRow[] = [];
@@ -44,6 +51,11 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
   const writesInTimeline = new Set<string>();
   const offline = new Set<NodeId>();
   for (const entry of entries) {
+    if (entry.what === 'line') {
+      rows.push(outputRow(entry, steps, idsIn([entry.text]), context));
+      markAsNotRoutine(rows, rowOfEvent.get(entry.entry.event));
+      continue;
+    }
     const { what, event, cause, atUs, node, other } = entry;
     const description = describeEvent(entry, nameOf);
     const eventRow = rows[rowOfEvent.get(event) ?? -1];
@@ -71,8 +83,7 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       step?.mark === 'violation' && entry.name === 'delivered' ? context.violatedMessageId : undefined;
     const messageIds = [...new Set(idsIn([entry.detail, diskArgumentsOf(entry), ofViolation]))];
     const isPacket = isPacketEntry(entry);
-    const isTimer = what === 'timer';
-    const isRoutine = isTimer || (isPacket && messageIds.length === 0);
+    const isRoutine = what === 'timer' || (isPacket && messageIds.length === 0);
     // A send has no row. If it led to the violation, the row of the packet's arrival is marked instead.
     const send =
       isPacket && describeEvent({ ...entry, what: 'send', name: undefined, node: other, other: node }, nameOf);
@@ -95,11 +106,43 @@ export function rowsOf(entries: readonly TraceEntry[], context: RowContext): rea
       text: `${description}${unsynced}\n${shorten(content, maxContentLength)}`.trimEnd(),
       sentIn: isPacket ? rowOfEvent.get(cause) : undefined,
       rank: step !== undefined || isSendInTimeline ? 'cause' : isRoutine ? 'routine' : 'normal',
+      ...(isBackground(entry) && { isBackground: true }),
     });
     if (kind === 'observation' || what === 'disk')
       markAsNotRoutine(rows, rowOfEvent.get(what === 'disk' ? cause : event));
   }
   return rows;
+}
+
+/** A step of the timeline quotes the start of a line. */
+const quotedLength = 30;
+
+function outputRow(
+  { entry, text }: OutputLine,
+  steps: ReadonlyMap<string, TimelineStep>,
+  messageIds: readonly string[],
+  { columns, nameOf }: RowContext,
+): Row {
+  const { event, atUs, node } = entry;
+  const line = text.replaceAll('\t', ' ').trim();
+  const isCause =
+    line !== '' && steps.get(`${event} ${describeEvent(entry, nameOf)}`)?.text.includes(line.slice(0, quotedLength));
+  return {
+    event,
+    atUs,
+    node: columns.get(node) ?? -1,
+    kind: 'output',
+    label: shorten(`prints: ${line}`, 120),
+    text,
+    messageIds: [...new Set(messageIds)],
+    rank: isCause ? 'cause' : 'normal',
+  };
+}
+
+/** The loss of such a segment is a fault, and a FIN or a RST ends a connection. */
+function isBackground({ what, detail }: TraceEntry): boolean {
+  if (what !== 'receive') return what === 'timer';
+  return isTcpPacket(detail) && ['syn', 'syn-ack', 'ack', 'probe'].includes(detail.kind);
 }
 
 /** An event with an effect is not routine, and neither are the packets that led to it. */

@@ -1,5 +1,5 @@
 /** A small picture of a run, 700 pixels wide: the causes of its violation, its faults, and the messages involved. */
-import { Diagram, font, type Pen, rowHeight, selectRows } from './diagram.ts';
+import { Diagram, font, type Pen, rowHeight } from './diagram.ts';
 import type { DiagramData, Row } from './diagram-data.ts';
 import { Markup, markup } from './markup.ts';
 import { palette } from './style.ts';
@@ -52,7 +52,9 @@ export function mainRows(timeline: DiagramData): number[] {
   const causes = rows.filter(({ rank }) => rank === 'cause');
   // Packets and reads also carry messages that have no part in the failure.
   const messageIds = new Set(
-    causes.flatMap((row) => (row.kind === 'packet' || row.messageIds.length > 1 ? [] : row.messageIds)),
+    causes.flatMap((row) =>
+      row.kind === 'packet' || row.kind === 'output' || row.messageIds.length > 1 ? [] : row.messageIds,
+    ),
   );
   const nodes = new Set(causes.map(({ node }) => node));
   const isAboutMessage = (row: Row) => row.messageIds.some((messageId) => messageIds.has(messageId));
@@ -80,10 +82,11 @@ export function mainRows(timeline: DiagramData): number[] {
       const row = rows[index] as Row;
       const sendingRow = rows[row.sentIn ?? index];
       const ends = [row.node, sendingRow?.node ?? -1];
+      if (row.isBackground || (row.kind === 'output' && row.rank !== 'cause')) continue;
       if (!isInGroup(row) || new Set([...columns, ...ends]).size > maxNodes) continue;
       chosen.add(index);
       for (const node of ends) columns.add(node);
     }
   }
-  return selectRows(timeline, (_, index) => chosen.has(index));
+  return [...chosen].sort((a, b) => a - b);
 }

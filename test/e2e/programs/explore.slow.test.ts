@@ -26,6 +26,7 @@ it('explore ends with a table, and each report names the file of a red cell', as
   }
   expect(out).toMatch(/\n {2}reconnects +✓\n/);
   expect(read('failures/report.html')).toMatch(/<th>loses power when idle<td.*<a href="#run-0">/);
+  expect(read('failures/report.html')).not.toMatch(/<td class="bad">(?!<a )/);
 });
 
 it('a run with two kinds of findings has two shrunk failures that replay', async () => {

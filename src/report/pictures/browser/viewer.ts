@@ -2,8 +2,10 @@
  * The browser script of an HTML report. The browser scrolls an empty box as large as the diagram, and a canvas of the
  * window's size shows the visible part. Text from a run reaches the page only as `textContent` or as pixels.
  */
-import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, selectRows } from '../diagram.ts';
+import { type Color, Diagram, font, formatTime, headerHeight, type Pen, rowHeight, withSenders } from '../diagram.ts';
 import type { DiagramData, Row } from '../diagram-data.ts';
+import { type FoldedLog, foldLog } from '../log-folds.ts';
+import { foldLabel, LogPane } from './log-pane.ts';
 
 interface Controls {
   readonly message: HTMLSelectElement;
@@ -15,26 +17,31 @@ interface Controls {
 }
 
 class Viewer {
-  readonly #section: HTMLElement;
+  readonly #figure: HTMLElement;
   readonly #timeline: DiagramData;
   readonly #controls: Controls;
   readonly #scroller: HTMLElement;
   readonly #canvas: HTMLCanvasElement;
   readonly #mainRows: ReadonlySet<number>;
+  readonly #log: LogPane;
+  /** The rows of the folds that the reader has opened. */
+  readonly #unfolded = new Set<number>();
+  #folds: FoldedLog['folds'] = new Map();
   #diagram: Diagram;
   /** The index of the selected row (a line of the diagram). No filter hides it. */
   #selected: number;
 
-  constructor(section: HTMLElement, timeline: DiagramData) {
+  constructor(figure: HTMLElement, timeline: DiagramData) {
     const { rows, nodes } = timeline;
-    this.#section = section;
+    this.#figure = figure;
     this.#timeline = timeline;
     this.#controls = this.#find<HTMLFormElement>('form').elements as unknown as Controls;
     this.#scroller = this.#find('.scroller');
     this.#canvas = this.#find('canvas');
+    this.#log = new LogPane(this.#find('.lines'), timeline);
     this.#diagram = new Diagram(timeline, [], 0);
     this.#selected = rows.at(-1)?.kind === 'violation' ? rows.length - 1 : 0;
-    this.#mainRows = new Set(section.dataset.main?.split(',').map(Number));
+    this.#mainRows = new Set(figure.dataset.main?.split(',').map(Number));
     this.#controls.level.value = this.#selected === 0 ? 'more' : 'main';
     for (const messageId of new Set(rows.flatMap(({ messageIds }) => messageIds)))
       this.#controls.message.add(new Option(messageId));
@@ -44,28 +51,41 @@ class Viewer {
   start(): void {
     const { message, node, level, end } = this.#controls;
     // This CSS class replaces the static SVG with the canvas.
-    this.#section.classList.add('live');
+    this.#figure.classList.add('live');
     for (const control of [message, node, level]) control.onchange = () => this.#buildNodeLayout();
     end.onclick = () => this.#reveal(this.#timeline.rows.length - 1);
     this.#find('form').onsubmit = (event) => {
       event.preventDefault();
       this.#search(1);
     };
-    this.#section.onkeydown = (event) => this.#onKey(event);
+    this.#figure.onkeydown = (event) => this.#onKey(event);
     this.#scroller.onscroll = () => this.#paint();
-    this.#canvas.onmousemove = (event) => this.#describe(this.#rowUnder(event) ?? this.#selected);
-    this.#canvas.onmouseleave = () => this.#describe(this.#selected);
-    this.#canvas.onclick = (event) => {
-      if (event.offsetY >= headerHeight) this.#select(this.#rowUnder(event));
-      else this.#follow(node, this.#diagram.nodeAt(event.offsetX + this.#scroller.scrollLeft));
-    };
+    const view = this.#find('.view');
+    view.onmousemove = (event) => this.#describe(this.#rowUnder(event) ?? this.#selected);
+    view.onmouseleave = () => this.#describe(this.#selected);
+    view.onclick = (event) => this.#onClick(event);
     matchMedia('(prefers-color-scheme: dark)').onchange = () => this.#paint();
     new ResizeObserver(() => requestAnimationFrame(() => this.#buildNodeLayout())).observe(this.#scroller);
     this.#buildNodeLayout();
   }
 
   #find<Found extends HTMLElement>(selector: string): Found {
-    return this.#section.querySelector(selector) as Found;
+    return this.#figure.querySelector(selector) as Found;
+  }
+
+  #onClick(event: MouseEvent): void {
+    const index = this.#rowUnder(event);
+    if (index !== undefined) this.#open(index);
+    else if (event.target === this.#canvas && event.offsetY < headerHeight)
+      this.#follow(this.#controls.node, this.#diagram.nodeAt(event.offsetX + this.#scroller.scrollLeft));
+  }
+
+  /** Selects a row, and opens its fold if it has one. */
+  #open(index: number): void {
+    const fold = this.#folds.get(index);
+    for (const each of fold ?? []) this.#unfolded.add(each);
+    if (fold === undefined) this.#select(index);
+    else this.#reveal(index);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -81,6 +101,7 @@ class Viewer {
       ArrowUp: step(-1),
       k: step(-1),
       ArrowLeft: () => this.#reveal(row?.sentIn ?? this.#selected),
+      ArrowRight: () => this.#open(this.#selected),
       m: () => this.#follow(message, row?.messageIds[0]),
       f: () => this.#follow(node, row?.node === -1 ? undefined : row?.node),
       h: () => {
@@ -128,32 +149,65 @@ class Viewer {
     this.#buildNodeLayout();
   }
 
-  #buildNodeLayout(): void {
+  /** Beside only a few events, the output in between is folded. */
+  #chooseRows(): FoldedLog {
     const { rows } = this.#timeline;
     const message = this.#controls.message.value;
     const node = this.#controls.node.value;
     const level = this.#controls.level.value;
+    const isMain = level === 'main' && node === '';
     const isShown = (row: Row, index: number) => {
       if (index === this.#selected || row.kind === 'violation') return true;
       if (node !== '' && row.node >= 0 && ![row.node, rows[row.sentIn ?? -1]?.node].includes(Number(node)))
         return false;
+      if (row.kind === 'output') return true;
       if (message !== '') return row.kind === 'fault' || row.messageIds.includes(message);
-      return level === 'main' && node === '' ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
+      return isMain ? this.#mainRows.has(index) : level === 'all' || row.rank !== 'routine';
     };
-    this.#diagram = new Diagram(this.#timeline, selectRows(this.#timeline, isShown), this.#scroller.clientWidth);
+    const chosen = rows.flatMap((row, index) => (isShown(row, index) ? index : []));
+    if (!isMain && message === '') return { indices: chosen, folds: new Map() };
+    const outputs = chosen.filter((index) => rows[index]?.kind === 'output');
+    const events = chosen.filter((index) => rows[index]?.kind !== 'output');
+    const isKept = (index: number) =>
+      index === this.#selected ||
+      this.#unfolded.has(index) ||
+      (message === '' ? this.#mainRows.has(index) : rows[index]?.messageIds.includes(message) === true);
+    const { indices, folds } = foldLog(rows, new Set(withSenders(this.#timeline, events)), outputs, isKept);
+    return { indices: [...events, ...indices], folds };
+  }
+
+  /** 0 without output, and on a narrow screen. The picture then has the output. */
+  get #logWidth(): number {
+    return this.#find('.logs').offsetWidth;
+  }
+
+  #buildNodeLayout(): void {
+    const { clientWidth, clientHeight } = this.#scroller;
+    Object.assign(this.#find('.view').style, { width: `${clientWidth}px`, height: `${clientHeight}px` });
+    const logWidth = this.#logWidth;
+    const { indices: chosen, folds } = this.#chooseRows();
+    const labelOf = ({ kind, label }: Row, index: number) => {
+      const fold = folds.get(index);
+      if (kind === 'output' && logWidth > 0) return undefined;
+      return fold === undefined ? label : foldLabel(this.#timeline, fold);
+    };
+    this.#folds = folds;
+    this.#log.reset(folds);
+    this.#diagram = new Diagram(this.#timeline, chosen, clientWidth - logWidth, labelOf);
     const { width, height, indices } = this.#diagram;
     Object.assign(this.#find('.scroller > div').style, {
-      width: `${width}px`,
+      width: `${width + logWidth}px`,
       height: `${height}px`,
       minHeight: '100%',
     });
-    this.#find('output').textContent = `${indices.length} of ${rows.length} rows.`;
+    this.#find('output').textContent = `${indices.length} of ${this.#timeline.rows.length} rows.`;
     this.#select(this.#selected);
   }
 
   #select(index = this.#selected): void {
     this.#selected = index;
-    const { scrollTop, scrollLeft, clientHeight, clientWidth } = this.#scroller;
+    const { scrollTop, scrollLeft, clientHeight } = this.#scroller;
+    const clientWidth = this.#scroller.clientWidth - this.#logWidth;
     const x = this.#diagram.xOf(this.#timeline.rows[index]?.node ?? -1);
     const y = this.#diagram.yOf(this.#diagram.indices.indexOf(index));
     const isInView = y - rowHeight / 2 >= scrollTop + headerHeight && y + rowHeight / 2 <= scrollTop + clientHeight;
@@ -163,7 +217,8 @@ class Viewer {
     this.#paint();
   }
 
-  #rowUnder({ offsetY }: MouseEvent): number | undefined {
+  #rowUnder({ clientY }: MouseEvent): number | undefined {
+    const offsetY = clientY - this.#canvas.getBoundingClientRect().top;
     return offsetY < headerHeight
       ? undefined
       : this.#diagram.indices[this.#diagram.lineAt(offsetY + this.#scroller.scrollTop)];
@@ -179,7 +234,8 @@ class Viewer {
   }
 
   #paint(): void {
-    const { scrollLeft: left, scrollTop: top, clientWidth: width, clientHeight: height } = this.#scroller;
+    const { scrollLeft: left, scrollTop: top, clientHeight: height } = this.#scroller;
+    const width = this.#scroller.clientWidth - this.#logWidth;
     const canvas = this.#canvas;
     const size = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
     if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
@@ -187,6 +243,7 @@ class Viewer {
     const context = canvas.getContext('2d', { alpha: false }) as CanvasRenderingContext2D;
     context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, -left * devicePixelRatio, -top * devicePixelRatio);
     this.#diagram.draw(canvasPen(context), { left, top, width, height }, this.#diagram.indices.indexOf(this.#selected));
+    this.#log.show(this.#diagram, top, height, this.#selected);
   }
 }
 
@@ -231,6 +288,6 @@ function unpack(base64: string): Promise<DiagramData> {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).json();
 }
 
-for (const section of document.querySelectorAll<HTMLElement>('.run')) {
-  new Viewer(section, await unpack(section.dataset.timeline ?? '')).start();
+for (const figure of document.querySelectorAll<HTMLElement>('figure')) {
+  new Viewer(figure, await unpack(figure.dataset.timeline ?? '')).start();
 }

@@ -20,14 +20,23 @@ const linkTo = (file: string) => (file === 'drawn.json' ? '#run-0' : undefined);
 it('a table links the cells that have a picture, and the bounds name the files of all', () => {
   const batch = batchOf('chat');
   const overview = { batches: [batch], tables: new Map([[batch, table]]), notes: [] };
-  expect(answerOf(overview, linkTo).text.match(/<a /g)).toHaveLength(1);
+  expect(answerOf('acme', overview, linkTo).text.match(/<a /g)).toHaveLength(1);
   expect(boundsOf(overview, linkTo).text).toMatch(/drawn\.json.*other\.json/);
+});
+
+it('each finding of a cell links to its own failure', () => {
+  const batch = batchOf('chat');
+  const rows = [{ name: 'crashes', cells: [{ text: 'lost, stuck', mark: 'bad' as const, files: ['a', 'b'] }] }];
+  const overview = { batches: [batch], tables: new Map([[batch, { ...table, rows }]]), notes: [] };
+  expect(answerOf('acme', overview, (file) => `#${file}`).text).toContain(
+    '<a href="#a">lost</a>, <a href="#b">stuck</a>',
+  );
 });
 
 it('several scenarios each keep their table or their bounds, and text of programs stays text', () => {
   const batches = [batchOf(hostile), batchOf('feed')];
   const overview = { batches, tables: new Map([[batches[0]!, table]]), notes: [hostile] };
-  const html = answerOf(overview, linkTo).text + boundsOf(overview, linkTo).text;
+  const html = answerOf(hostile, overview, linkTo).text + boundsOf(overview, linkTo).text;
   expect(html).toMatch(/2 scenarios as expected.*<th>crashes.*feed.*exercised/s);
   expect(html).not.toContain('<img');
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { prepareScenario } from '../../../../src/api/inputs.ts';
 import { runOptionsOf } from '../../../../src/harness/prepare.ts';
+import { withSenders } from '../../../../src/report/pictures/diagram.ts';
 import { perfettoChunks } from '../../../../src/report/pictures/perfetto.ts';
 import { recordDiagram } from '../../../../src/report/pictures/record.ts';
 import { mainRows } from '../../../../src/report/pictures/svg.ts';
@@ -66,7 +67,9 @@ describe('a timeline', () => {
 it('the main rows of a failure have each step of its story, and end at the violation', () => {
   const failing = runOptionsOf(inlineScenario(forgetfulServer), scheduleOfSeed('1'));
   const recorded = recordDiagram(failing, { entries: 10_000, nodes: 10 });
-  const main = mainRows(recorded.timeline).map((index) => recorded.timeline.rows[index]!.event);
+  const main = withSenders(recorded.timeline, mainRows(recorded.timeline)).map(
+    (index) => recorded.timeline.rows[index]!.event,
+  );
   expect(recorded.result.timeline).not.toEqual([]);
   expect(main).toEqual(expect.arrayContaining(recorded.result.timeline.map(({ event }) => event)));
   expect(Math.max(...recorded.timeline.rows.map(({ event }) => event))).toBe(recorded.result.violations[0]?.event);

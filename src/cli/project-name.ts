@@ -1,0 +1,25 @@
+/** The name of the user's project, for the title of a page. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+
+/** The folders in which a project keeps tutti's files. */
+const ownFolders = ['tutti', 'scenarios', 'regressions'];
+
+/** The name of the package around a scenario's folder, or else that of the folder. */
+export function projectNameOf(scenarioFolder: string): string {
+  // A scenario that comes with tutti belongs to the project that has installed it.
+  let [folder = ''] = resolve(scenarioFolder).split(`${sep}node_modules${sep}`);
+  while (ownFolders.includes(basename(folder))) folder = dirname(folder);
+  const current = process.cwd();
+  const isInCurrent = folder.startsWith(current + sep);
+  return packageNameIn(folder) ?? (isInCurrent ? packageNameIn(current) : undefined) ?? basename(folder);
+}
+
+function packageNameIn(folder: string): string | undefined {
+  try {
+    const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    return typeof name === 'string' && name !== '' ? name : undefined;
+  } catch {
+    return undefined;
+  }
+}

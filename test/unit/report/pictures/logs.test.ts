@@ -1,0 +1,32 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { protocolTemplate } from '../../../../src/cli/commands/init.ts';
+import { chooseProtocol, prepare, runOptionsOf } from '../../../../src/harness/prepare.ts';
+import type { Row } from '../../../../src/report/pictures/diagram-data.ts';
+import { foldLog } from '../../../../src/report/pictures/log-folds.ts';
+import { recordDiagram } from '../../../../src/report/pictures/record.ts';
+import { scheduleOfSeed } from '../../../../src/simulator/random/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+
+it('a long log loses its start, and pushes no event out of the picture', () => {
+  const noise = "for (let nth = 0; nth < 1000; nth++) host.observe.printed('line ' + nth);";
+  const text = protocolTemplate.replace('heads.set(room, position);', (line) => line + noise);
+  const chosen = chooseProtocol(join(temporaryFolder({ 'noisy.ts': text }), 'noisy.ts'));
+  const prepared = prepare(
+    { file: 'a.yaml', text: 'protocol: echo-room\ntopology: { clients: 1, rooms: 1 }\nworkload: { broadcasts: 1 }' },
+    chosen,
+  );
+  if ('errors' in prepared) throw new Error(prepared.errors[0]?.message);
+  const { timeline } = recordDiagram(runOptionsOf(prepared, scheduleOfSeed('1')), { entries: 500, nodes: 10 });
+  const { rows, omitted } = timeline;
+  expect(omitted).toEqual([expect.stringContaining('start of the logs')]);
+  expect(rows.findLast(({ kind }) => kind === 'output')?.text).toBe('line 999');
+  expect(rows.map(({ event }) => event)).toEqual(rows.map(({ event }) => event).sort((a, b) => a - b));
+});
+
+it('output is folded between the shown events, except its last lines and those that are kept', () => {
+  const events = [1, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
+  const rows = events.map((event) => ({ event }) as Row);
+  const { indices, folds } = foldLog(rows, new Set([0, 10]), [1, 2, 3, 4, 5, 6, 7, 8, 9], (index) => index === 7);
+  expect([indices, [...folds]]).toEqual([[1, 2, 5, 6, 7, 8, 9], [[2, [2, 3, 4]]]]);
+});
