@@ -6,6 +6,7 @@ import { ignoreSandboxRejections } from '../harness/rejections.ts';
 import { InputError } from '../scenario/errors.ts';
 import { nearest } from '../values/wording.ts';
 import { commanderError, fileProblem, reportBug, reportUsageErrors, toError } from './errors.ts';
+import { withExecWordsAsValues } from './exec-words.ts';
 import { ExitCode } from './exit-codes.ts';
 import type { CommandSetup } from './options.ts';
 import { processTerminal, type Terminal, version } from './terminal.ts';
@@ -124,7 +125,8 @@ export function main(words: readonly string[]): Promise<ExitCode> {
 
 /** Runs a command line, and prints its results and errors. */
 export async function runCommandLine(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
-  const isJson = words.includes('--json');
+  const ownWords = withExecWordsAsValues(words);
+  const isJson = ownWords.includes('--json');
   let errorOutput = '';
   let exitCode: ExitCode = ExitCode.asExpected;
   const program = createProgram()
@@ -142,7 +144,7 @@ export async function runCommandLine(words: readonly string[], terminal: Termina
     await addCommands(program, commands, names, terminal, (code) => {
       exitCode = code;
     });
-    await program.parseAsync(words, { from: 'user' });
+    await program.parseAsync(ownWords, { from: 'user' });
     return exitCode;
   } catch (error) {
     if (error instanceof InputError) return reportUsageErrors(error.errors, isJson, terminal);

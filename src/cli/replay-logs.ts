@@ -1,25 +1,19 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
-import { InputError, withInputErrors } from '../api/inputs.ts';
-import { replayOptionsOf } from '../failures/replay.ts';
-import { runOptionsOf } from '../harness/prepare.ts';
+import { InputError } from '../api/inputs.ts';
 import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
 import { nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
 import { type EventFilter, isUntil } from '../run/trace/event-list.ts';
 import { RunLog } from '../run/trace/run-log.ts';
 import type { TraceEntry } from '../simulator/index.ts';
-import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { didYouMean } from '../values/wording.ts';
 import { ExitCode } from './exit-codes.ts';
-import { openFailure, parseScenarioAndSeed, prepareSeed, withErrorsInFile } from './inputs.ts';
+import { differenceText, listNames, openRun, type RunChoice } from './open-run.ts';
 import { allowOnly } from './options.ts';
 import { type Terminal, toolVersion } from './terminal.ts';
 
-interface LogsRequest {
+interface LogsRequest extends RunChoice {
   /** A program or a node; true for all. */
   readonly logs?: string | true;
-  readonly found?: boolean;
-  readonly protocol?: string;
-  readonly set?: readonly string[];
   readonly json?: boolean;
 }
 
@@ -29,9 +23,9 @@ type Until = EventFilter['until'];
 export function replayLogs(given: string, request: LogsRequest, until: Until, terminal: Terminal): ExitCode {
   allowOnly(request, 'logs', ['found', 'protocol', 'set', 'until', 'json']);
   terminal.progress(`${given}  replaying`);
-  const { log, recordedDigest } = recordGiven(given, request, until);
-  const { result, lines, printers, endUs } = log;
-  const isRecordedRun = recordedDigest === undefined ? null : recordedDigest === result.digest;
+  const { prepared, failure, options, withErrors } = openRun(given, request);
+  const { result, lines, printers, endUs } = withErrors(() => record(options, request, until));
+  const isRecordedRun = failure?.digest === undefined ? null : failure.digest === result.digest;
   if (request.json) {
     const head = { toolVersion, file: given, verdict: result.verdict, isRecordedRun };
     printInBatches(jsonLines(head, lines), (text) => text, terminal);
@@ -40,23 +34,8 @@ export function replayLogs(given: string, request: LogsRequest, until: Until, te
     const hint = result.protocol === 'programs' ? '' : '; a protocol prints with host.observe.printed(text)';
     terminal.log(`no output${typeof request.logs === 'string' ? ` of ${request.logs}` : ''}${hint}`);
   }
-  if (isRecordedRun === false) {
-    const cause = request.set === undefined ? 'the code has changed, or is not deterministic' : '--set has changed it';
-    terminal.log(`${given}: these are not the logs of the recorded run: ${cause}`);
-  }
+  if (failure !== undefined && isRecordedRun === false) terminal.log(differenceText(failure, prepared));
   return ExitCode.asExpected;
-}
-
-/** The run of a seed needs no failure. */
-function recordGiven(given: string, request: LogsRequest, until: Until) {
-  if (parseScenarioAndSeed(given) !== undefined) {
-    const { prepared, seed } = prepareSeed(given, request);
-    const log = withInputErrors(prepared, () => record(runOptionsOf(prepared, scheduleOfSeed(seed)), request, until));
-    return { log, recordedDigest: undefined };
-  }
-  const opened = openFailure(given, request);
-  const log = withErrorsInFile(opened, () => record(replayOptionsOf(opened.failure, opened.prepared), request, until));
-  return { log, recordedDigest: opened.failure.digest };
 }
 
 /** The faults of all nodes stay: the crash of a database explains the log of its client. */
@@ -78,8 +57,6 @@ function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
   };
 }
 
-const maxListedNames = 20;
-
 /** @throws InputError unless the name is that of a program or a node. */
 function nodesOf(name: string, nodes: readonly string[], { scenario: { programs = [] } }: RunOptions): string[] {
   const program = programs.find((each) => each.name === name);
@@ -87,9 +64,8 @@ function nodesOf(name: string, nodes: readonly string[], { scenario: { programs 
     return nodes.filter((node) => program.nodes.includes(node) || node === program.finalReader);
   if (nodes.includes(name)) return [name];
   const known = [...new Set([...programs.map((each) => each.name), ...nodes])];
-  const listed = known.length > maxListedNames ? [...known.slice(0, maxListedNames), '…'] : known;
   const message = `this run has no program or node ${JSON.stringify(name)}${didYouMean(name, known)}`;
-  throw InputError.of('--logs', message, `it has ${listed.join(', ')}`);
+  throw InputError.of('--logs', message, `it has ${listNames(known)}`);
 }
 
 /** One object, in pieces: a whole log may exceed the longest string. */

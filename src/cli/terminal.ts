@@ -16,6 +16,8 @@ export interface Terminal {
   print(text: string): void;
   /** Prints errors and hints to stderr. */
   log(text: string): void;
+  /** Passes on the output of another program, unchanged. */
+  write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
   /** Shows a progress line on stderr. The next output replaces it. Without a terminal it is printed once a minute. */
   progress(text: string): void;
 }
@@ -44,6 +46,11 @@ export function processTerminal(): Terminal {
       clear();
       process.stderr.write(`${text}\n`);
     },
+    write(stream, bytes) {
+      clear();
+      if (stream === 'stdout') writeResults(bytes);
+      else process.stderr.write(bytes);
+    },
     progress(text) {
       if (!isInteractive) {
         if (performance.now() - progressMs < progressEveryMs) return;
@@ -71,7 +78,7 @@ function exitOnWriteError(error: NodeJS.ErrnoException): void {
 }
 
 /** Node's stdout ignores a short write to a file, and so silently loses output on a full disk. */
-function writeResults(text: string): void {
+function writeResults(text: string | Uint8Array): void {
   const { fd } = process.stdout;
   if (!fstatSync(fd).isFile()) {
     process.stdout.write(text);

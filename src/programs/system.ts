@@ -17,6 +17,7 @@ import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
 import { processor } from './linux/processor/index.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
+import { findFileTree } from './machine/files/file-tree.ts';
 import { type DiskImage, realFiles } from './machine/files/overlay.ts';
 import { find } from './machine/files/resolve-path.ts';
 import {
@@ -378,6 +379,9 @@ function nodeOf(
     after: isFinalReader ? [] : after.map(({ name, condition }) => ({ copies: idsOf(name), condition })),
     stop: { signal: stopSignal, signalAfterUpgrade: next?.['stop-signal'], graceUs: program['stop-grace'] },
     handles: (kind) => diagnostics.handledRequests.has(kind),
+    runsCommands: program.run === undefined,
+    findFile: (disk, path) =>
+      findFileTree(disk, diskImage, posix.isAbsolute(path) ? path : `${processSpec.cwd}/${path}`),
     powerOn: (host) => new ProgramMachine(host, options),
   };
 }

@@ -97,7 +97,7 @@ export interface ExecutionOptions {
   /** An `IdTranslation` for decisions and events, which also gets the virtual time. */
   readonly translateAt?: ((id: string, series: string, nowUs: number) => string) | undefined;
   /** Called before the first event. */
-  readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders'>) => void) | undefined;
+  readonly onStart?: ((execution: Pick<Execution, 'simulator' | 'diskReaders' | 'nemesis'>) => void) | undefined;
   /** Gets each event of the message checker. */
   readonly onHistoryEvent?: (event: HistoryEvent) => void;
   /** Keeps the inputs of each process, so that an exhaustive search can recognize equal states. */
@@ -225,10 +225,10 @@ function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { 
   clock.follow(simulator);
   simulator.counters.onInstantFault = (name, node) => checker.faults.struck(name, node);
   simulator.watchPackets(watchPacketFaults(checker.faults, clock.nowUs));
-  executionOptions.onStart?.({ simulator, diskReaders });
 
   const requests = new Requests(simulator);
   const nemesis: Nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });
+  executionOptions.onStart?.({ simulator, diskReaders, nemesis });
   const phases: RunPhases = new RunPhases({
     simulator,
     checker,

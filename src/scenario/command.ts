@@ -26,7 +26,7 @@ export function mainCommand() {
   );
 }
 
-export function command(scriptOf = (line: string) => line) {
+export function command(scriptOf?: (line: string) => string) {
   const line = text().transform((value) => splitLine(value.trim(), scriptOf));
   const words = list('words', text()).transform(([name = '', ...args]): Command => [name, ...args]);
   return oneOf([line, words], (value) => {
@@ -36,7 +36,7 @@ export function command(scriptOf = (line: string) => line) {
   });
 }
 
-function splitLine(line: string, scriptOf: (line: string) => string): Command {
+export function splitLine(line: string, scriptOf = (script: string) => script): Command {
   if (shellSyntax.test(withHostName(line, '-').replace(literalInQuotes, '-'))) return [...shell, scriptOf(line)];
   const words = line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
   const [name = '', ...args] = words.map((word) => word.replace(/(['"])(.*?)\1/gs, '$2'));

@@ -16,6 +16,7 @@ export { type CheckpointOptions, type Checkpoints, type DivergenceWindow, findDi
 export type { DiskDamage } from './disk/context.ts';
 export type { PowerLossDecisions } from './disk/disk.ts';
 export type { DiskFaults } from './disk/operations.ts';
+export type { FileTree } from './disk/volume.ts';
 export { Counters, type RunObserver } from './engine/event-log.ts';
 export { eventKinds } from './engine/events.ts';
 export { latencyDistribution } from './engine/latency.ts';
@@ -40,7 +41,7 @@ export {
 export type { LinkFault } from './network/link-faults.ts';
 export type { LinkModel, NetworkModel, RegionModel } from './network/packet-fate.ts';
 export type { PacketWatcher } from './network/transport.ts';
-export type { Machine, MachineHost } from './nodes/machine.ts';
+export type { ExecEnd, ExecRequest, Machine, MachineHost } from './nodes/machine.ts';
 export type { SimNode } from './nodes/node.ts';
 export type { ProgramStatus } from './nodes/program-status.ts';
 export { callSite, describeThrown } from './sandbox/stack-trace.ts';

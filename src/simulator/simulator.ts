@@ -23,7 +23,7 @@ import { Network, type NetworkModel } from './network/packet-fate.ts';
 import { type PacketWatcher, Transport } from './network/transport.ts';
 import { type ClockModel, NodeClock } from './nodes/clock.ts';
 import { HandlerRunner } from './nodes/handler-runner.ts';
-import { OutOfResources } from './nodes/machine.ts';
+import { type ExecRequest, OutOfResources } from './nodes/machine.ts';
 import { nodeWithId, SimNode, type SimNodes } from './nodes/node.ts';
 import { ObservationValidator } from './nodes/observations.ts';
 import { Timers } from './nodes/timers.ts';
@@ -58,6 +58,8 @@ export class Simulator {
   /** Why the run ended with `resources`. */
   exhaustedResource: string | undefined;
   #endReason: EndReason | undefined;
+  #epilogue: (() => void) | undefined;
+  #isInEpilogue = false;
 
   constructor(options: SimulatorOptions) {
     installNondeterminismGuard();
@@ -190,6 +192,7 @@ export class Simulator {
     let failure: { readonly error: unknown } | undefined;
     try {
       endReason = this.#runBatches();
+      if (endReason !== 'event-timeout') endReason = this.#runEpilogue() ?? endReason;
     } catch (error) {
       if (error instanceof OutOfResources) {
         endReason = 'resources';
@@ -207,6 +210,22 @@ export class Simulator {
     }
     if (failure !== undefined) throw failure.error;
     return endReason;
+  }
+
+  /**
+   * Calls `begin` when the run has ended between two events, and then lets the nodes run on until the next `stop`.
+   * Callbacks of `schedule` no longer run, so no workload and no planned fault follows. A violation ends nothing.
+   */
+  setEpilogue(begin: () => void): void {
+    this.#epilogue = begin;
+  }
+
+  #runEpilogue(): EndReason | undefined {
+    if (this.#epilogue === undefined) return undefined;
+    this.#isInEpilogue = true;
+    this.#endReason = undefined;
+    this.#epilogue();
+    return this.#endReason ?? this.#runBatches();
   }
 
   /** A batch is the events that are handled under one watchdog timer, which ends an endless handler. */
@@ -229,7 +248,15 @@ export class Simulator {
 
   /** Calls `callback` at `timeUs`, which is not in the past. */
   schedule(timeUs: number, callback: () => void): void {
-    this.#queue.schedule(timeUs, callback);
+    this.#queue.schedule(timeUs, () => {
+      if (!this.#isInEpilogue) callback();
+    });
+  }
+
+  /** Starts a command beside the running program of a node that `runsCommands`. */
+  exec(id: NodeId, command: ExecRequest): void {
+    const node = this.node(id);
+    this.#runner.run(node, 'operation', 'exec', () => node.machine?.kernel.exec?.(command));
   }
 
   /** Passes an operation to a node; false if its process is down or paused. */
@@ -255,7 +282,8 @@ export class Simulator {
   }
 
   #runBatch(isOver: () => boolean): void {
-    const { limits, observer, keepGoing = false } = this.#options;
+    const { limits, observer } = this.#options;
+    const keepGoing = this.#options.keepGoing === true || this.#isInEpilogue;
     const log = this.#log;
     const dispatcher = this.#dispatcher;
     const floods = this.#floods;

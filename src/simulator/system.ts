@@ -16,6 +16,7 @@ import type {
   Topology,
 } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
+import type { FileTree } from './disk/volume.ts';
 import type { Tracer } from './engine/trace.ts';
 import type { Machine, MachineHost } from './nodes/machine.ts';
 import type { ProgramStatus } from './nodes/program-status.ts';
@@ -127,5 +128,9 @@ interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   };
   /** Whether the process listens for this kind of operation. Default: for all. */
   handles?(kind: OperationKind): boolean;
+  /** Whether its machine implements `exec`. */
+  readonly runsCommands?: boolean;
+  /** Works without power too. A relative path starts in the program's working directory. */
+  findFile?(disk: MachineHost['device'], path: string): FileTree | undefined;
   powerOn(host: MachineHost<Packet>): Machine<Packet>;
 }

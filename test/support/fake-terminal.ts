@@ -9,6 +9,7 @@ export function fakeTerminal(watch: (progress: string) => void = () => {}) {
     colors: colorsAt(0),
     print: (text) => printed.push(text),
     log: (text) => logged.push(text),
+    write: (stream, bytes) => (stream === 'stdout' ? printed : logged).push(Buffer.from(bytes).toString()),
     progress: watch,
   };
   return { terminal, printed, logged };

@@ -17,6 +17,9 @@ import {
   scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
+import { copyFromMachine } from '../machines/copy.ts';
+import { execOnMachine } from '../machines/exec.ts';
+import { machineOptions } from '../machines/visit.ts';
 import { defineCommand, jsonOption, type OptionValues, optionGroup, protocolOption, setOption } from '../options.ts';
 import {
   failureToDraw,
@@ -46,6 +49,7 @@ const replayOptions = {
       help: 'print only the output of all programs, or of one program or node, with the faults; exits with 0',
     },
   }),
+  ...optionGroup('Machines, at the violation or at --until:', machineOptions),
   ...optionGroup('Output:', {
     ...traceOptions,
     ...pictureOptions,
@@ -67,7 +71,9 @@ Exit codes:
   2   wrong options, or a file that cannot be replayed
   3   proved nothing: the run is vacuous, or cut short by a limit
   4   there is a new finding, or the run differs although the code has not changed
-  70  a bug in tutti`,
+  70  a bug in tutti
+
+With --exec, 0 and 1 say whether the command has succeeded.`,
   action: replayFailure,
 });
 
@@ -75,6 +81,8 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const { until, follow, found, protocol, set, json = false } = options;
   const listingOptions: EventFilter = { until: until === undefined ? undefined : parseUntil(until), follow };
   if (options.logs !== undefined) return replayLogs(given, options, listingOptions.until, terminal);
+  if (options.exec) return execOnMachine(given, options, listingOptions.until, terminal);
+  if (options.copy) return copyFromMachine(given, options, listingOptions.until, terminal);
   let openedFailure: PreparedFailure;
   try {
     openedFailure = openFailure(given, options);

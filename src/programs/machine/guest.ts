@@ -3,6 +3,7 @@
  * calls until it must wait, and returns its next deadline. The simulator is paused meanwhile.
  */
 
+import type { ExecRequest } from '../../simulator/index.ts';
 import type { FileCalls, FileEvent } from './files/calls.ts';
 import type { InodeCalls } from './files/inode-calls.ts';
 import type { SocketCalls, SocketEvent, UdpCalls } from './network/calls.ts';
@@ -82,6 +83,10 @@ export interface CommandEvent {
   /** After this time, the command and its child processes are killed. */
   readonly timeoutUs: number;
   print(text: string): void;
+  /** Gets the same output as `print`, unchanged and by stream. */
+  readonly write?: ExecRequest['write'];
+  /** execve(2) has failed. `onEnd` follows. */
+  readonly onStartError?: (errno: string) => void;
   onEnd(exit: Exit | 'timeout'): void;
 }
 

@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import { defined } from '../../base/assert.ts';
 import type { NodeId, Operation } from '../../contract/index.ts';
 import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
-import type { Machine, MachineHost } from '../../simulator/index.ts';
+import type { ExecRequest, Machine, MachineHost } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
@@ -28,7 +28,7 @@ import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { RequestQueue } from './request-queue.ts';
-import { commandEvent } from './run-command.ts';
+import { commandEvent, execEvent } from './run-command.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
 /** These objects survive a power loss. */
@@ -172,6 +172,12 @@ export class ProgramMachine implements Machine<Packet> {
    */
   endStartup(): void {
     if (this.#options.processSpec.imageRoot !== undefined) this.#files.makeDurable();
+  }
+
+  exec(request: ExecRequest): void {
+    // Preemptions delay one query of psql by up to 0.4 s, in which the state moves on.
+    this.#options.preemptionBudget.close();
+    this.#process?.notify(execEvent(request, this.#options.processSpec.hostName));
   }
 
   powerOff(): void {

@@ -32,6 +32,11 @@ export class PreemptionBudget {
     this.#flowsUntilUs = Math.max(this.#flowsUntilUs, nowUs + flowUs);
   }
 
+  /** No thread is preempted until the next operation. */
+  close(): void {
+    this.#flowsUntilUs = 0;
+  }
+
   onSystemCall(): void {
     this.#steps += stepsPerCall;
     this.#breakpoints += breakpointsPerCall;

@@ -1,4 +1,6 @@
-/** Runs a command beside a Linux program, for a `ready` check or for an operator. */
+/** Runs a command beside a Linux program, for a `ready` check, an operator or `replay --exec`. */
+import { withHostName } from '../../scenario/command.ts';
+import type { ExecEnd, ExecRequest } from '../../simulator/index.ts';
 import type { CommandEvent } from './guest.ts';
 import { LastWords } from './last-words.ts';
 
@@ -26,6 +28,23 @@ export function commandEvent(
       else if (exit.code !== 0) onEnd(withOutput(`ends with ${exit.signal ?? `exit code ${exit.code}`}`, output));
       else onEnd(undefined);
     },
+  };
+}
+
+export function execEvent({ words, write, onEnd }: ExecRequest, hostName: string): CommandEvent {
+  const timeoutUs = timeoutSeconds * 1_000_000;
+  let notStarted: ExecEnd | undefined;
+  return {
+    type: 'command',
+    words: words.map((word) => withHostName(word, hostName)),
+    env: {},
+    timeoutUs,
+    print: () => undefined,
+    write,
+    onStartError: (errno) => {
+      notStarted = { type: 'not-started', errno };
+    },
+    onEnd: (exit) => onEnd(notStarted ?? (exit === 'timeout' ? { type: 'timeout', afterUs: timeoutUs } : exit)),
   };
 }
 

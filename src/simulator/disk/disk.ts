@@ -21,7 +21,7 @@ import {
   type PlannedFailure,
 } from './operations.ts';
 import { ProcessDisk } from './process-disk.ts';
-import type { Device, Volume } from './volume.ts';
+import type { Device, FileTree, Volume } from './volume.ts';
 
 export interface DiskModel {
   /** The latency of one write. A read takes half as long, a sync ten times as long, other operations the same. */
@@ -141,6 +141,15 @@ export class SimDisk {
     return this.#volume?.bytesForChecker() ?? new Map();
   }
 
+  /** A file of a protocol, synced or not. All files lie in one directory, `.` or `/`. */
+  findFile(path: string): FileTree | undefined {
+    const files = new Map<string, FileTree>();
+    for (const [name, file] of this.#volume?.cached() ?? [])
+      files.set(name, { kind: 'file', mode: 0o644, size: file.size, read: (...range) => file.read(...range) });
+    const name = path.replace(/^\.?\//, '');
+    return name === '' || name === '.' ? { kind: 'directory', mode: 0o755, entries: () => files } : files.get(name);
+  }
+
   /** The size of all files, synced or not. */
   get sizeBytes(): number {
     let sizeBytes = 0;
@@ -183,19 +192,25 @@ export class SimDisk {
 
   /** During the startup of a run, the disk has no random faults, and is at least as fast as an SSD. */
   setStartup(isStartup: boolean): void {
-    this.#allowRandomFaults(!isStartup);
+    this.allowRandomFaults(!isStartup);
     this.#speedup = isStartup ? Math.max(1, this.#model.latency.medianUs / latencyDistribution('ssd').medianUs) : 1;
     if (this.#created !== undefined) this.#created.operations.speedup = this.#speedup;
   }
 
-  #allowRandomFaults(isAllowed: boolean): void {
+  /** Operations that begin from now on take no time. */
+  removeLatency(): void {
+    this.#speedup = Number.POSITIVE_INFINITY;
+    if (this.#created !== undefined) this.#created.operations.speedup = this.#speedup;
+  }
+
+  allowRandomFaults(isAllowed: boolean): void {
     this.#hasNoRandomFaults = !isAllowed;
     this.#created?.faultInjector.setFaults((isAllowed && this.#model.faults) || noFaults);
   }
 
   /** Ends all faults, random or not. */
   heal(): void {
-    this.#allowRandomFaults(false);
+    this.allowRandomFaults(false);
     if (this.#created === undefined) return;
     this.#created.isFull = false;
     this.#created.faultInjector.plannedFailures.clear();

@@ -17,6 +17,18 @@ export interface Volume {
   losePower(loss: PowerLoss, model: FileSystemModel): void;
 }
 
+/** A file or directory as a process would find it, for copying. No name of an entry is a path. */
+export type FileTree =
+  | {
+      readonly kind: 'file';
+      readonly mode: number;
+      readonly size: number;
+      read(offset: number, length: number): Uint8Array;
+    }
+  | { readonly kind: 'directory'; readonly mode: number; entries(): ReadonlyMap<string, FileTree> }
+  | { readonly kind: 'symlink'; readonly target: string }
+  | { readonly kind: 'device' | 'socket' | 'fifo' };
+
 /** The parts of a simulated disk that a file system uses. */
 export interface Device {
   readonly sectorBytes: number;

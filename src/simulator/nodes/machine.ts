@@ -19,6 +19,8 @@ export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<P
   holdMessages?(isOn: boolean): void;
   /** Called before the workload and the faults begin, if the run has waited for its programs. */
   endStartup?(): void;
+  /** Starts a command beside the process. If the process ends first, the command ends without `onEnd`. */
+  exec?(request: ExecRequest): void;
   /** Also called at the end of the run. Frees real resources, and sends nothing. */
   powerOff(): void;
 }
@@ -53,6 +55,19 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
    */
   exit(exit: ProcessExit): void;
 }
+
+/** A command that a user runs on a machine, and its complete output. */
+export interface ExecRequest {
+  readonly words: readonly string[];
+  write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  onEnd(end: ExecEnd): void;
+}
+
+export type ExecEnd =
+  | { readonly type: 'exited'; readonly code: number; readonly signal?: string }
+  | { readonly type: 'timeout'; readonly afterUs: number }
+  /** `errno` is the error of execve(2), such as `ENOENT`. */
+  | { readonly type: 'not-started'; readonly errno: string };
 
 export interface ProcessExit {
   readonly restartUs: number;

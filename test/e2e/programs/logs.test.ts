@@ -60,7 +60,7 @@ it('has an uncaught error and the violation, and says if the run is not the reco
   expect(recorded.out).toMatch(/s rest\n.*s Error: outer\n.*api\.cjs:3.*cause]: Error: inner.*ends with.*\n {4}✗ /s);
   appendFileSync(join(folder, 'db.cjs'), ";console.log('new')");
   const changed = await tutti('replay', file, '--logs', 'db1', '--json');
-  expect([changed.code, changed.err]).toEqual([0, expect.stringContaining('not the logs of the recorded run')]);
+  expect([changed.code, changed.err]).toEqual([0, expect.stringContaining('the run differs from the recorded one')]);
   expect(JSON.parse(changed.out)).toMatchObject({
     isRecordedRun: false,
     logs: expect.arrayContaining([expect.objectContaining({ kind: 'output', node: 'db1', text: 'new' })]),

@@ -24,13 +24,15 @@ export class StandardInput extends OpenDescription {
 export class StandardOutput extends OpenDescription {
   readonly kind = 'fifo';
   readonly #print: (text: string) => void;
+  readonly #onWrite: ((bytes: Uint8Array) => void) | undefined;
   readonly #decoder = new StringDecoder();
   #unprinted = '';
   #writtenBytes = 0;
 
-  constructor(print: (text: string) => void) {
+  constructor(print: (text: string) => void, onWrite?: (bytes: Uint8Array) => void) {
     super(O_WRONLY);
     this.#print = print;
+    this.#onWrite = onWrite;
   }
 
   /** The start of a line that has no end yet. */
@@ -46,6 +48,7 @@ export class StandardOutput extends OpenDescription {
     this.#writtenBytes += bytes.length;
     if (this.#writtenBytes > maxOutputMb * 2 ** 20)
       throw new ProgramViolation('limit-exceeded', `prints more than ${maxOutputMb} MB`);
+    this.#onWrite?.(bytes);
     this.#unprinted += this.#decoder.write(bytes);
     const { length } = this.#unprinted;
     const linesEnd = this.#unprinted.lastIndexOf('\n') + 1;

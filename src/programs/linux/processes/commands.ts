@@ -27,12 +27,13 @@ export class Commands implements Subsystem {
   }
 
   /** The first call of a new process. */
-  start(call: Call, { words, env, timeoutUs, print, onEnd }: CommandEvent): Result {
+  start(call: Call, { words, env, timeoutUs, print, write, onStartError, onEnd }: CommandEvent): Result {
     const { process } = call;
     const { clock } = this.#kernel;
     Object.assign(this.#kernel.get(ProcessTree).of(process), { groupId: process.pid, sessionId: process.pid });
-    for (const stream of [new StandardInput(), new StandardOutput(print), new StandardOutput(print)])
-      descriptorsOf(process).add(stream);
+    descriptorsOf(process).add(new StandardInput());
+    for (const stream of ['stdout', 'stderr'] as const)
+      descriptorsOf(process).add(new StandardOutput(print, (bytes) => write?.(stream, bytes)));
     let hasTimedOut = false;
     const timer = clock.setTimer(clock.nowNs + timeoutUs * 1_000, () => {
       hasTimedOut = true;
@@ -44,6 +45,7 @@ export class Commands implements Subsystem {
     });
     const error = executeFromPath(call, words, env);
     if (error === undefined) return 0;
+    onStartError?.(error);
     print(`execve of ${words[0]} fails with ${error}`);
     this.#kernel.terminate(process, { code: cannotStartCode });
     return 0;

@@ -1,0 +1,91 @@
+/** `replay --exec`: runs a command on a machine of a run, as `docker compose exec` does. */
+import { InputError } from '../../api/inputs.ts';
+import { formatTimestamp } from '../../report/format.ts';
+import { type ExecOutcome, execAt, type Moment } from '../../run/moment.ts';
+import { splitLine } from '../../scenario/command.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { SimNode, TraceEntry } from '../../simulator/index.ts';
+import { optionsOfVisit } from '../exec-words.ts';
+import { ExitCode } from '../exit-codes.ts';
+import { allowOnly } from '../options.ts';
+import type { Terminal } from '../terminal.ts';
+import { type MachineRequest, planVisit, type Visit } from './visit.ts';
+
+const flag = '--exec';
+
+/** @throws InputError if the command does not start, or does not end. */
+export function execOnMachine(
+  given: string,
+  request: MachineRequest,
+  until: Moment | undefined,
+  terminal: Terminal,
+): ExitCode {
+  allowOnly(request, 'exec', optionsOfVisit);
+  const [name = '', ...command] = request.exec ?? [];
+  const line = command.join(' ').trim();
+  if (line === '') throw InputError.of(flag, 'expected a node and a command', "for example --exec db 'ls /data'");
+  const words = command.length === 1 ? splitLine(line) : command;
+  const visit = planVisit(given, request, { flag, name, until, checkNode: requireCommands }, terminal);
+  const write: Terminal['write'] = (stream, bytes) => terminal.write(stream, new Uint8Array(bytes));
+  const outcome = execAt(visit.options, visit.moment, visit.node.id, { words, write });
+  if (outcome.type !== 'exited') throw errorOf(outcome, visit, words);
+  if (outcome.code === 0) return ExitCode.asExpected;
+  terminal.log(`the command ends with ${outcome.signal ?? `exit code ${outcome.code}`}`);
+  return ExitCode.notAsExpected;
+}
+
+function requireCommands({ name, spec }: SimNode): void {
+  if (spec.runsCommands) return;
+  const kind = spec.program === undefined ? 'a protocol' : 'a program under `run:`';
+  throw InputError.of(flag, `${name} runs ${kind}, so its machine has no commands`, copyRemedy(name));
+}
+
+function copyRemedy(name: string): string {
+  return `--copy ${name}:PATH DESTINATION copies its files`;
+}
+
+function errorOf(outcome: Exclude<ExecOutcome, { type: 'exited' }>, visit: Visit, words: readonly string[]) {
+  const { name } = visit.node;
+  switch (outcome.type) {
+    case 'unavailable':
+      return unavailableError(outcome, visit);
+    case 'not-started': {
+      const command = JSON.stringify(words[0]);
+      if (outcome.errno !== 'ENOENT')
+        return InputError.of(flag, `${name} cannot execute ${command} (${outcome.errno})`);
+      const remedy = `check its name, or give its path on that machine; ${copyRemedy(name)}`;
+      return InputError.of(flag, `${name} has no command ${command}`, remedy);
+    }
+    case 'timeout': {
+      const message = `the command does not end within ${formatDuration(outcome.afterUs)} of virtual time`;
+      const remedy = 'give a command that ends by itself; a stalled disk or a partition of that moment also blocks it';
+      return InputError.of(flag, message, remedy);
+    }
+    case 'program-ended': {
+      const message = `the program of ${name} has ended before the command: ${outcome.reason}`;
+      return InputError.of(flag, message, `choose another moment with --until; ${copyRemedy(name)}`);
+    }
+    case 'limit': {
+      const { simulator, end } = outcome.execution;
+      const reason = simulator.exhaustedResource ?? `the run reaches its limit (${end})`;
+      return InputError.of(flag, `the command was cut short: ${reason}`, copyRemedy(name));
+    }
+  }
+}
+
+function unavailableError({ state, event }: Extract<ExecOutcome, { type: 'unavailable' }>, visit: Visit): InputError {
+  const { node, history, when } = visit;
+  const isStart = ({ what }: TraceEntry) => what === 'boot' || what === 'resume';
+  const timeOf = ({ atUs, event }: TraceEntry) => `${formatTimestamp(atUs)} (event ${event})`;
+  const past = history.filter((entry) => entry.event <= event);
+  const startIndex = past.findLastIndex(isStart);
+  const outage = past.slice(startIndex + 1);
+  const since = outage.find(({ what }) => state === 'paused' || what !== 'pause');
+  const next = history.slice(past.length).find(isStart);
+  const span = `from ${since ? timeOf(since) : 'the start'} to ${next ? timeOf(next) : 'the end of the run'}`;
+  const lastUpUs = (outage[0]?.atUs ?? 0) - 1;
+  const upUs = [...(lastUpUs >= (past[startIndex]?.atUs ?? Infinity) ? [lastUpUs] : []), ...(next ? [next.atUs] : [])];
+  const moments = upUs.map((us) => `--until ${formatDuration(us)}`).join(' and ');
+  const remedy = `${moments === '' ? '' : `it is up at ${moments}; `}${copyRemedy(node.name)}`;
+  return InputError.of(flag, `${node.name} is ${state} ${when}: ${span}`, remedy);
+}

@@ -1,0 +1,110 @@
+/**
+ * Finds the run, the node and the moment that `replay --exec` and `replay --copy` look at. That takes a complete
+ * execution, because changed code may move the violation and the end of the run.
+ */
+import { InputError } from '../../api/inputs.ts';
+import { compressCheckpoints, eventCount, type Failure, firstDifference, violationOf } from '../../failures/failure.ts';
+import { formatTimestamp } from '../../report/format.ts';
+import { type Execution, type RunOptions, runWithDetails } from '../../run/index.ts';
+import type { Moment } from '../../run/moment.ts';
+import { eventKinds, type SimNode, type Simulator, type TraceEntry } from '../../simulator/index.ts';
+import { didYouMean } from '../../values/wording.ts';
+import { differenceText, listNames, openRun, type RunChoice } from '../open-run.ts';
+import type { OptionValues } from '../options.ts';
+import type { Terminal } from '../terminal.ts';
+
+export const machineOptions = {
+  exec: {
+    value: 'node command',
+    isList: true,
+    help: "run a command on a machine and print its output, for example --exec db 'redis-cli xrange room - +'",
+  },
+  copy: {
+    value: 'node:path destination...',
+    isList: true,
+    help: 'copy a file or folder from a machine, also if it is down, for example --copy db:/data out',
+  },
+} as const;
+
+export type MachineRequest = OptionValues<typeof machineOptions> & RunChoice;
+
+export interface Visit {
+  readonly options: RunOptions;
+  readonly node: SimNode;
+  readonly moment: Moment;
+  /** The moment in words: `at 1.500000s`. */
+  readonly when: string;
+  /** The starts, ends, pauses and resumptions of the node's process in the whole run. */
+  readonly history: readonly TraceEntry[];
+}
+
+interface Target {
+  /** The option, for errors. */
+  readonly flag: string;
+  readonly name: string;
+  /** Default: the violation, or else the end of the run. */
+  readonly until: Moment | undefined;
+  /** Called before the first event. @throws InputError */
+  readonly checkNode?: (node: SimNode) => void;
+}
+
+/** @throws InputError if the run, the node or the moment does not exist. */
+export function planVisit(given: string, request: MachineRequest, target: Target, terminal: Terminal): Visit {
+  const { prepared, failure, options, withErrors } = openRun(given, request);
+  terminal.progress(`${given}  replaying`);
+  const history: TraceEntry[] = [];
+  let eventsUntil = 0;
+  const record = (entry: TraceEntry) => {
+    const { what, event, atUs } = entry;
+    if (eventKinds[what].endsProcess || ['boot', 'exit-reason', 'pause', 'resume'].includes(what)) history.push(entry);
+    if (target.until && 'atUs' in target.until && atUs <= target.until.atUs) eventsUntil = event;
+  };
+  const onStart = ({ simulator }: Pick<Execution, 'simulator'>) => {
+    const node = findNode(simulator, target);
+    target.checkNode?.(node);
+  };
+  const { result, execution } = withErrors(() =>
+    runWithDetails(options, { tracer: { record }, checkpoints: { every: 1 }, onStart }),
+  );
+  const { simulator } = execution;
+  const violation = violationOf(result, simulator);
+  const moment = target.until ?? { event: violation?.event ?? result.events };
+  if (target.until !== undefined) requireWithinRun(moment, simulator);
+  const when = 'atUs' in moment ? `at ${formatTimestamp(moment.atUs)}` : `at event ${moment.event}`;
+  const isEnd = target.until === undefined && violation === undefined;
+  if (failure && equalEvents(failure, simulator) < ('event' in moment ? moment.event : eventsUntil)) {
+    const ending = isEnd ? '; it has no violation, so this is its end' : '';
+    terminal.log(`${differenceText(failure, prepared)}${ending}`);
+  }
+  const node = findNode(simulator, target);
+  return { options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
+}
+
+/** A program with one copy stands for its node. */
+function findNode({ nodes, participants }: Simulator, { flag, name }: Target): SimNode {
+  const copies = participants.filter(({ spec }) => spec.program?.name === name);
+  const node = nodes.find((each) => each?.name === name) ?? (copies.length === 1 ? copies[0] : undefined);
+  if (node !== undefined) return node;
+  if (copies.length > 1) {
+    const remedy = `name one of ${listNames(copies.map((copy) => copy.name))}`;
+    throw InputError.of(flag, `${name} has ${copies.length} copies`, remedy);
+  }
+  const names = participants.map((each) => each.name);
+  const message = `this run has no node ${JSON.stringify(name)}${didYouMean(name, names)}`;
+  throw InputError.of(flag, message, `its nodes are ${listNames(names)}`);
+}
+
+function requireWithinRun(moment: Moment, { events, nowUs }: Simulator): void {
+  if ('event' in moment && moment.event === 0) throw InputError.of('--until', 'events count from 1');
+  if ('event' in moment ? moment.event <= events : moment.atUs <= nowUs) return;
+  const message = `the run ends before that, at ${formatTimestamp(nowUs)} and event ${events}`;
+  throw InputError.of('--until', message, 'give an earlier moment, or leave the option out');
+}
+
+/** The number of events for which the run is known to be the recorded one. */
+function equalEvents({ digest, checkpoints: recorded }: Failure, simulator: Simulator): number {
+  if (digest === undefined || digest === simulator.digest.hex()) return Number.POSITIVE_INFINITY;
+  if (recorded === undefined) return 0;
+  const replayed = compressCheckpoints(simulator.digest.checkpoints());
+  return firstDifference(recorded, replayed)?.after ?? Math.min(eventCount(recorded), eventCount(replayed));
+}

@@ -1,0 +1,48 @@
+/** The run that `replay --logs`, `--exec` and `--copy` look into: that of a failure file, or of a scenario and a seed. */
+import { withInputErrors } from '../api/inputs.ts';
+import { changesSinceRecording } from '../failures/changes.ts';
+import type { Failure } from '../failures/failure.ts';
+import { replayOptionsOf } from '../failures/replay.ts';
+import { type PreparedScenario, runOptionsOf } from '../harness/prepare.ts';
+import type { RunOptions } from '../run/index.ts';
+import { scheduleOfSeed } from '../simulator/random/index.ts';
+import { openFailure, parseScenarioAndSeed, prepareSeed, withErrorsInFile } from './inputs.ts';
+
+export type RunChoice = Parameters<typeof openFailure>[1];
+
+export interface OpenedRun {
+  readonly prepared: PreparedScenario;
+  /** Undefined for the run of a seed, which need not fail, and leaves no failure file. */
+  readonly failure: Failure | undefined;
+  readonly options: RunOptions;
+  /** Turns a mistake of the scenario into an InputError with its line. */
+  withErrors<Value>(action: () => Value): Value;
+}
+
+/** @throws InputError */
+export function openRun(given: string, choice: RunChoice): OpenedRun {
+  if (parseScenarioAndSeed(given) === undefined) {
+    const opened = openFailure(given, choice);
+    const { failure, prepared } = opened;
+    const withErrors = <Value>(action: () => Value) => withErrorsInFile(opened, action);
+    return { prepared, failure, withErrors, options: withErrors(() => replayOptionsOf(failure, prepared)) };
+  }
+  const { prepared, seed } = prepareSeed(given, choice);
+  const withErrors = <Value>(action: () => Value) => withInputErrors(prepared, action);
+  const options = { ...withErrors(() => runOptionsOf(prepared, scheduleOfSeed(seed))), keepGoing: false };
+  return { prepared, failure: undefined, withErrors, options };
+}
+
+/** The warning for a run that is not the recorded one. */
+export function differenceText(failure: Failure, prepared: PreparedScenario): string {
+  const { isChanged, sets, changedBinaries } = changesSinceRecording(failure, prepared);
+  const text = 'the run differs from the recorded one';
+  if (sets.length > 0) return `with --set, ${text}`;
+  return isChanged || changedBinaries.length > 0 ? `the code under test has changed, and ${text}` : text;
+}
+
+const maxListedNames = 20;
+
+export function listNames(names: readonly string[]): string {
+  return (names.length > maxListedNames ? [...names.slice(0, maxListedNames), '…'] : names).join(', ');
+}

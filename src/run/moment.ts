@@ -1,0 +1,90 @@
+/** Repeats a run up to a moment, for a look into its machines. */
+import type { NodeId } from '../contract/index.ts';
+import type { ExecEnd, ExecRequest, SimNode, Simulator, TraceEntry } from '../simulator/index.ts';
+import { type Execution, execute, type RunOptions } from './execution.ts';
+import type { EventFilter } from './trace/event-list.ts';
+
+/** The end of an event, or of all events up to a time. Events that one fault causes at once are not separated. */
+export type Moment = NonNullable<EventFilter['until']>;
+
+/** `epilogue` is that of `Simulator.setEpilogue`, and `onEntry` gets the trace. The disks outlast the execution. */
+export function executeUntil(
+  options: RunOptions,
+  moment: Moment,
+  epilogue?: (simulator: Simulator) => void,
+  onEntry?: (entry: TraceEntry) => void,
+): Execution {
+  let stop: () => void;
+  const record = (entry: TraceEntry) => {
+    if ('event' in moment && entry.event === moment.event) stop();
+    onEntry?.(entry);
+  };
+  const onStart = ({ simulator, nemesis }: Pick<Execution, 'simulator' | 'nemesis'>) => {
+    let hasStopped = false;
+    stop = () => {
+      if (!hasStopped) simulator.stop();
+      hasStopped = true;
+      // A fault that waits for this event would strike before the event is handled.
+      nemesis.freeze();
+    };
+    // As the first callback of the run, it precedes all events of its microsecond.
+    if ('atUs' in moment) simulator.schedule(moment.atUs + 1, stop);
+    simulator.setEpilogue(() => {
+      stop();
+      if (epilogue === undefined) simulator.stop();
+      else epilogue(simulator);
+    });
+  };
+  return execute(options, { tracer: { record }, onStart });
+}
+
+export type ExecOutcome =
+  | ExecEnd
+  /** The command has not started. `event` is the last one before the moment. */
+  | { readonly type: 'unavailable'; readonly state: 'down' | 'paused'; readonly event: number }
+  /** The end of the program has ended the command. */
+  | { readonly type: 'program-ended'; readonly reason: string }
+  | { readonly type: 'limit'; readonly execution: Execution };
+
+/**
+ * Runs a command on a node at a moment. Its disk has no latency, so a command that waits for no timer and no other
+ * machine takes next to no virtual time. Servers go on, so that they can answer. Clients are paused, and faults neither
+ * begin nor end.
+ */
+export function execAt(
+  options: RunOptions,
+  moment: Moment,
+  id: NodeId,
+  { words, write }: Omit<ExecRequest, 'onEnd'>,
+): ExecOutcome {
+  let outcome: ExecOutcome | undefined;
+  let end: ((outcome: ExecOutcome) => void) | undefined;
+  const epilogue = (simulator: Simulator) => {
+    end = (first) => {
+      outcome ??= first;
+      simulator.stop();
+    };
+    const state = stateOf(simulator.node(id));
+    if (state !== 'up') return end({ type: 'unavailable', state, event: simulator.events });
+    simulator.links.allowRandomFaults(false);
+    for (const node of simulator.nodes) {
+      node?.disk.allowRandomFaults(false);
+      if (node?.spec.role === 'client' && node.id !== id) simulator.nodeControl.pause(node.id);
+    }
+    simulator.node(id).disk.removeLatency();
+    simulator.exec(id, { words, write, onEnd: end });
+  };
+  const onEntry = ({ node, what, detail }: TraceEntry) => {
+    if (node !== id) return;
+    if (what === 'violation') end?.({ type: 'program-ended', reason: detail.description });
+    if (what === 'exit-reason') end?.({ type: 'program-ended', reason: detail });
+    if (what === 'crash') end?.({ type: 'program-ended', reason: 'SIGKILL' });
+  };
+  const execution = executeUntil(options, moment, epilogue, onEntry);
+  return outcome ?? { type: 'limit', execution };
+}
+
+/** The node of a program that has exited without a supervisor stays `up`. */
+function stateOf({ state, spec }: SimNode): SimNode['state'] {
+  return spec.program?.isRunning === false ? 'down' : state;
+}
