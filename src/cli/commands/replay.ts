@@ -2,13 +2,14 @@ import { InputError } from '../../api/inputs.ts';
 import type { ExplainedFailure, Failure } from '../../failures/failure.ts';
 import { type Replay, replay, replayOptionsOf, type Variations } from '../../failures/replay.ts';
 import { markOutputFile } from '../../files/output-marker.ts';
+import { optionFlag } from '../../report/command.ts';
 import { commandLine, replayText } from '../../report/index.ts';
 import { kindOfFinding, type TimelineStep } from '../../run/index.ts';
 import { type EventFilter, type EventList, eventListOf } from '../../run/trace/event-list.ts';
 import { nearest } from '../../scenario/index.ts';
 import { describeSeed, seedOf } from '../../simulator/random/index.ts';
 import { duration, readQuantity } from '../../values/units.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { ExitCode, mostSevere } from '../exit-codes.ts';
 import {
   NoFailureError,
   openFailure,
@@ -60,7 +61,7 @@ const replayOptions = {
 export type ReplayRequest = OptionValues<typeof replayOptions>;
 
 export const replayCommand = defineCommand({
-  arguments: [{ syntax: '<file>', help: `a failure file, or ${scenarioRunSyntax}` }],
+  arguments: [{ syntax: '<files...>', help: `failure files, or ${scenarioRunSyntax}` }],
   options: replayOptions,
   example: 'tutti replay failures/FILE.json --follow c3',
   details: `If the recorded run holds after a change, eight variations follow: the same faults, with other timing.
@@ -74,8 +75,33 @@ Exit codes:
   70  a bug in tutti
 
 With --exec, 0 and 1 say whether the command has succeeded.`,
-  action: replayFailure,
+  action: replayFailures,
 });
+
+/** All other options are about one run. */
+const optionsOfSeveralFiles = ['found', 'protocol', 'set'];
+
+/** One bug often has several files. The exit code is the most severe one. */
+export async function replayFailures(
+  files: readonly string[],
+  options: ReplayRequest,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const ofOneRun = Object.keys(options).find((name) => !optionsOfSeveralFiles.includes(name));
+  if (files.length > 1 && ofOneRun !== undefined)
+    throw InputError.of(
+      optionFlag(ofOneRun),
+      `needs one failure file, found ${files.length}`,
+      `name one, such as ${files[0]}`,
+    );
+  const codes: ExitCode[] = [];
+  for (const file of files) {
+    if (codes.includes(ExitCode.interrupted)) break;
+    if (codes.length > 0) terminal.print('');
+    codes.push(await replayFailure(file, options, terminal));
+  }
+  return mostSevere(codes);
+}
 
 export async function replayFailure(given: string, options: ReplayRequest, terminal: Terminal): Promise<ExitCode> {
   const { until, follow, found, protocol, set, json = false } = options;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { simulate } from '../../../../src/api/index.ts';
 import { InputError } from '../../../../src/api/inputs.ts';
-import { type ReplayRequest, replayFailure } from '../../../../src/cli/commands/replay.ts';
+import { type ReplayRequest, replayFailure, replayFailures } from '../../../../src/cli/commands/replay.ts';
 import { runScenarios } from '../../../../src/cli/commands/run.ts';
 import { toolVersion } from '../../../../src/cli/terminal.ts';
 import type { Failure } from '../../../../src/failures/failure.ts';
@@ -233,6 +233,14 @@ describe('tutti replay', () => {
     const { code, printed } = await replayed({ ...repaired, scenario });
     expect(code).toBe(3);
     expect(printed).toMatch(/none of 8 counts: fault "power-loss.*" did not happen/);
+  });
+
+  it('replays several files, and exits with the most severe code', async () => {
+    const files = [written(repaired), written(failure)];
+    const { terminal, printed } = fakeTerminal();
+    expect(await replayFailures(files, {}, terminal)).toBe(1);
+    expect(printed.join('\n')).toMatch(/^✓ {2}no longer fails.*\n✗ {2}reproduced/s);
+    await expect(replayFailures(files, { logs: true }, terminal)).rejects.toThrow('needs one failure file, found 2');
   });
 
   it('exits with 1 for a regression file that fails, and says so', async () => {
