@@ -176,7 +176,8 @@ function explorationPages(
       notes.push(...prepared.errors.map((error) => `Not drawn: ${formatError(error)}`));
       return [];
     }
-    const result = { ...report, scenario: testCase.name, mutant: testCase.mutant, seed, planned };
+    const { name, protocol, mutant } = testCase;
+    const result = { ...report, scenario: name, protocol, mutant, seed, planned };
     return { ...failureToDraw(failure, prepared, commandLine({ command: 'replay', file })), result, file };
   });
   const tables = new Map(

@@ -327,6 +327,8 @@ export interface CounterexampleElement {
 /** The elements that remain after shrinking. */
 export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
+  /** The values without which the run holds: `a text with line breaks`. */
+  readonly values?: readonly string[];
   /** Their number, if several count as one, as they do in `sizeBeforeShrinking`. */
   readonly size?: number;
   /** Number of elements before shrinking. */

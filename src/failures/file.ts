@@ -95,6 +95,7 @@ const counterexampleSchema = z.strictObject({
       resultWithout: z.string().optional(),
     }),
   ),
+  values: z.array(z.string()).optional(),
   size: countSchema.optional(),
   sizeBeforeShrinking: countSchema,
   runs: countSchema,

@@ -1,7 +1,6 @@
-/** The largest values of runs in words: all that was tried, and the extreme ones of a failure. */
+/** The largest values that runs have tried, in words. */
 import type { Bounds, RunResult } from '../run/index.ts';
 import { pluralize } from './format.ts';
-import { wrapItems } from './sections.ts';
 
 const sizeUnits = { MB: 1e6, kB: 1e3, bytes: 1 };
 const timeUnits = { d: 86_400e6, h: 3_600e6, min: 60e6, s: 1e6, ms: 1e3, us: 1 };
@@ -33,25 +32,4 @@ export function triedLines(runs: readonly RunResult[]): string[] {
     bound('clockStepUs', timeUnits, (time) => `clock steps of ${time}`),
   ];
   return [texts, times].map((parts) => parts.flat().join(', ')).filter((line) => line !== '');
-}
-
-/** Services commonly have deliberate limits beyond these. */
-const ordinary = { us: 60_000_000, bytes: 50_000 };
-
-/** Each value with the key that limits it. Empty if the run has no extreme value. */
-export function extremeLines(title: string, bounds: Bounds): string[] {
-  const { faultUs, silenceUs, clockStepUs, messageBytes, hasQuotes, hasLineBreaks } = bounds;
-  const [first, ...others] = [
-    faultUs > ordinary.us && `a fault of ${amount(faultUs, timeUnits)} (limits.absence)`,
-    // A long fault is often a silence too.
-    silenceUs > ordinary.us + faultUs && `a silence of ${amount(silenceUs, timeUnits)} (limits.absence)`,
-    clockStepUs > ordinary.us && `a clock step of ${amount(clockStepUs, timeUnits)} (limits.clock-step)`,
-    messageBytes > ordinary.bytes && `a message of ${amount(messageBytes, sizeUnits)} (workload.size)`,
-    (hasQuotes || hasLineBreaks) && `${hasLineBreaks ? 'line breaks' : 'quotes'} (workload.alphabet)`,
-  ].filter((each) => each !== false);
-  if (first === undefined) return [];
-  return [
-    ...wrapItems([`${title} ${first}`, ...others]),
-    'If the system need not survive such a value, limit `chaos` with that key.',
-  ];
 }

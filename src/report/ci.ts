@@ -13,7 +13,7 @@ import type { ErrorJson } from './json-schema.ts';
 import { protocolLabel } from './run-text.ts';
 import { checkedText } from './sections.ts';
 import { extentText, type ResultTable, resultTable } from './table.ts';
-import { checkedSection, counterexampleSection, failureTitle, violationLines } from './violation.ts';
+import { checkedSection, counterexampleSection, failureTitle, violationLines, withRemark } from './violation.ts';
 
 /** One GitHub Actions workflow command for each problem. `out` is the folder of failure files. */
 export function annotations(
@@ -267,7 +267,7 @@ function problemsOf(exploration: ExplorationSummary, out: string): readonly Test
         testCase,
         kind: 'failure',
         title: failureTitle(report),
-        description,
+        description: withRemark(description, report),
         details: [failing, ...reportLines, ...replayLines],
       });
     }

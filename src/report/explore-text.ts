@@ -13,7 +13,7 @@ import { batchesSummary, batchText, batchWidths, verdictLabel } from './run-text
 import { faultsSection, formatCounts, section, slowestLines, sumCounts, wrapItems } from './sections.ts';
 import { slownessLines } from './slowness.ts';
 import { extentText, resultTable, tableText } from './table.ts';
-import { extremesOf, failureTitle, findingLines, neededLines } from './violation.ts';
+import { failureTitle, findingLines, neededLines } from './violation.ts';
 
 export interface ExplorationTextOptions {
   readonly colors: Colors;
@@ -108,12 +108,9 @@ function shrunkLines(
   const shrunk = failures.flatMap(({ testCase, report, file: { name, recorded } }) => {
     const { counterexample } = recorded.failure;
     const title = `${failureTitle(report)}${namesScenarios ? ` in ${testCase.name}` : ''}`;
-    return counterexample === undefined ? [] : { title, name, counterexample, report };
+    return counterexample === undefined ? [] : { title, name, counterexample };
   });
-  const lines = shrunk.flatMap(({ title, counterexample, report }) => [
-    ...neededLines(title, counterexample),
-    ...extremesOf(report, counterexample.isMinimal ? 'it needs' : 'it has'),
-  ]);
+  const lines = shrunk.flatMap(({ title, counterexample }) => neededLines(title, counterexample));
   const [largest] = shrunk
     .filter(({ name, counterexample }) => !counterexample.isMinimal && !unwritten.has(name))
     .sort((one, other) => other.counterexample.elements.length - one.counterexample.elements.length);

@@ -1,5 +1,5 @@
 /** Text that all reports share: the headline of a finding, the counts of messages, and the guarantees. */
-import { excuses, type Ledger, type LedgerState } from '../checker/index.ts';
+import { causesOfKinds, excuses, type Ledger, type LedgerState } from '../checker/index.ts';
 import {
   completeGuarantees,
   type FindingKind,
@@ -48,7 +48,10 @@ const alwaysCounted: readonly FindingKind[] = ['lost', 'duplicated', 'out-of-ord
 export function countsLines({ sent, confirmed, violated, excused, ledger, isLowerBound }: Counts): string[] {
   // "0 duplicated" would contradict the tolerated duplicates.
   const isExcused = (kind: FindingKind) => excused.some((each) => each.kind === kind);
-  const kinds = findingKinds.filter((kind) => violated[kind] || (alwaysCounted.includes(kind) && !isExcused(kind)));
+  // The checker does not count the disorder of a duplicate, so it has not established "0 out of order".
+  const mayBeHidden = (kind: FindingKind) => causesOfKinds[kind]?.some((cause) => violated[cause]);
+  const knownZeros = alwaysCounted.filter((kind) => !isExcused(kind) && !mayBeHidden(kind));
+  const kinds = findingKinds.filter((kind) => violated[kind] || knownZeros.includes(kind));
   const limit = isLowerBound ? ['these are lower bounds: counting stopped after a million missing deliveries'] : [];
   const anomalies = kinds.length === 0 ? '' : `: ${listCounts(kinds, violated)}`;
   return [

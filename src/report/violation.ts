@@ -2,7 +2,6 @@
 
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
-import { extremeLines } from './bounds.ts';
 import { type CommandCall, commandLine } from './command.ts';
 import { countsLines, findingHeadline, findingTitle, guaranteesText } from './finding.ts';
 import { type Colors, formatCount, formatTimestamp, pluralize } from './format.ts';
@@ -17,7 +16,10 @@ interface FindingOptions {
 /** The first finding of a failed run as one block: headline, timeline, and the command that repeats it. */
 export function findingLines(run: FailureReport, colors: Colors, { source, repeat }: FindingOptions = {}): string[] {
   const [violation] = run.violations;
-  const headline = violation === undefined ? stuckHeadline(run, colors) : findingHeadline(violation, colors);
+  const headline =
+    violation === undefined
+      ? stuckHeadline(run, colors)
+      : findingHeadline({ ...violation, description: withRemark(violation.description, run) }, colors);
   const [first, ...rest] = headline.split('\n');
   return [
     `  ${first}${source === undefined ? '' : `   ${colors.strong(source)}`}`,
@@ -25,14 +27,13 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
     ...timelineLines(run, colors),
     ...lastOutputLines(run, colors),
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
-    ...section('extreme', extremesOf(run, 'the run has'), colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];
 }
 
-/** The keys that limit extreme values apply only to programs. */
-export function extremesOf({ protocol, bounds }: FailureReport, title: string): string[] {
-  return protocol === 'programs' ? extremeLines(title, bounds) : [];
+/** Adds what only the trace shows, such as the last program that had the message. */
+export function withRemark(description: string, { timeline }: Pick<FailureReport, 'timeline'>): string {
+  return [description, ...timeline.flatMap(({ remark }) => remark ?? [])].join('; ');
 }
 
 /** All findings of a run: the first as a block, the others by name, then the counts. For a vacuous run, the reason. */
@@ -52,10 +53,10 @@ export function countsSection({ counts }: Pick<FailureReport, 'counts'>, colors:
 }
 
 /** The reason lists causes and symptoms, separated by semicolons. Each gets a line, as does each sentence. */
-function stuckHeadline({ verdict, reason }: FailureReport, colors: Colors): string {
+function stuckHeadline({ verdict, reason, timeline }: FailureReport, colors: Colors): string {
   const isStuck = verdict === 'stuck';
   const title = isStuck ? '✗ stuck' : '? cut short';
-  const text = isStuck ? `${reason}` : `${reason}. This is a limit of tutti, not a finding.`;
+  const text = isStuck ? withRemark(`${reason}`, { timeline }) : `${reason}. This is a limit of tutti, not a finding.`;
   const lines = text.split(/; |(?<=\.) (?=[A-Z])/);
   return `${(isStuck ? colors.bad : colors.warn)(title)}  ${lines.join(`\n${' '.repeat(title.length)}`)}`;
 }
@@ -96,12 +97,15 @@ const neededColumns = 110;
 const maxNeeded = 8;
 
 /** The few elements that a shrunk failure needs, wrapped: `lost needs: c1 sends c1-7; db crashes`. Many are counted. */
-export function neededLines(title: string, { elements, isMinimal }: Counterexample): string[] {
+export function neededLines(title: string, { elements, values = [], isMinimal }: Counterexample): string[] {
   const needs = `${title} needs${isMinimal ? '' : ' at most'}`;
   const [first, ...others] = elements.map(({ description }) => description);
   if (first === undefined) return [`${title} needs no fault and no operation`];
-  if (elements.length > maxNeeded) return [`${needs} ${pluralize(elements.length, 'element')}`];
-  return wrapItems([`${needs}: ${first}`, ...others], ';', neededColumns);
+  const items =
+    elements.length > maxNeeded
+      ? [`${needs} ${pluralize(elements.length, 'element')}`]
+      : [`${needs}: ${first}`, ...others];
+  return wrapItems([...items, ...values], ';', neededColumns);
 }
 
 /** `3 replicas, 2 gateways and 5 clients`. */
@@ -122,7 +126,7 @@ const maxUnprovenMessages = 3;
 
 function counterexampleLines(failure: ShrunkFailure): string[] {
   if (failure.counterexample === undefined) return [];
-  const { elements, size = elements.length, sizeBeforeShrinking, isMinimal } = failure.counterexample;
+  const { elements, values = [], size = elements.length, sizeBeforeShrinking, isMinimal } = failure.counterexample;
   if (!isMinimal && elements.length >= sizeBeforeShrinking)
     return [`not yet: it has all ${pluralize(sizeBeforeShrinking, 'element')}`];
   const minimal = isMinimal ? ', and each one is needed' : ', which may not all be needed';
@@ -149,7 +153,9 @@ function counterexampleLines(failure: ShrunkFailure): string[] {
     elementLines.push('this timing:', ...choices.map((line) => `  ${line}`));
   }
   const countLines = counted.length === 0 ? [] : [pluralize(counted.length, 'message')];
-  return [needed, ...elementLines, ...countLines, ...(rest === 0 ? [] : [`and ${formatCount(rest)} more`])];
+  const restLines = rest === 0 ? [] : [`and ${formatCount(rest)} more`];
+  const valueLines = values.map((value) => `${value} (without this: held)`);
+  return [needed, ...elementLines, ...countLines, ...restLines, ...valueLines];
 }
 
 /** The timeline: the events that led to the violation. */

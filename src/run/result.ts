@@ -61,6 +61,8 @@ export interface TimelineStep {
   readonly text: string;
   /** Why the line is highlighted. */
   readonly mark: 'fault' | 'violation' | undefined;
+  /** Only on the violation, for the headline: the last program that had the message, or the frame of a crash. */
+  readonly remark?: string;
   /** The event in low-level terms: packets, timers and disk operations. */
   readonly detail?: string;
   /** The node of the event, and the other end of its packet. */
@@ -100,17 +102,7 @@ export interface RunViolation extends Violation {
 /** The part of a result that the report of a failure needs. */
 export type FailureReport = Pick<
   RunResult,
-  | 'verdict'
-  | 'reason'
-  | 'stuck'
-  | 'violations'
-  | 'timeline'
-  | 'copiesBeforeLoss'
-  | 'counts'
-  | 'guarantees'
-  | 'faults'
-  | 'protocol'
-  | 'bounds'
+  'verdict' | 'reason' | 'stuck' | 'violations' | 'timeline' | 'copiesBeforeLoss' | 'counts' | 'guarantees' | 'faults'
 >;
 
 /** Moves the first finding of `leadingKind`, such as `not-delivered`, to the front. */
@@ -150,20 +142,7 @@ export function withEachKindFirst(result: RunResult): readonly RunResult[] {
 
 export function failureReportOf(result: RunResult): FailureReport {
   const { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults } = result;
-  const { protocol, bounds } = result;
-  return {
-    verdict,
-    reason,
-    stuck,
-    violations,
-    timeline,
-    copiesBeforeLoss,
-    counts,
-    guarantees,
-    faults,
-    protocol,
-    bounds,
-  };
+  return { verdict, reason, stuck, violations, timeline, copiesBeforeLoss, counts, guarantees, faults };
 }
 
 export type StuckCause =

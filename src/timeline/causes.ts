@@ -1,5 +1,5 @@
 /** Records the trace of an execution, and makes the timeline of any of its findings from that trace. */
-import type { Violation } from '../contract/index.ts';
+import type { NodeId, Violation } from '../contract/index.ts';
 import type { Execution, RunOptions } from '../run/execution.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
 import { copiesBeforeLossOf } from '../run/verdict/copies-before-loss.ts';
@@ -64,12 +64,9 @@ export function timelineOf(
     const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
   }
-  return sliceOf({
-    finding,
-    entries: trace.entries.filter(({ event }) => event <= finding.event),
-    nameOf: (id) => nodes[id]?.name ?? 'the environment',
-    isClient: (id) => nodes[id]?.isClient === true,
-  });
+  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
+  const isClient = (id: NodeId) => nodes[id]?.isClient === true;
+  return sliceOf({ finding, entries: trace.entries, nameOf, isClient }, result.events <= trace.lastEvent);
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;

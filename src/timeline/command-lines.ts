@@ -4,26 +4,35 @@
  */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
+import type { Exchange } from '../programs/machine/network/traffic/decoder.ts';
 import { describeEvent } from '../run/trace/describe.ts';
+import { idFinder } from '../run/trace/mentions.ts';
 import type { TraceEntry } from '../simulator/index.ts';
-import type { FaultLine } from './fault-lines.ts';
-import { isWitness, type Path, pathOf } from './path-lines.ts';
-import { deliveredId, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
-import { isHttp, promptUs, shapeOf, textOf, transferLine } from './transfer-text.ts';
+import { type FaultLine, nearestOutages } from './fault-lines.ts';
+import { isWitness, type Path, usualRoute } from './path-lines.ts';
+import { deliveredId, firstAndLast, formatTime, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import {
+  type Command,
+  commandsOf,
+  isHeartbeat,
+  promptUs,
+  shapeOf,
+  shapesOf,
+  textOf,
+  transferLine,
+} from './transfer-text.ts';
 import { isBetween, type Transfer } from './transfers.ts';
 
 type Hop = readonly [from: NodeId, to: NodeId];
 
 /**
  * The two hops on which the story most likely went wrong: those that the message took twice or did not complete, then
- * the last ones that it took. Another message that reached the victim shows which hops there are.
+ * the last ones that it took.
  */
 export function suspectHops(story: Story, path: Path | undefined): readonly Hop[] {
   const { entries, transfers, finding, victim, isMissing, isClient } = story;
   const lastDelivery = entries.findLast((entry) => entry.node === victim && deliveredId(entry) !== undefined);
-  const example = finding.related ?? (lastDelivery && deliveredId(lastDelivery));
-  const usual =
-    isMissing && example !== undefined ? pathOf(story, example).main.filter(({ from }) => !isClient(from)) : [];
+  const usual = isMissing ? usualRoute(story) : [];
   const taken = path?.main.filter((each) => !isWitness(story, path, each)) ?? [];
   const carriers = path?.carriers ?? [];
   const isBroken = ({ from, to }: Transfer) => {
@@ -50,7 +59,7 @@ export function suspectHops(story: Story, path: Path | undefined): readonly Hop[
 /** The last input that a program has read, if it exits by itself at once. */
 export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): readonly Line[] {
   const { entries, transfers } = story;
-  const exits = faults.filter(({ isOwnExit, rank }) => isOwnExit && rank === Rank.essential).map(({ index }) => index);
+  const exits = firstAndLast(faults.filter(({ isOwnExit }) => isOwnExit)).map(({ index }) => index);
   const violations = indicesOf(story, ({ what }) => what === 'violation').slice(-1);
   return [...exits, ...violations].flatMap((exitIndex) => {
     const { node, atUs } = itemAt(entries, exitIndex);
@@ -65,7 +74,7 @@ export function inputsBeforeExits(story: Story, faults: readonly FaultLine[]): r
 /** The request whose reply a client still waits for when an outage hits it, such as a blocking read of a queue. */
 export function pendingRequests(story: Story, faults: readonly FaultLine[]): readonly Line[] {
   const { entries, transfers, isMissing, isClient } = story;
-  const outages = faults.filter(({ kind, rank }) => isMissing && kind === 'outage' && rank === Rank.essential);
+  const outages = isMissing ? nearestOutages(faults) : [];
   return outages.flatMap(({ index: faultIndex }) => {
     const { node } = itemAt(entries, faultIndex);
     const own = transfers.filter(
@@ -73,17 +82,18 @@ export function pendingRequests(story: Story, faults: readonly FaultLine[]): rea
     );
     const request = groupBy(own, ({ connection }) => connection)
       .map((ofConnection) => lastOf(ofConnection))
-      .filter((last) => last.from === node && last.isRequest && !heartbeat.test(textOf(story, last)))
+      .filter((last) => last.from === node && last.isRequest && commandsOf(story, last).some(mayGetReply))
       .sort((a, b) => b.index - a.index)[0];
     return request === undefined || !isClient(node) ? [] : transferLine(story, request, Rank.important, 'no reply yet');
   });
 }
 
+function mayGetReply({ isHeartbeat, exchange }: Command): boolean {
+  return !isHeartbeat && exchange?.expectsReply !== false;
+}
+
 /** Bare acknowledgements are short, and repeat on their connection. */
 const routine = { maxCharacters: 24, minCount: 3 };
-
-/** Engine.IO writes its heartbeats and its upgrade as one digit. */
-const heartbeat = /^(?=.{0,30}$)(.*(p[io]ng|probe|heartbeat)|[235]?$)/i;
 
 /** A handshake, with the subscriptions after it, has at most this many commands. */
 const maxHandshakeCommands = 16;
@@ -106,7 +116,9 @@ export class Conversation {
     const bare = this.#transfers.filter(({ ids }) => ids.length === 0);
     const isRoutine = (same: readonly Transfer[]) => {
       const text = textOf(story, itemAt(same, 0));
-      return heartbeat.test(text) || (text.length <= routine.maxCharacters && same.length >= routine.minCount);
+      return (
+        isHeartbeat(story, itemAt(same, 0)) || (text.length <= routine.maxCharacters && same.length >= routine.minCount)
+      );
     };
     const routines = new Set(
       groupBy(bare, (each) => `${each.connection} ${textOf(story, each)}`)
@@ -117,7 +129,7 @@ export class Conversation {
   }
 
   lines(path: Path | undefined, faults: readonly FaultLine[]): readonly Line[] {
-    const outages = faults.filter(({ kind, rank }) => kind === 'outage' && rank === Rank.essential);
+    const outages = nearestOutages(faults);
     return [
       ...(this.#story.isMissing || !path?.main.length ? this.#nextToViolation() : []),
       ...(path === undefined ? [] : this.#nextToPath(path)),
@@ -185,9 +197,16 @@ export class Conversation {
     const taken = main.filter((each) => isBetween(each, this.hop));
     // The commands around a message that arrives once do not explain its order.
     const rank = this.#story.followed.length > 1 ? Rank.useful : Rank.important;
-    const lines = taken.flatMap((each) =>
-      this.#exchangeOf(each).map((command, nth) => transferLine(this.#story, command, rank + (nth >> 1))),
-    );
+    const lines = taken.flatMap((each) => {
+      const last = stepsAfter(this.#story, each)?.at(-1);
+      const remarkOn = (command: Transfer) =>
+        this.#story.isMissing && command === last?.transfer && last.expectsReply
+          ? `no reply to #${last.id}`
+          : undefined;
+      return this.#exchangeOf(each).map((command, nth) =>
+        transferLine(this.#story, command, rank + (nth >> 1), remarkOn(command)),
+      );
+    });
     if (!this.#story.isMissing || taken.some((each) => each.from === from)) return lines;
     const dueIndex = carriers.find((each) => each.to === from)?.readIndex ?? sentIndex;
     const next = this.hop.map((node) => this.#commands.find((each) => each.from === node && each.index > dueIndex));
@@ -196,18 +215,16 @@ export class Conversation {
   }
 
   /**
-   * The commands that belong to a transfer, the closest first. The decoders write the id of a request as `#7`. Without
-   * one, a request has its reply and the next exchange, such as a commit. A reply has its request and the reaction.
+   * The commands that belong to a transfer, the closest first. Without the id of an exchange, a request
+   * has its reply and the next exchange, such as a commit. A reply has its request and the reaction.
    */
   #exchangeOf(transfer: Transfer): readonly Transfer[] {
     const { entries } = this.#story;
     const { index, readIndex = Number.POSITIVE_INFINITY, from, connection, isRequest } = transfer;
-    const tagsOf = (each: Transfer): readonly string[] => textOf(this.#story, each).match(/ #\d+\b/g) ?? [];
-    const [tag] = tagsOf(transfer);
-    if (tag !== undefined)
-      return this.#transfers.filter((each) => each.index > index && tagsOf(each).includes(tag)).slice(0, 3);
+    const steps = stepsAfter(this.#story, transfer);
+    if (steps !== undefined) return steps.slice(0, 3).map((step) => step.transfer);
     const bare = this.#transfers.filter(
-      (each) => each.connection === connection && each.ids.length === 0 && !heartbeat.test(textOf(this.#story, each)),
+      (each) => each.connection === connection && each.ids.length === 0 && !isHeartbeat(this.#story, each),
     );
     const answerTo = (writer: NodeId, afterIndex = Number.POSITIVE_INFINITY) =>
       bare.find((each) => each.from !== writer && each.index > afterIndex);
@@ -280,7 +297,7 @@ export class Conversation {
     return [
       transferLine(story, last, rank, story.isMissing && read !== sent ? `read at ${read}` : undefined),
       ...this.#lines([longest, ...backendRequests(story, last)], rank),
-      ...this.#lines(reply && !heartbeat.test(textOf(story, reply)) ? [reply] : [], rank + Number(!story.isMissing)),
+      ...this.#lines(reply && !isHeartbeat(story, reply) ? [reply] : [], rank + Number(!story.isMissing)),
       ...this.#lines(requests.slice(-3), rank + 2),
     ];
   }
@@ -306,27 +323,49 @@ export class Conversation {
     const broken = new Set(
       story.entries.map(({ what, name, detail }) => what === 'socket' && name === 'error' && detail.connection),
     );
-    // The decoders join the commands of one write with semicolons.
-    const shapesOf = (each: Transfer) => shapeOf(story, each).split('; ');
     const later = this.#transfers.filter(
       ({ index, isRequest, connection = '' }) => isRequest && index >= reconnect.index && !broken.has(connection),
     );
-    const shapes = new Set(later.flatMap(shapesOf));
+    const shapes = new Set(later.flatMap((each) => shapesOf(story, each)));
     const first = this.#requestsFrom(itemAt(this.#transfers, 0), Number.POSITIVE_INFINITY).filter(
       ({ index }) => index < reconnect.index,
     );
-    return later.length === 0 ? [] : first.filter((each) => shapesOf(each).some((shape) => !shapes.has(shape)));
+    return later.length === 0 ? [] : first.filter((each) => shapesOf(story, each).some((shape) => !shapes.has(shape)));
   }
 
   /** The first transfer of each connection. A connection that begins with an HTTP upload is no subscription. */
   #connectionStarts(): readonly Transfer[] {
     const starts = groupBy(this.#transfers, ({ connection }) => connection).map(([first]) => first);
-    return starts.filter((each) => each.ids.length === 0 || !isHttp(each));
+    return starts.filter((each) => each.ids.length === 0 || !commandsOf(this.#story, each).some(({ http }) => http));
   }
 
   #lines(transfers: readonly (Transfer | undefined)[], rank: number): readonly Line[] {
     return transfers.flatMap((each) => (each === undefined ? [] : transferLine(this.#story, each, rank)));
   }
+}
+
+/** The later steps of the exchange that carries a followed message. Undefined if the exchange has no id. */
+export function stepsAfter(
+  story: Story,
+  transfer: Transfer,
+): readonly (Exchange & { transfer: Transfer })[] | undefined {
+  const own = commandsOf(story, transfer);
+  const idsIn = idFinder(story.followed);
+  // AMQP has the delivery tag in the frame before the text.
+  const nth = own.findIndex(({ text }) => idsIn(text).length > 0);
+  const id = own.slice(0, Math.max(0, nth) + 1).findLast(({ exchange }) => exchange)?.exchange?.id;
+  if (id === undefined) return undefined;
+  const steps = [];
+  for (const each of story.transfers) {
+    if (each.index <= transfer.index || !isBetween(each, [transfer.from, transfer.to])) continue;
+    for (const { exchange } of commandsOf(story, each)) {
+      if (exchange?.id !== id) continue;
+      steps.push({ ...exchange, transfer: each });
+      // A later exchange may use the id again.
+      if (!exchange.expectsReply) return steps;
+    }
+  }
+  return steps;
 }
 
 /** The first commands that a server sends to a database or a broker when it has read a request. */

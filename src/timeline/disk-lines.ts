@@ -2,87 +2,111 @@
  * Rule 1, on disks: the writes of the finding's message, their syncs, and the operations and power losses that take the
  * message away. A compressed or encrypted copy is not recognized.
  */
-import { defined } from '../base/assert.ts';
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId } from '../contract/index.ts';
 import { indexOfId } from '../run/trace/mentions.ts';
-import { type EntryOf, eventKinds } from '../simulator/index.ts';
+import { diskArgumentsOf, type EntryOf, eventKinds, type TraceEntry } from '../simulator/index.ts';
 import { faultLine, loses } from './fault-lines.ts';
 import type { Path } from './path-lines.ts';
 import { firstAndLast, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type Story } from './story.ts';
 
-/** The first and the last copy on each node. What happens to a copy matters if the finding is about storage. */
+/** One place in a file that holds the message. */
+interface Copy {
+  readonly writeIndex: number;
+  readonly offset: number;
+  file: string;
+  state: 'unsynced' | 'synced' | 'abandoned';
+  /** Its sync and its renames. */
+  readonly steps: Line[];
+}
+
+/** On each node: every deletion of a copy, and the history of the first and the last copy. */
 export function diskLines(story: Story, { id, sentIndex, main }: Path): readonly Line[] {
-  const { entries, finding, followed } = story;
+  const { entries, finding, followed, isMissing } = story;
   const writes = indicesOf(story, (entry) => offsetOfMessage(entry, id) !== undefined, Math.max(0, sentIndex));
   const isAboutStorage = finding.kind === 'lost' || finding.kind === 'not-durable';
   return groupBy(writes, (index) => itemAt(entries, index).node).flatMap((ofNode) => {
     const { node } = itemAt(entries, ofNode[0]);
+    const { copies, deletions, isGone } = followCopies(story, id, ofNode);
     const offPath = Number(!finding.nodes.includes(node) && !main.some(({ to }) => to === node));
-    const copies = firstAndLast(ofNode).map((index) => copyLines(story, id, index));
-    const isHarmed = story.isMissing && lastOf(copies).some(({ rank }) => rank === Rank.essential);
-    // If the last copy survives, the first one says more: whether the message was stored before its confirmation.
-    const decisive = copies.at(isHarmed ? -1 : 0);
-    return copies.flatMap((copy) => {
-      const isReplaced = story.isMissing && !isHarmed;
-      const [write, ...fate] = copy.filter(({ rank }) => !isReplaced || rank !== Rank.essential);
-      const fateRank =
-        isHarmed && copy === decisive
-          ? Rank.essential
-          : isAboutStorage
-            ? Rank.important + Number(copy !== decisive)
-            : Rank.background + 1;
-      const decides = finding.kind === 'duplicated' || followed.length > 1;
-      const writeRank = Math.min(fateRank, decides ? Rank.important : Rank.useful);
-      return [
-        { ...defined(write, 'the line of a write'), rank: writeRank + offPath },
-        ...fate.map((line) => ({ ...line, rank: fateRank + offPath })),
-      ];
-    });
+    const stepRank = isMissing && isGone ? Rank.essential : isAboutStorage ? Rank.important : Rank.background + 1;
+    const writeRank = Math.min(
+      stepRank,
+      finding.kind === 'duplicated' || followed.length > 1 ? Rank.important : Rank.useful,
+    );
+    return [
+      ...deletions.map((line) => ({ ...line, rank: isMissing ? Rank.essential : Rank.useful })),
+      ...firstAndLast(copies).flatMap((copy) => [
+        { ...writeLine(story, id, copy), rank: writeRank + offPath },
+        ...firstAndLast(copy.steps).map((line) => ({ ...line, rank: stepRank + offPath })),
+      ]),
+    ];
   });
 }
 
-/** Follows one written copy through renames, until something destroys it. The lines that harm it are essential. */
-function copyLines(story: Story, id: MessageId, writtenIndex: number): readonly Line[] {
-  const { entries, nameOf } = story;
-  const write = entries[writtenIndex] as EntryOf<'disk'>;
-  const offset = defined(offsetOfMessage(write, id), 'the offset of the message');
-  const lines: Line[] = [];
-  let file = String(write.diskArguments[0]);
-  let state: 'unsynced' | 'synced' | 'abandoned' = 'unsynced';
-  for (const index of indicesOf(story, ({ node }) => node === write.node, writtenIndex + 1)) {
+/** Follows the copies of one node through renames. A deletion that repeats has two lines, the first and the last. */
+function followCopies(story: Story, id: MessageId, writes: readonly number[]) {
+  const { entries } = story;
+  const { node } = itemAt(entries, itemAt(writes, 0));
+  const copies: Copy[] = [];
+  const deletions: Line[] = [];
+  let live: Copy[] = [];
+  for (const index of indicesOf(story, (entry) => entry.node === node, writes[0])) {
     const entry = itemAt(entries, index);
-    if (state === 'unsynced' && eventKinds[entry.what].endsProcess) state = 'abandoned';
-    if (entry.what === 'data-loss' && entry.detail.file === file) {
+    const destroyed = live.find((copy) => destroys(entry, copy, id));
+    if (destroyed !== undefined) live = live.filter((copy) => !destroys(entry, copy, id));
+    if (entry.what === 'data-loss' && [destroyed, ...live].some((copy) => copy?.file === entry.detail.file)) {
       const powerLossIndex = entries.findLastIndex(({ what, event }) => what === 'power-loss' && event === entry.event);
-      lines.push(...weaknessLines(story, index), { ...faultLine(story, powerLossIndex), rank: Rank.essential });
-      if (loses(entry.detail, id)) break;
+      deletions.push(...weaknessLines(story, index), faultLine(story, powerLossIndex));
+    } else if (destroyed !== undefined) {
+      const line = operationLine(story, index);
+      const remaining = live[0] === undefined ? '' : `; ${live[0].file} still has it`;
+      deletions.push({ ...line, text: `${line.text}  (${destroyed.file} had ${id}${remaining})` });
     }
-    if (entry.what !== 'disk') continue;
-    const [path, newPath] = entry.diskArguments.map(String);
-    // A sync covers only the writes that were complete when it was issued, in the event `cause`.
-    if (entry.name === 'sync' && path === file && state === 'unsynced' && entry.cause >= write.event) {
-      lines.push(operationLine(story, index));
-      state = 'synced';
-    } else if (entry.name === 'rename' && entry.detail === undefined && isWithin(file, path)) {
-      lines.push(operationLine(story, index));
-      file = newPath + file.slice(defined(path, 'the old path').length);
-    } else if (destroys(entry, file, offset, id)) {
-      lines.push({ index, rank: Rank.essential, text: `${operationLine(story, index).text}  (${file} had ${id})` });
-      break;
-    }
+    for (const copy of live) advance(story, copy, index);
+    const offset = offsetOfMessage(entry, id);
+    const file = String(diskArgumentsOf(entry)[0]);
+    // A database writes the same page again and again.
+    if (offset === undefined || live.some((copy) => copy.file === file && copy.offset === offset)) continue;
+    copies.push({ writeIndex: index, offset, file, state: 'unsynced', steps: [] });
+    if (entry.detail === undefined) live.push(lastOf(copies));
   }
-  const remark =
-    write.detail !== undefined ? `, which fails (${write.detail})` : state === 'synced' ? '' : ', without a sync';
-  const text = `${nameOf(write.node)} writes ${id} to ${write.diskArguments[0]}${remark}`;
-  return [{ index: writtenIndex, rank: Rank.important, text, isFault: write.detail !== undefined }, ...lines];
+  const distinct = groupBy(deletions, ({ text }) => text).flatMap((same) => {
+    if (same.length <= 2) return same;
+    return [same[0], { ...lastOf(same), text: `${same[0].text}, the last of ${same.length} times` }];
+  });
+  return { copies, deletions: distinct, isGone: live.length === 0 };
 }
 
-/** The trace of a program lacks the size of a truncation, so each one counts. */
-function destroys(entry: EntryOf<'disk'>, file: string, offset: number, id: MessageId): boolean {
+function advance(story: Story, copy: Copy, index: number): void {
+  const entry = itemAt(story.entries, index);
+  if (copy.state === 'unsynced' && eventKinds[entry.what].endsProcess) copy.state = 'abandoned';
+  if (entry.what !== 'disk') return;
+  const [path = '', newPath] = entry.diskArguments.slice(0, 2).map(String);
+  // A sync covers only the writes that were complete when it was issued, in the event `cause`.
+  const isCovered = entry.cause >= itemAt(story.entries, copy.writeIndex).event;
+  if (entry.name === 'sync' && path === copy.file && copy.state === 'unsynced' && isCovered) {
+    copy.steps.push(operationLine(story, index));
+    copy.state = 'synced';
+  } else if (entry.name === 'rename' && entry.detail === undefined && isWithin(copy.file, path)) {
+    copy.steps.push(operationLine(story, index));
+    copy.file = newPath + copy.file.slice(path.length);
+  }
+}
+
+function writeLine({ entries, nameOf }: Story, id: MessageId, { writeIndex, state }: Copy): Line {
+  const { node, detail: error, diskArguments } = entries[writeIndex] as EntryOf<'disk'>;
+  const remark = error !== undefined ? `, which fails (${error})` : state === 'synced' ? '' : ', without a sync';
+  const text = `${nameOf(node)} writes ${id} to ${diskArguments[0]}${remark}`;
+  return { index: writeIndex, rank: Rank.important, text, isFault: error !== undefined };
+}
+
+function destroys(entry: TraceEntry, { file, offset }: Copy, id: MessageId): boolean {
+  if (entry.what === 'data-loss') return entry.detail.file === file && loses(entry.detail, id);
+  if (entry.what !== 'disk') return false;
   const [path, second, bytes] = entry.diskArguments;
   if (entry.detail !== undefined || (entry.name === 'rename' ? second : path) !== file) return false;
-  if (entry.name === 'truncate') return Number(second ?? 0) <= offset;
+  if (entry.name === 'truncate') return Number(second) <= offset;
   if (!(bytes instanceof Uint8Array)) return entry.name === 'remove' || entry.name === 'rename';
   return Number(second) <= offset && offset < Number(second) + bytes.length && indexOfId(bytes, id) < 0;
 }

@@ -1,5 +1,5 @@
-/** Rule 2: the faults, and programs that exit by themselves. The nearer to the path a fault is, the higher its rank. */
-import { itemAt } from '../base/lists.ts';
+/** Rule 2: the faults, and programs that exit by themselves. A fault that hits the path is always shown. */
+import { itemAt, lastOf } from '../base/lists.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import { templateOf } from '../programs/routine-output.ts';
 import { describeEvent, describeLostData } from '../run/trace/describe.ts';
@@ -18,58 +18,74 @@ import { formatTime, groupBy, indicesOf, type Line, offsetOfMessage, Rank, type 
 /** One line stands for a fault and its end. */
 export interface FaultLine extends Line {
   readonly endIndex: number | undefined;
-  readonly kind: keyof typeof ranksByKind;
+  /** Whether it ends a process or its connections. */
+  readonly isOutage: boolean;
   /** Whether a program has exited without a signal. */
   readonly isOwnExit?: boolean;
 }
 
-/** The ranks of the nearest faults of each kind. An outage ends a process or its connections. */
-const ranksByKind = {
-  outage: [Rank.essential, Rank.essential, Rank.useful],
-  upgrade: [Rank.essential, Rank.useful],
-  damage: [Rank.important, Rank.useful],
-  other: [Rank.important, Rank.useful],
-};
-const unranked = Number.POSITIVE_INFINITY;
-
 /** Up to this many faults are all worth a line, as in a shrunk failure. */
 const fewFaults = 5;
 
-/** A fault of a server off the path counts as this much farther away. So far away, a mere delay loses one rank. */
-const farUs = 1_000_000;
+/** Further faults of the path share one line for each kind and node. */
+const maxSingleFaults = 8;
 
-/** `moments` are the entries that the story cannot do without. `nodes` are the nodes on its path. */
+/** A server off the path may still matter, as a replica that lacks the message does. */
+const maxServerFaults = 3;
+
+/**
+ * The exits, then the faults of the path from the nearest on, then the others. `moments` are the entries that the story
+ * cannot do without. `nodes` are the nodes on its path.
+ */
 export function faultLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly FaultLine[] {
   const { entries, finding, isClient } = story;
   const { exits, faults } = faultsOf(story);
   const timesUs = [...moments, ...exits.map(({ index }) => index)].map((index) => itemAt(entries, index).atUs);
   if (timesUs.length === 0) timesUs.push(finding.atUs);
-  const hits = ({ index }: FaultLine, test: (node: NodeId) => boolean) =>
-    sidesOf(itemAt(entries, index)).every((side) => side.some(test));
-  const distanceOf = (fault: FaultLine) => {
-    const { index, endIndex = index } = fault;
-    const gapsUs = timesUs.map((us) =>
-      Math.max(0, itemAt(entries, index).atUs - us, us - itemAt(entries, endIndex).atUs),
+  const distanceOf = ({ index, endIndex = index }: FaultLine) =>
+    Math.min(
+      ...timesUs.map((us) => Math.max(0, itemAt(entries, index).atUs - us, us - itemAt(entries, endIndex).atUs)),
     );
-    return Math.min(...gapsUs) + (hits(fault, (node) => nodes.has(node)) ? 0 : farUs);
-  };
+  // Rule 1 shows the faults of the message's own packets.
+  const hits = ({ index }: FaultLine, test: (node: NodeId) => boolean) =>
+    !isPacketEntry(itemAt(entries, index)) && sidesOf(itemAt(entries, index)).every((side) => side.some(test));
   const nearest = faults
-    .filter(
-      (fault) =>
-        !isPacketEntry(itemAt(entries, fault.index)) && hits(fault, (node) => nodes.has(node) || !isClient(node)),
-    )
     .map((fault) => ({ fault, distanceUs: distanceOf(fault) }))
-    .sort((a, b) => a.distanceUs - b.distanceUs);
-  const ranks = new Map(
-    groupBy(nearest, ({ fault }) => fault.kind).flatMap((ofKind) =>
-      ofKind.map(({ fault, distanceUs }, nth) => {
-        const rank = ranksByKind[fault.kind][nth] ?? unranked;
-        return [fault, fault.kind === 'other' && distanceUs >= farUs ? rank + 1 : rank];
-      }),
-    ),
-  );
-  const worst = faults.length <= fewFaults ? Rank.useful : unranked;
-  return [...exits, ...faults.map((fault) => ({ ...fault, rank: Math.min(worst, ranks.get(fault) ?? unranked) }))];
+    .sort((a, b) => a.distanceUs - b.distanceUs)
+    .map(({ fault }) => fault);
+  const ofPath = nearest.filter((fault) => hits(fault, (node) => nodes.has(node)));
+  const others = nearest.filter((fault) => !hits(fault, (node) => nodes.has(node)));
+  const ofServers = others.filter((fault) => hits(fault, (node) => !isClient(node))).slice(0, maxServerFaults);
+  const otherRank = faults.length <= fewFaults ? Rank.useful : Number.POSITIVE_INFINITY;
+  return [
+    ...exits,
+    ...ofPath.slice(0, maxSingleFaults),
+    ...joinByKind(story, ofPath.slice(maxSingleFaults)),
+    ...others.map((fault) => ({ ...fault, rank: ofServers.includes(fault) ? Rank.important : otherRank })),
+  ];
+}
+
+function joinByKind({ entries }: Story, faults: readonly FaultLine[]): readonly FaultLine[] {
+  const kindOf = ({ index }: FaultLine) => {
+    const { what, name, node } = itemAt(entries, index);
+    return `${what} ${name} ${node}`;
+  };
+  return groupBy(
+    faults.toSorted((a, b) => a.index - b.index),
+    kindOf,
+  ).map((same) => {
+    if (same.length === 1) return same[0];
+    const lastUs = itemAt(entries, lastOf(same).index).atUs;
+    return {
+      ...same[0],
+      text: `${same[0].text} (the first of ${same.length} such faults, up to ${formatTime(lastUs)})`,
+    };
+  });
+}
+
+/** The two outages that are nearest to the story. `faults` come from `faultLines`. */
+export function nearestOutages(faults: readonly FaultLine[]): readonly FaultLine[] {
+  return faults.filter(({ isOutage, rank }) => isOutage && rank === Rank.essential).slice(0, 2);
 }
 
 /** A run with many preemptions does not show which of them matter. Shrinking does. */
@@ -107,7 +123,7 @@ function faultsOf(story: Story): { readonly exits: readonly FaultLine[]; readonl
     return {
       ...line,
       isOwnExit: true,
-      rank: nth === 0 || nth === all.length - 1 ? Rank.essential : Rank.useful,
+      rank: nth < maxSingleFaults || nth === all.length - 1 ? Rank.essential : Rank.useful,
       text: line.text + repeats,
     };
   });
@@ -144,9 +160,8 @@ export function faultLine(
       ? ''
       : `, ${endsProcess ? 'and restarts at' : 'until'} ${formatTime(itemAt(entries, endIndex).atUs)}`;
   const isOutage = endsProcess || entry.what === 'cut' || operation?.kind === 'disconnect';
-  const isDamage = entry.what.startsWith('disk') && entry.name !== 'stall';
-  const kind = isOutage ? 'outage' : isDamage ? 'damage' : entry.what === 'upgrade' ? 'upgrade' : 'other';
-  return { index, endIndex, kind, rank: unranked, text: start + end + describeLosses(story, index), isFault: true };
+  const text = start + end + describeLosses(story, index);
+  return { index, endIndex, isOutage, rank: Rank.essential, text, isFault: true };
 }
 
 /** The data that a power loss has taken. A file that had the followed message comes first. */

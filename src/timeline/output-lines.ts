@@ -4,43 +4,66 @@ import type { NodeId } from '../contract/index.ts';
 import { isRoutine, templateOf } from '../programs/routine-output.ts';
 import { describeEvent, printable } from '../run/trace/describe.ts';
 import { isEvent } from '../run/trace/event-list.ts';
-import { isTcpPacket, mentions } from '../run/trace/mentions.ts';
+import { idFinder, isTcpPacket } from '../run/trace/mentions.ts';
 import { isObservation, isPacketEntry, operationOf, type TraceEntry } from '../simulator/index.ts';
 import { broadcastOf, describeReport } from './path-lines.ts';
-import { deliveredId, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
+import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { shorten } from './transfer-text.ts';
 
-const alarming = /err|warn|fail|fatal|panic|exception|corrupt|truncat|invalid|drop|discard|refus|time.?out/i;
+const alarming = /err|wa?rn|fail|unable|fatal|panic|exception|corrupt|truncat|invalid|drop|discard|refus|time.?out/i;
 
-const ranksOfOutput = [Rank.important, Rank.useful, Rank.background];
+/** Python indents the source of a frame by four spaces. The line of an exit has the frame that matters. */
+const stackLine = /^(\s+(at|File) | {4}|\t|\s*$|Traceback \(|goroutine \d|created by |[\w/]+\.\S+\(.*\)$)/;
+
+const maxLinesOfSteps = 6;
+const ranksOfOtherLines = [Rank.important, Rank.useful, Rank.background];
 
 /**
- * Leaves out what a node has already printed before the first message. The best lines name a followed message or sound
- * like a problem, and are near one of the `moments`.
+ * What the nodes print in the `steps` of the story, or about a followed message. Of their other lines, the nearest that
+ * sound like a problem, unless the node has printed them before the first message.
  */
-export function outputLines(story: Story, moments: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
-  const { entries, followed, nameOf } = story;
+export function outputLines(story: Story, steps: readonly number[], nodes: ReadonlySet<NodeId>): readonly Line[] {
+  const { entries, followed, messages, nameOf } = story;
+  const idsIn = idFinder(messages.keys());
   const workloadIndex = entries.findIndex((entry) => broadcastOf(entry) !== undefined);
   const printed = entries.flatMap((entry, index) => {
     if (!isObservation(entry, 'printed') || !nodes.has(entry.node)) return [];
     const { node, atUs } = entry;
-    const distanceUs = Math.min(...moments.map((moment) => Math.abs(itemAt(entries, moment).atUs - atUs)));
-    return entry.detail[0].split('\n').flatMap((line) => {
-      const weight = followed.some((id) => mentions(`${line} `, id)) ? 0 : alarming.test(line) ? 1 : 2;
-      const isStackFrame = /^\s+(at|File) /.test(line);
-      return line.trim() === '' || isStackFrame || isRoutine(line) ? [] : { index, node, line, weight, distanceUs };
+    const distanceUs = Math.min(...steps.map((step) => Math.abs(itemAt(entries, step).atUs - atUs)));
+    const isInStep = steps.some((step) => itemAt(entries, step).node === node && itemAt(entries, step).atUs === atUs);
+    const lines = entry.detail[0].split('\n').filter((line) => !stackLine.test(line) && !isRoutine(line));
+    return lines.map((line) => {
+      const ids = idsIn(Buffer.from(line));
+      const isNamed = ids.some((id) => followed.includes(id));
+      const isOnPath = isNamed || (isInStep && ids.length === 0 && index > workloadIndex);
+      return { index, node, line, isOnPath, weight: isNamed ? 0 : alarming.test(line) ? 1 : 2, distanceUs };
     });
   });
-  const byRelevance = (a: (typeof printed)[number], b: typeof a) => a.weight - b.weight || a.distanceUs - b.distanceUs;
-  const best = groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)
-    .filter(([first]) => first.index > workloadIndex)
-    .map((same) => same.sort(byRelevance)[0])
-    .sort(byRelevance);
-  return best.slice(0, ranksOfOutput.length).map(({ index, node, line, weight }, nth) => ({
+  type Printed = (typeof printed)[number];
+  const byRelevance = (a: Printed, b: Printed) => a.weight - b.weight || a.distanceUs - b.distanceUs;
+  const onPath: Printed[] = [];
+  const others: Printed[] = [];
+  for (const same of groupBy(printed, ({ node, line }) => `${node} ${templateOf(line)}`)) {
+    const own = same.filter(({ isOnPath }) => isOnPath);
+    if (own.length > 0) onPath.push(...firstAndLast(own));
+    else if (same[0].index > workloadIndex && alarming.test(same[0].line))
+      others.push(itemAt(same.toSorted(byRelevance), 0));
+  }
+  const lineOf = ({ index, node, line }: Printed, rank: number) => ({
     index,
-    rank: weight < 2 ? itemAt(ranksOfOutput, nth) : Rank.background,
+    rank,
     text: `${nameOf(node)} prints: ${shorten(printable(line).trim())}`,
-  }));
+  });
+  return [
+    ...onPath
+      .sort(byRelevance)
+      .slice(0, maxLinesOfSteps)
+      .map((each) => lineOf(each, Rank.essential)),
+    ...others
+      .sort(byRelevance)
+      .slice(0, ranksOfOtherLines.length)
+      .map((each, nth) => lineOf(each, itemAt(ranksOfOtherLines, nth))),
+  ];
 }
 
 const stateReports = ['connected', 'disconnected', 'subscribed', 'unsubscribed', 'resumed', 'truncated', 'restored'];
@@ -112,8 +135,8 @@ export function causeLines(story: Story): readonly Line[] {
   }
   const inLastEvent = (kind: TraceEntry['what']) =>
     indicesOf(story, ({ what, event }) => what === kind && event === finding.event);
-  // An exit under a supervisor is judged after the run, so the trace has no violation for it.
-  const endings = [...inLastEvent('violation'), ...inLastEvent('exit-reason')];
+  // An exit has the frame of its error. Under a supervisor it is judged after the run, and has no violation here.
+  const endings = [...inLastEvent('exit-reason'), ...inLastEvent('violation')];
   return [...endings.slice(0, 1), ...chain].map((index, nth) => ({
     index,
     rank: nth < 2 ? Rank.essential : Rank.important,

@@ -1,8 +1,9 @@
 /** Rule 1, on the network: the writes and reads that carry the finding's messages, and what clients report about them. */
 import { itemAt, lastOf } from '../base/lists.ts';
-import type { MessageId, NodeId, Outcome } from '../contract/index.ts';
+import type { Message, MessageId, NodeId, Outcome } from '../contract/index.ts';
 import { firstReadNumber } from '../run/recovery/final-read.ts';
-import { countBytes, describeEvent } from '../run/trace/describe.ts';
+import { countBytes, describeEvent, printable } from '../run/trace/describe.ts';
+import { unusualCharacters } from '../run/workload/body.ts';
 import { isObservation, operationOf, type TraceEntry } from '../simulator/index.ts';
 import { deliveredId, firstAndLast, groupBy, indicesOf, type Line, Rank, type Story } from './story.ts';
 import { promptUs, transferLine } from './transfer-text.ts';
@@ -44,6 +45,14 @@ export function pathOf(story: Story, id: MessageId): Path {
         : [];
   const main = [...new Set(ends.flatMap((end) => withoutDetours(chainTo(end, carriers), sender)))];
   return { id, sentIndex, sender, receivers, carriers, main: main.sort((a, b) => a.index - b.index) };
+}
+
+/** The hops between servers, and to the victim, that another message took. */
+export function usualRoute(story: Story): readonly Transfer[] {
+  const { entries, finding, victim, isClient } = story;
+  const lastDelivery = entries.findLast((entry) => entry.node === victim && deliveredId(entry) !== undefined);
+  const example = finding.related ?? (lastDelivery && deliveredId(lastDelivery));
+  return example === undefined ? [] : pathOf(story, example).main.filter(({ from }) => !isClient(from));
 }
 
 /** A sender may get its own message back before it retries, and a replica may get it back from its followers. */
@@ -142,7 +151,12 @@ function reportLines(story: Story, { id, sentIndex }: Path): readonly Line[] {
   const reports = indicesOf(story, (entry) => describeReport(entry, id) !== undefined, Math.max(0, sentIndex));
   const isNamed = ({ node }: TraceEntry) => (isMissing ? node === victim : finding.nodes.includes(node));
   const rankOf = (entry: TraceEntry) => {
-    if (entry.what === 'operation' || (entry.name === 'applied' && finding.kind === 'lost')) return Rank.essential;
+    if (
+      entry.what === 'operation' ||
+      entry.event > finding.event ||
+      (entry.name === 'applied' && finding.kind === 'lost')
+    )
+      return Rank.essential;
     if (entry.name === 'outcome')
       return finding.kind === 'lost'
         ? Rank.essential
@@ -175,13 +189,23 @@ const outcomeWords: Readonly<Record<Outcome, string>> = {
 /** From this size on, a message may exceed a segment, a buffer or a limit of a server. */
 const largeMessageBytes = 1_000;
 
+/** The other lines show only the id. ` (33006 bytes, with the characters " \n 🎻)`, or empty for an ordinary text. */
+function describeUnusual({ bytes }: Message): string {
+  const text = Buffer.from(bytes).toString();
+  const samples = unusualCharacters.flatMap(({ pattern }) => text.match(pattern)?.[0].replace('\n', '\\n') ?? []);
+  const parts = [
+    ...(bytes.length < largeMessageBytes ? [] : [countBytes(bytes.length)]),
+    ...(samples.length === 0 ? [] : [`with the characters ${printable(samples.join(' '))}`]),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
+}
+
 export function describeReport(entry: TraceEntry, id: MessageId): string | undefined {
   const { what, name, detail } = entry;
   const broadcast = broadcastOf(entry);
   if (broadcast?.message.id === id) {
-    const { length } = broadcast.message.bytes;
     const purpose = broadcast.isProbe ? ', which tests whether the system still works' : '';
-    return `is asked to send ${id}${length < largeMessageBytes ? '' : ` (${countBytes(length)})`}${purpose}`;
+    return `is asked to send ${id}${describeUnusual(broadcast.message)}${purpose}`;
   }
   if (what !== 'observe') return undefined;
   if (name === 'outcome' && detail[1] === id)

@@ -12,7 +12,7 @@ export type TimelineFinding = Omit<Violation, 'property' | 'check' | 'descriptio
 
 export interface Story {
   readonly finding: TimelineFinding;
-  /** The trace up to the finding. Every `index` and `…Index` points into it. */
+  /** The trace up to the event that decides the finding. Every `index` and `…Index` points into it. */
   readonly entries: readonly TraceEntry[];
   readonly transfers: readonly Transfer[];
   readonly messages: ReadonlyMap<MessageId, Message>;

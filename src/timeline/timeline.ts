@@ -1,6 +1,6 @@
 /**
  * The timeline of a finding: a slice of the trace. Three rules propose lines, each with a rank, and the best ones are
- * shown in the order of the trace.
+ * shown in the order of the trace. Faults of the path and deletions of the message are always shown.
  *
  * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`.
  * 2. The faults and preemptions: `fault-lines.ts`.
@@ -14,16 +14,65 @@ import { isObservation, type TraceEntry } from '../simulator/index.ts';
 import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from './command-lines.ts';
 import { diskLines } from './disk-lines.ts';
 import { type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
+import { describeLastHolder, droppingRead } from './last-holder.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
-import { broadcastOf, pathLines, pathOf } from './path-lines.ts';
+import { broadcastOf, type Path, pathLines, pathOf } from './path-lines.ts';
 import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
 import { transfersOf } from './transfers.ts';
 
-/** By rank: a line is added while the timeline has fewer lines than this. */
-const roomByRank = [22, 18, 14, 10];
+/** By rank: a line is added while the timeline has fewer lines than this. Lines that are always shown do not count. */
+const roomByRank = [22, 17, 13, 10];
 
-export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>): readonly TimelineStep[] {
-  const story = storyOf(given);
+type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>;
+
+/** `given` has all entries that were kept. `isComplete` says whether they reach the end of the run. */
+export function sliceOf(given: Given, isComplete: boolean): readonly TimelineStep[] {
+  const until = (lastEvent: number) =>
+    storyOf({ ...given, entries: given.entries.filter(({ event }) => event <= lastEvent) });
+  const story = until(given.finding.event);
+  const [id] = story.followed;
+  if (!story.isMissing || id === undefined) return withRemark(stepsOf(story), describeCrash(story));
+  const whole = story.entries.length === given.entries.length ? story : storyOf(given);
+  const path = pathOf(whole, id);
+  const decidingEvent = decidingEventOf(whole, path);
+  const steps = stepsOf(decidingEvent > given.finding.event ? until(decidingEvent) : story);
+  return withRemark(steps, describeCrash(story) ?? (isComplete ? describeLastHolder(whole, path) : undefined));
+}
+
+/**
+ * A skip may become a violation only later:
+ *
+ * 1. c1 delivers m2. The finding has this event.
+ * 2. c2 delivers m1, and then m2. Only now is m1 owed to c1.
+ *
+ * The same holds for a late confirmation. A late read of the message shows where it was dropped.
+ */
+function decidingEventOf(story: Story, path: Path): number {
+  const { entries, finding } = story;
+  if (finding.kind === 'stuck') return finding.event;
+  const evidence = entries.find((entry) =>
+    finding.kind === 'lost'
+      ? isObservation(entry, 'outcome') && entry.detail[1] === path.id && entry.detail[2] === 'accepted'
+      : deliveredId(entry) === path.id && entry.node === finding.nodes[1],
+  );
+  const read = entries[droppingRead(story, path)?.readIndex ?? -1];
+  return Math.max(finding.event, evidence?.event ?? 0, read?.event ?? 0);
+}
+
+/** The innermost frame of the victim's last exit, unless the finding is about messages or names that frame itself. */
+function describeCrash({ entries, finding, victim, isClient }: Story): string | undefined {
+  const isAboutExit = finding.kind === undefined || (finding.kind === 'stuck' && !isClient(victim));
+  const exit = entries.findLast(({ what, node }) => what === 'exit-reason' && node === victim);
+  if (!isAboutExit || exit?.what !== 'exit-reason' || exit.frame === undefined) return undefined;
+  const isInDescription = finding.where !== undefined && entries.some(({ what }) => what === 'violation');
+  return isInDescription ? undefined : `the error comes from ${exit.frame}`;
+}
+
+function withRemark(steps: readonly TimelineStep[], remark: string | undefined): readonly TimelineStep[] {
+  return steps.map((step) => (step.mark === 'violation' && remark !== undefined ? { ...step, remark } : step));
+}
+
+function stepsOf(story: Story): readonly TimelineStep[] {
   const { entries, finding } = story;
   const paths = story.followed.map((id) => pathOf(story, id));
   const ofDisks = paths.flatMap((path) => diskLines(story, path));
@@ -39,6 +88,7 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
   const nodes = new Set([
     story.victim,
     ...conversations.flatMap(({ hop }) => hop),
+    ...paths.flatMap(({ carriers }) => carriers.flatMap(({ to }) => (story.isClient(to) ? [] : to))),
     ...moments.map((index) => itemAt(entries, index).node),
   ]);
   // In a work queue, any consumer could have got the message.
@@ -47,26 +97,33 @@ export function sliceOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'i
   const faults = faultLines(story, moments, nodes);
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;
-  const lines = select([
-    ...ofStall,
-    ...ofFinding,
-    ...faults,
-    ...preemptionLines(story),
-    ...inputsBeforeExits(story, faults),
-    ...pendingRequests(story, faults),
-    ...conversations.flatMap((each, nth) =>
-      each.lines(paths[0], faults).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
-    ),
-    ...outputLines(story, [...moments, ...essentialsOf(faults)], nodes),
-  ]);
-  return stepsOf(story, lines, faults);
+  const lines = select(
+    [
+      ...ofStall,
+      ...ofFinding,
+      ...faults,
+      ...preemptionLines(story),
+      ...inputsBeforeExits(story, faults),
+      ...pendingRequests(story, faults),
+      ...conversations.flatMap((each, nth) =>
+        each.lines(paths[0], faults).map((line) => ({ ...line, rank: line.rank + nth + demotion })),
+      ),
+    ],
+    essentialsOf([...faults, ...ofDisks]),
+  );
+  // A program reacts to a transfer when it reads it, even if that read has no line.
+  const shown = new Set(lines.map(({ index }) => index));
+  const reads = story.transfers.flatMap(({ index, readIndex }) => (shown.has(index) ? (readIndex ?? []) : []));
+  const steps = lines.flatMap(({ index, isFault }) => (isFault ? [] : index));
+  const output = outputLines(story, [...steps, ...reads], nodes);
+  return toSteps(story, select([...lines, ...output], [...shown, ...essentialsOf(output)]), faults);
 }
 
 function essentialsOf(lines: readonly Line[]): readonly number[] {
   return lines.filter(({ rank }) => rank === Rank.essential).map(({ index }) => index);
 }
 
-function storyOf(given: Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>): Story {
+function storyOf(given: Given): Story {
   const { entries, finding, isClient } = given;
   const {
     kind,
@@ -119,16 +176,19 @@ function firstStalledMessage(entries: readonly TraceEntry[], victim: NodeId): Me
   return (stalled.find(({ message }) => !confirmed.has(message.id)) ?? stalled[0] ?? unsent)?.message.id;
 }
 
-/** An entry has one line: the first that was proposed, with the best rank of all. */
-function select(proposed: readonly Line[]): readonly Line[] {
+/** An entry has one line: the first that was proposed, with the best rank of all. `kept` entries need no room. */
+function select(proposed: readonly Line[], kept: readonly number[]): readonly Line[] {
   const lines = groupBy(proposed, ({ index }) => index).map((same) =>
     same.reduce((best, line) => (line.rank < best.rank ? line : best)),
   );
-  const shown = lines.sort((a, b) => a.rank - b.rank).filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
-  return shown.sort((a, b) => a.index - b.index);
+  const fitting = lines
+    .filter(({ index }) => !kept.includes(index))
+    .sort((a, b) => a.rank - b.rank)
+    .filter(({ rank }, nth) => nth < (roomByRank[rank] ?? 0));
+  return [...lines.filter(({ index }) => kept.includes(index)), ...fitting].sort((a, b) => a.index - b.index);
 }
 
-function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
+function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLine[]): readonly TimelineStep[] {
   const { entries, finding, nameOf } = story;
   const isViolating = ({ index }: Line) => {
     const { what, name, event } = itemAt(entries, index);
@@ -138,12 +198,11 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
   // One event may deliver many messages.
   const exposingId = story.isMissing ? finding.related : finding.messageId;
   const candidates = lines.filter(isViolating);
-  const violating =
+  const exposing =
     candidates.findLast(
       ({ index }) => exposingId !== undefined && deliveredId(itemAt(entries, index)) === exposingId,
-    ) ??
-    candidates.findLast(({ index }) => deliveredId(itemAt(entries, index)) !== undefined) ??
-    candidates.at(-1);
+    ) ?? candidates.at(-1);
+  const violating = lines.findLast(({ index }) => itemAt(entries, index).event > finding.event) ?? exposing;
   const tags = connectionTags(story, lines);
   const steps = lines
     .filter(({ index }) => index <= (violating?.index ?? index))
@@ -151,10 +210,7 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
       const entry = itemAt(entries, line.index);
       const { atUs, event, node, other } = entry;
       const skips =
-        line === violating &&
-        story.isMissing &&
-        finding.related !== undefined &&
-        deliveredId(entry) === finding.related;
+        line === exposing && story.isMissing && finding.related !== undefined && deliveredId(entry) === finding.related;
       const text = `${line.text}${skips ? `, without ${finding.messageId} before it` : ''}${tags.get(line) ?? ''}`;
       const mark = line === violating ? 'violation' : line.isFault ? 'fault' : undefined;
       return {
@@ -167,14 +223,17 @@ function stepsOf(story: Story, lines: readonly Line[], faults: readonly FaultLin
       };
     });
   const shown = new Set(lines.map(({ index }) => index));
-  const omitted = faults.filter(({ index }) => !shown.has(index)).map(({ index }) => itemAt(entries, index));
+  const omitted = faults
+    .filter(({ index }) => !shown.has(index))
+    .sort((one, other) => one.index - other.index)
+    .map(({ index }) => itemAt(entries, index));
   if (omitted.length > 0) {
     const { atUs, event } = itemAt(omitted, 0);
     const later = steps.findIndex((step) => step.event > event);
     const count =
       omitted.length === 1
-        ? '1 fault is'
-        : `${omitted.length} faults from here to ${formatTime(lastOf(omitted).atUs)} are`;
+        ? '1 other fault is'
+        : `${omitted.length} other faults, up to ${formatTime(lastOf(omitted).atUs)}, are`;
     steps.splice(later < 0 ? steps.length : later, 0, { atUs, event, text: `(${count} not shown)`, mark: undefined });
   }
   if (violating !== undefined) return steps;

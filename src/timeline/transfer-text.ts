@@ -4,7 +4,8 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId } from '../contract/index.ts';
-import { describeBytes } from '../programs/machine/network/traffic/describe-bytes.ts';
+import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../programs/machine/network/traffic/decoder.ts';
+import { decodeBytes, toLine } from '../programs/machine/network/traffic/describe-bytes.ts';
 import { describePacket, printable } from '../run/trace/describe.ts';
 import type { Line, Story } from './story.ts';
 import type { Transfer } from './transfers.ts';
@@ -20,7 +21,10 @@ const maxListedIds = 3;
 /** A UUID, a hash or a session id. */
 const randomId = /(?=[\w-]*\d)(?=[\w-]*[a-z])[\w-]{20,}/gi;
 
-const texts = new WeakMap<Transfer, string>();
+/** One message of a protocol. Its text is a printable line, in which ids stand for the texts of messages. */
+export type Command = Omit<Decoded, 'length' | 'inner'>;
+
+const commands = new WeakMap<Transfer, readonly Command[]>();
 
 /** A read that takes longer has met a fault or backpressure. */
 export const promptUs = 200_000;
@@ -52,46 +56,63 @@ function listIds({ followed }: Story, ids: readonly MessageId[]): string {
   return `${distinct.length} messages (${list}) `;
 }
 
-export function textOf(story: Story, transfer: Transfer): string {
+export function commandsOf(story: Story, transfer: Transfer): readonly Command[] {
   const { content, ids } = transfer;
-  return getOrCreate(texts, transfer, () => {
-    if (!(content instanceof Uint8Array)) return describePacket(content);
-    const text = describeHttp(content) ?? describeBytes(withoutChunkSize(content), maxDecodedCharacters);
-    const withIds = [...new Set(ids)].reduce((rest, id) => withoutBody(rest, id, story), text);
-    // The decoders read only the start of a long write, and may cut a character.
-    return withIds
-      .replace(/\ufffd(\.{3}|$)/g, '…')
-      .replace(randomId, (token) => (ids.includes(token) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`));
+  return getOrCreate(commands, transfer, () => {
+    if (!(content instanceof Uint8Array))
+      return [{ text: describePacket(content), isHeartbeat: soundsLikeHeartbeat(content.kind) }];
+    return decodeBytes(withoutChunkSize(content), maxDecodedCharacters)
+      .flatMap((message) => message.inner ?? message)
+      .map((message) => {
+        const line = toLine(
+          message.http === undefined ? message.text : describeHttp(message.http),
+          maxDecodedCharacters,
+        );
+        // The decoders read only the start of a long write, and may cut a character.
+        const text = [...new Set(ids)]
+          .reduce((rest, id) => withoutBody(rest, id, story), line)
+          .replace(/\ufffd(\.{3}|$)/g, '…')
+          .replace(randomId, (token) =>
+            ids.some((id) => token.includes(id)) ? token : `${token.slice(0, 4)}…${token.slice(-3)}`,
+          );
+        return { ...message, text };
+      });
   });
 }
 
-/** Equal for transfers that differ only in numbers, random ids and messages. */
-export function shapeOf(story: Story, transfer: Transfer): string {
-  const { content } = transfer;
-  const text = content instanceof Uint8Array ? textOf(story, transfer) : content.kind;
-  return text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#');
+export function textOf(story: Story, transfer: Transfer): string {
+  return commandsOf(story, transfer)
+    .map(({ text }) => text)
+    .join('; ');
 }
 
-const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r]*)|([A-Z]+ \S+) HTTP\/1\.[01])(.*?)\r\n\r\n(.*)/s;
+export function isHeartbeat(story: Story, transfer: Transfer): boolean {
+  return commandsOf(story, transfer).every((command) => command.isHeartbeat);
+}
 
-export function isHttp({ content }: Transfer): boolean {
-  return content instanceof Uint8Array && describeHttp(content) !== undefined;
+/** For each command, a key that is equal if commands differ only in numbers, random ids and messages. */
+export function shapesOf(story: Story, transfer: Transfer): readonly string[] {
+  const { content } = transfer;
+  if (!(content instanceof Uint8Array)) return [content.kind];
+  return commandsOf(story, transfer).map(({ text }) =>
+    text.replace(/[\w-]*(\d|…)[\w…-]*|[\w-]{20,}|(?<==)[\w-]+/g, '#'),
+  );
+}
+
+export function shapeOf(story: Story, transfer: Transfer): string {
+  return shapesOf(story, transfer).join('\n');
 }
 
 /** Headers that say nothing about messages, and credentials. */
 const routineHeader =
-  /^(host|connection|keep-alive|upgrade|origin|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key)):/i;
+  /^(host|connection|keep-alive|upgrade|origin|user-agent|te|pragma|cache-control|transfer-encoding|(accept|content|sec)\b[\w-]*|cookie|[\w-]*(authorization|api-key))$/i;
 
-/** Unlike the decoder of segments, shows the headers of a request, because one may hold the cursor. */
-function describeHttp(bytes: Uint8Array): string | undefined {
-  const text = Buffer.from(bytes.subarray(0, maxDecodedCharacters)).toString();
-  const [, status, request, headers = '', body = ''] = httpMessage.exec(text) ?? [];
-  if (status?.startsWith('101') || (request ?? status) === undefined) return undefined;
-  const own = request === undefined ? [] : headers.split('\r\n').filter((each) => each && !routineHeader.test(each));
-  const isChunked = /^transfer-encoding: *chunked/im.test(headers);
-  const content = body.includes('\ufffd') ? '(binary)' : isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
-  const parts = [request ?? `HTTP ${status}`, own.length === 0 ? '' : `(${own.join(', ')})`, content];
-  return printable(parts.join(' ')).replace(/ +/g, ' ').trim();
+/** Unlike a trace, shows the headers of a request, because one may hold the cursor. */
+function describeHttp({ start, isRequest, headers, body }: NonNullable<Decoded['http']>): string {
+  const own = headers.filter(([name]) => isRequest && !routineHeader.test(name)).map((header) => header.join(': '));
+  const isChunked = headers.some(([name, value]) => /^transfer-encoding$/i.test(name) && /chunked/i.test(value));
+  const content = isChunked ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body;
+  return [start, own.length === 0 ? '' : `(${own.join(', ')})`, textOrSize(content)].join(' ');
 }
 
 /** A later chunk of an HTTP body begins with its size. */
@@ -100,14 +121,19 @@ function withoutChunkSize(bytes: Uint8Array): Uint8Array {
   return bytes.subarray(line.length);
 }
 
-/** Removes as much of the message's text as follows its id, also if it is cut or escaped as in JSON. */
+/** Removes as much of the message's text as follows its id, also if it is cut, or escaped as in JSON or a form. */
 function withoutBody(text: string, id: MessageId, { messages }: Story): string {
+  if (!text.includes(id)) return text;
   const { bytes } = defined(messages.get(id), 'a mentioned message');
   const body = Buffer.from(bytes.subarray(id.length, maxDecodedCharacters)).toString();
-  const forms = [body, JSON.stringify(body).slice(1, -1)].map((form) => printable(form).replace(/ +/g, ' '));
-  const [before, ...rests] = text.split(`${id} `);
+  const inJson = (form: string) => JSON.stringify(form).slice(1, -1);
+  const inForm = new URLSearchParams({ '': body }).toString().slice('='.length);
+  const forms = [body, inJson(body), inJson(inJson(body)), inForm, encodeURIComponent(body)].map((form) =>
+    printable(form).replace(/ +/g, ' '),
+  );
+  const [before, ...rests] = text.split(id);
   const cut = (rest: string) => rest.slice(Math.max(...forms.map((form) => commonPrefixLength(form, rest))));
-  return [before, ...rests.map((rest) => cut(` ${rest}`))].join(id);
+  return [before, ...rests.map(cut)].join(id);
 }
 
 function commonPrefixLength(one: string, other: string): number {

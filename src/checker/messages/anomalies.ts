@@ -24,7 +24,7 @@ export interface Anomaly {
 }
 
 /** An anomaly is left out as a consequence if one of its messages also has an anomaly of these kinds. */
-const causes: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
+export const causesOfKinds: Readonly<Partial<Record<FindingKind, readonly FindingKind[]>>> = {
   'out-of-order': ['duplicated'],
   'not-delivered': ['lost', 'unexpected'],
   lost: ['unexpected'],
@@ -93,7 +93,9 @@ export class Anomalies {
   #isConsequence(kind: FindingKind, { message, related = message }: Anomaly): boolean {
     const messages = kind === 'out-of-order' ? [message, related] : [message];
     const anomaliesOf = (cause: FindingKind) => messages.flatMap(({ id }) => this.#violated.get(cause)?.get(id) ?? []);
-    return (causes[kind] ?? []).some((cause) => anomaliesOf(cause).some((each) => !this.#isConsequence(cause, each)));
+    return (causesOfKinds[kind] ?? []).some((cause) =>
+      anomaliesOf(cause).some((each) => !this.#isConsequence(cause, each)),
+    );
   }
 }
 

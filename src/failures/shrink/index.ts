@@ -74,8 +74,13 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const first = firstRun(isEndless ? withShortTimeLimit(prepared) : prepared, failure, trials);
   if (first === undefined) return undefined;
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
-  const failureOf = (run: FailingRun, verdictWithout?: Shrinker['verdictWithout']) =>
-    shrunkFailureOf(run, failure, { sizeBeforeShrinking, runs: trials.runs, verdictWithout });
+  const failureOf = (run: FailingRun, verdictWithout?: Shrinker['verdictWithout'], values: readonly string[] = []) =>
+    shrunkFailureOf(run, failure, {
+      sizeBeforeShrinking,
+      runs: trials.runs,
+      verdictWithout,
+      ...(values.length > 0 && { values }),
+    });
   const shrinker = new Shrinker(first, trials, (run) =>
     settings.progress?.({
       elements: withTimingAsOne(run.elements).length,
@@ -88,7 +93,8 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   const isMinimal = shrinker.run();
   const run = isEndless ? withOwnTimeLimit(shrinker.best, failure, settings) : shrinker.best;
   if (run === undefined) return undefined;
-  return { run, failure: failureOf(run, isMinimal ? (name) => shrinker.verdictWithout(name) : undefined) };
+  const verdictWithout = isMinimal ? (name: string) => shrinker.verdictWithout(name) : undefined;
+  return { run, failure: failureOf(run, verdictWithout, shrinker.neededValues()) };
 }
 
 /** A run with more events takes most of a minute, and its recorded decisions may not fit into memory. */
@@ -125,6 +131,7 @@ function withTimingAsOne(all: readonly ScheduleElement[]): readonly ScheduleElem
 interface Effort {
   readonly sizeBeforeShrinking: number;
   readonly runs: number;
+  readonly values?: readonly string[];
   /** Undefined unless each element is known to be needed. */
   readonly verdictWithout: Shrinker['verdictWithout'] | undefined;
 }

@@ -4,6 +4,7 @@ import { defined } from '../../base/assert.ts';
 import { makeMessage } from '../../contract/index.ts';
 import { ruleIdsOf } from '../../run/nemesis/nemesis.ts';
 import { lengthOfFault } from '../../run/verdict/bounds.ts';
+import { unusualCharacters } from '../../run/workload/body.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import { faultName, ruleName } from '../../simulator/random/index.ts';
 import { type Change, hasTrigger, type ScenarioData } from './edit.ts';
@@ -12,13 +13,34 @@ import type { FailingRun } from './trials.ts';
 const timesUs = [30e6, 300e6, 3_600e6, 86_400e6];
 const sizesBytes = [1_000, 10_000, 100_000, 1_000_000];
 
-/** One list for each kind of value, from the mildest change on. Each list is made from the smallest run so far. */
-export const milderValues: readonly ((run: FailingRun) => readonly Change[])[] = [
-  (run) => sizesBytes.flatMap((bytes) => changedBodies(run, (body) => prefixOf(body, bytes))),
-  (run) => [/[\n"'\\]/g, /\n/g].flatMap((harsh) => changedBodies(run, (body) => body.replace(harsh, '.'))),
-  (run) => timesUs.flatMap((us) => shorterGaps(run, us)),
-  (run) => timesUs.flatMap((us) => smallerClockSteps(run, us)),
+export interface MilderValue extends Change {
+  /** The value that the change takes away: `a text above 1000 bytes`. */
+  readonly value: string;
+}
+
+type MilderValues = (run: FailingRun) => readonly MilderValue[];
+
+/** One list for each kind of value, from the mildest result on. Each list is made from the smallest run so far. */
+export const milderValues: readonly MilderValues[] = [
+  (run) =>
+    sizesBytes.flatMap((bytes) =>
+      named(
+        `a text above ${bytes} bytes`,
+        changedBodies(run, (body) => prefixOf(body, bytes)),
+      ),
+    ),
+  ...unusualCharacters.map(({ name, pattern }): MilderValues => {
+    // The size stays, because it decides where reads split the text.
+    const replace = (body: string) => body.replace(pattern, (found) => '.'.repeat(Buffer.byteLength(found)));
+    return (run) => named(`a text with ${name}`, changedBodies(run, replace));
+  }),
+  (run) => timesUs.flatMap((us) => named(`a fault or a silence above ${formatDuration(us)}`, shorterGaps(run, us))),
+  (run) => timesUs.flatMap((us) => named(`a clock step above ${formatDuration(us)}`, smallerClockSteps(run, us))),
 ];
+
+function named(value: string, changes: readonly Change[]): MilderValue[] {
+  return changes.map((change) => ({ ...change, value }));
+}
 
 /** Never ends with a part of a character, or with white space. */
 function prefixOf(body: string, bytes: number): string {

@@ -40,12 +40,11 @@ export class Shrinker {
     for (let isSmaller = true; isSmaller; ) {
       const before = this.best.elements.length;
       this.#reduce(removeElements);
-      // Only programs have extreme values.
-      if (this.best.prepared.scenario.programs !== undefined) this.#lowerValues();
+      this.#lowerValues();
       for (const pass of [removeChoices, reduceScenario]) this.#reduce(pass);
       const { length } = this.best.elements;
       if (length <= fewElements) this.#reduce(simplifyDetails);
-      isSmaller = length <= fewElements ? this.#removeOneElement() : length < before;
+      isSmaller = length <= fewElements ? this.#removeOneElement() || this.#lowerValues() : length < before;
     }
     return this.best.elements.every(({ name }) => this.verdictWithout(name) !== undefined);
   }
@@ -53,6 +52,15 @@ export class Shrinker {
   /** How the smallest run ends without this element. Undefined if that was not tried. */
   verdictWithout(name: string): string | undefined {
     return this.#trials.verdict(this.#without(name));
+  }
+
+  /** The values without which the smallest run has held. Of each kind, the largest. */
+  neededValues(): readonly string[] {
+    const holds = (change: Change) => {
+      const candidate = candidateOf(this.best, [change]);
+      return candidate !== undefined && this.#trials.verdict(candidate) === 'held';
+    };
+    return this.#milderValues.flatMap((changesOf) => changesOf(this.best).findLast(holds)?.value ?? []);
   }
 
   #reduce(pass: Pass): void {
@@ -82,8 +90,16 @@ export class Shrinker {
     }
   }
 
-  #lowerValues(): void {
-    for (const changesOf of milderValues) changesOf(this.best).some((change) => this.#try([change]));
+  /** Returns whether any value is lower now. */
+  #lowerValues(): boolean {
+    const before = this.best;
+    for (const changesOf of this.#milderValues) changesOf(this.best).some((change) => this.#try([change]));
+    return this.best !== before;
+  }
+
+  /** Only programs have extreme values. */
+  get #milderValues(): typeof milderValues {
+    return this.best.prepared.scenario.programs === undefined ? [] : milderValues;
   }
 
   #try(edits: readonly Change[]): boolean {

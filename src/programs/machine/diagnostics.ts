@@ -6,6 +6,7 @@ import type { ReadyCheck } from '../../scenario/types.ts';
 import type { ProgramStatus } from '../../simulator/index.ts';
 import type { Exit } from './guest.ts';
 import { LastWords, quotable } from './last-words.ts';
+import type { StackFrame } from './stack-frames.ts';
 import { Usage } from './usage.ts';
 
 const maxCrashReasons = 10;
@@ -58,6 +59,8 @@ export class Diagnostics implements ProgramStatus {
   exitReason: string | undefined;
   /** The same, and the last words of the program unless they are that error. */
   exitDescription: string | undefined;
+  /** The innermost frame of the error that it has printed before that exit. */
+  exitFrame: StackFrame | undefined;
   childCrashCount = 0;
   /** The signal of the latest crash of a child process, and the error that was printed before it. */
   childCrashReason: string | undefined;
@@ -187,6 +190,7 @@ export class Diagnostics implements ProgramStatus {
     const thrown = error && quotable(`${error.name}: ${error.message.split('\n', 1)[0]}`);
     const printed = code === 0 ? undefined : this.#lastWordsOfProcess.errorBefore(atUs);
     this.exitReason = signal ?? thrown ?? printed ?? `exit code ${code}`;
+    this.exitFrame = printed === undefined ? undefined : this.#lastWordsOfProcess.frameBefore(atUs);
     const last = printed ?? this.#lastWordsOfProcess.lineBefore(atUs);
     const addsNothing = last === undefined || last === this.exitReason || thrown !== undefined;
     this.exitDescription = addsNothing ? this.exitReason : `${this.exitReason} after it printed "${last}"`;

@@ -4,6 +4,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { defined } from '../../base/assert.ts';
+import { parseFrame, preferredFrame, type StackFrame } from './stack-frames.ts';
 
 const maxLastLines = 4;
 const maxLinesAfterError = 3;
@@ -48,7 +49,10 @@ export class LastWords {
   #latestUs = Number.NEGATIVE_INFINITY;
   #lastLines: readonly Line[] = [];
   #firstOfBurst: Line | undefined;
-  #error: { readonly text: string; readonly lines: Line[] } | undefined;
+  #error: { readonly text: string; readonly lines: Line[]; frame: StackFrame | undefined } | undefined;
+  /** Of a traceback whose error is still to come. */
+  #pendingFrame: StackFrame | undefined;
+  #previousText = '';
   #isInTraceback = false;
 
   add(output: string, atUs: number): void {
@@ -79,6 +83,11 @@ export class LastWords {
       : undefined;
   }
 
+  /** The innermost frame of that error, if possible in the user's code. */
+  frameBefore(atUs: number): StackFrame | undefined {
+    return this.errorBefore(atUs) === undefined ? undefined : this.#error?.frame;
+  }
+
   /** The line that was printed just before this time. */
   lineBefore(atUs: number): string | undefined {
     const line = this.#lastLines.at(-1);
@@ -93,10 +102,19 @@ export class LastWords {
     const endsTraceback = this.#isInTraceback && !isIndented;
     const errorAt = endsTraceback ? 0 : text.search(errorStart);
     if (!isIndented) this.#isInTraceback = text.endsWith(pythonTraceback);
-    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line] };
+    if (errorAt >= 0) this.#error = { text: text.slice(errorAt), lines: [line], frame: this.#pendingFrame };
     else if (this.#error && this.#error.lines.length <= maxLinesAfterError) this.#error.lines.push(line);
+    if (errorAt >= 0) this.#pendingFrame = undefined;
+    this.#addFrame(text);
     if (errorAt < 0 && stackFrame.test(text)) return;
     this.#lastLines = [...this.#lastLines.filter((other) => other.text !== text), line].slice(-maxLastLines);
+  }
+
+  #addFrame(text: string): void {
+    const frame = parseFrame(text, this.#previousText);
+    this.#previousText = text;
+    if (frame?.precedesError) this.#pendingFrame = preferredFrame(frame, this.#pendingFrame);
+    else if (this.#error) this.#error.frame = preferredFrame(this.#error.frame, frame);
   }
 }
 

@@ -9,7 +9,7 @@ import type { ProgramPlan, ReadyCheck } from '../../scenario/types.ts';
 import type { ExecRequest, Machine, MachineHost } from '../../simulator/index.ts';
 import { OutOfResources } from '../../simulator/nodes/machine.ts';
 import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { callSite } from '../../simulator/sandbox/stack-trace.ts';
+import { callSite, displayPath } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { DiskImage } from './files/overlay.ts';
@@ -29,6 +29,7 @@ import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { RequestQueue } from './request-queue.ts';
 import { commandEvent, execEvent } from './run-command.ts';
+import type { StackFrame } from './stack-frames.ts';
 import type { UserAdapter } from './user-adapter.ts';
 
 /** These objects survive a power loss. */
@@ -301,12 +302,12 @@ export class ProgramMachine implements Machine<Packet> {
     this.#endProcess();
     if (exit.error?.printed !== undefined) host.traceOutput?.(`${exit.error.printed}\n`);
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
-    host.reportExitReason(`${diagnostics.exitReason}`);
+    const where = exit.error && callSite(this.#withRealPaths(exit.error));
+    host.reportExitReason(`${diagnostics.exitReason}`, where ?? this.#describeFrame(diagnostics.exitFrame));
     if (mayExit) return;
     const isRequested = signal !== undefined;
     const isClean = exit.code === 0 || (isRequested && isEndedBy(exit, signal[0]));
     const hasFailed = exit.error !== undefined || !isClean;
-    const where = exit.error && callSite(this.#withRealPaths(exit.error));
     const crash = {
       error: `${diagnostics.exitDescription}`,
       event: host.event(),
@@ -341,6 +342,12 @@ export class ProgramMachine implements Machine<Packet> {
         undefined,
       );
     }
+  }
+
+  #describeFrame(frame: StackFrame | undefined): string | undefined {
+    if (frame === undefined) return undefined;
+    const { stack: file } = this.#withRealPaths({ stack: frame.file });
+    return `${displayPath(file)}:${frame.line}${frame.functionName === undefined ? '' : `, in ${frame.functionName}`}`;
   }
 
   /** Rewrites the paths in a stack trace to the real paths, for reports. */

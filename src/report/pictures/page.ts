@@ -19,7 +19,7 @@ import { mainRows, svgOf } from './svg.ts';
 import { colors, inColors, terminalText } from './terminal-text.ts';
 
 export interface PageRun {
-  readonly result: FailureReport & Pick<RunResult, 'scenario' | 'mutant' | 'seed' | 'planned'>;
+  readonly result: FailureReport & Pick<RunResult, 'scenario' | 'protocol' | 'mutant' | 'seed' | 'planned'>;
   /** From `pictureOf`. Without it, the page names the command that draws the run. */
   readonly picture?: Markup;
   readonly counterexample?: Counterexample | undefined;

@@ -48,7 +48,7 @@ export function describeEvent(entry: TraceEntry, nameOf: NameOf): string {
       if (entry.name === 'SIGKILL') return `${node} has not exited in time, and gets SIGKILL`;
       return entry.name === 'exit' ? `${node} exits` : `${node} crashes`;
     case 'exit-reason':
-      return `${node} ${firstLine(`ends with ${entry.detail}`)}`;
+      return `${node} ${firstLine(`ends with ${entry.detail}`)}${entry.frame === undefined ? '' : ` (${entry.frame})`}`;
     case 'output':
       return `${entry.name === undefined ? node : `${entry.name} on ${node}`} prints: ${firstLine(entry.detail)}`;
     case 'preemption':

@@ -1,19 +1,37 @@
 /**
- * Finds a message by its id in packets, files, and observations. Masked WebSocket frames are unmasked first. A message
- * in compressed or encrypted bytes is not found.
+ * Finds a message by its id in packets, files, and observations. In bytes, the id may be escaped as in a form, a URL or
+ * JSON, encoded in base64, or masked in a WebSocket frame. A message in compressed or encrypted bytes is not found.
  */
 import { itemAt } from '../../base/lists.ts';
 import type { AnyPacket, Message, MessageId } from '../../contract/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 
 /** After an id, this pattern shows that the id is only the start of a longer one, such as `c1-1.2`. */
-const restOfId = String.raw`[\w~+-]|\.\d`;
-const continuesId = new RegExp(`^(?:${restOfId})`);
+const restOfId = String.raw`[\w~-]|\.\d`;
+
+/** `%2D`, `\u002d` and `\/`. JSON within JSON has more backslashes. */
+const escapedCharacter = /%([2-7][\da-f])|\\{1,8}(?:u00([2-7][\da-f])|\/)/gi;
+
+/** The bytes before an id in its base64 group of three, and the characters that depend on those bytes. */
+const alignments = [
+  { bytes: 0, characters: 0 },
+  { bytes: 1, characters: 2 },
+  { bytes: 2, characters: 3 },
+];
+
+const noise = /(\ufffd[^\0-\cC]{0,4}){4}/;
+
+/** The offset counts in the encoded bytes. Escapes before the id can make it too small. */
+interface Occurrence {
+  readonly id: MessageId;
+  readonly offset: number;
+}
 
 export function mentions(value: unknown, messageId: MessageId): boolean {
   if (typeof value === 'string') return value === messageId || value.includes(`${messageId} `);
   if (typeof value !== 'object' || value === null) return false;
-  if (value instanceof Uint8Array) return [value, ...maskedPayloads(value)].some((bytes) => contains(bytes, messageId));
+  if (value instanceof Uint8Array)
+    return [value, ...maskedPayloads(value)].some((bytes) => indexOfId(bytes, messageId) >= 0);
   return Object.values(value).some((inner) => mentions(inner, messageId));
 }
 
@@ -48,32 +66,95 @@ export function messageFinder(entries: readonly TraceEntry[]): (bytes: Uint8Arra
 
 /** Returns a function that lists which of these ids occur in the strings and bytes of a value, in order. */
 export function idFinder(ids: Iterable<MessageId>): (value: unknown) => readonly MessageId[] {
-  const escaped = Array.from(ids, (id) => id.replace(/[^\w-]/g, '\\$&'));
-  if (escaped.length === 0) return () => [];
-  const anyId = new RegExp(`(?:${escaped.join('|')})(?!${restOfId})`, 'g');
+  const all = [...ids];
+  if (all.length === 0) return () => [];
+  const search = new IdSearch(all);
   const idsIn = (value: unknown): readonly MessageId[] => {
-    if (typeof value === 'string') return value.match(anyId) ?? [];
+    if (typeof value === 'string') return search.inText(value);
     if (typeof value !== 'object' || value === null) return [];
     if (!(value instanceof Uint8Array)) return Object.values(value).flatMap(idsIn);
-    return [value, ...maskedPayloads(value)].flatMap((bytes) => idsIn(Buffer.from(bytes).toString('latin1')));
+    return [value, ...maskedPayloads(value)].flatMap((bytes) => search.inBytes(bytes).map(({ id }) => id));
   };
   return idsIn;
 }
 
-function contains(bytes: Uint8Array, messageId: MessageId): boolean {
-  return indexOfId(bytes, messageId) >= 0;
+/** Callers ask about one id for a whole trace. */
+let latest: { readonly id: MessageId; readonly search: IdSearch } | undefined;
+
+/** -1 if the bytes lack the id. */
+export function indexOfId(bytes: Uint8Array, id: MessageId): number {
+  if (latest?.id !== id) latest = { id, search: new IdSearch([id]) };
+  return latest.search.inBytes(bytes)[0]?.offset ?? -1;
 }
 
 /** `c1-12` and `c1-1.2` do not contain `c1-1`. Any byte may precede an id, such as its length in a binary format. */
-export function indexOfId(bytes: Uint8Array, messageId: MessageId): number {
-  const codes = Array.from(messageId, (character) => character.charCodeAt(0));
-  const [first = -1] = codes;
-  for (let offset = bytes.indexOf(first); offset >= 0; offset = bytes.indexOf(first, offset + 1)) {
-    if (!codes.every((code, nth) => bytes[offset + nth] === code)) continue;
-    const next = bytes.subarray(offset + codes.length, offset + codes.length + 2);
-    if (!continuesId.test(String.fromCharCode(...next))) return offset;
+class IdSearch {
+  readonly #anyId: RegExp;
+  /** The characters of the ids and of base64. Other escapes stay, so that offsets rarely shift. */
+  readonly #characters: ReadonlySet<string>;
+  /** By alignment, matches where the base64 of an id may begin. */
+  readonly #base64Starts: readonly RegExp[];
+  /** Enough base64 for the longest id, and the characters around it. */
+  readonly #windowCharacters: number;
+
+  constructor(ids: readonly MessageId[]) {
+    const escaped = ids.map((id) => id.replace(/[^\w-]/g, '\\$&'));
+    this.#anyId = new RegExp(`(?:${escaped.join('|')})(?!${restOfId})`, 'g');
+    this.#characters = new Set(`${ids.join('')}+/=`);
+    const prefixes = [...new Set(ids.map((id) => id.slice(0, 3)))];
+    this.#base64Starts = alignments.map(({ bytes, characters }) => {
+      const starts = prefixes.map((prefix) => {
+        const encoded = Buffer.from(' '.repeat(bytes) + prefix).toString('base64url');
+        const certain = encoded.slice(characters, Math.floor(((bytes + prefix.length) * 8) / 6));
+        return certain.replaceAll('-', '[+-]').replaceAll('_', '[/_]');
+      });
+      return new RegExp(`(?=${starts.join('|')})`, 'g');
+    });
+    this.#windowCharacters = 2 * ids.reduce((longest, id) => Math.max(longest, id.length), 0) + 8;
   }
-  return -1;
+
+  inText(text: string): readonly MessageId[] {
+    return text.match(this.#anyId) ?? [];
+  }
+
+  inBytes(bytes: Uint8Array): readonly Occurrence[] {
+    const text = bufferOf(bytes)
+      .toString('latin1')
+      .replace(escapedCharacter, (sequence, percent = '', unicode = '') => {
+        const character = String.fromCharCode(Number.parseInt(percent || unicode || '2f', 16));
+        return this.#characters.has(character) ? character : sequence;
+      });
+    const plain = Array.from(text.matchAll(this.#anyId), ({ 0: id, index }) => ({ id, offset: index }));
+    return [...plain, ...this.#inBase64(text)].sort((a, b) => a.offset - b.offset);
+  }
+
+  #inBase64(text: string): readonly Occurrence[] {
+    return alignments.flatMap(({ bytes, characters }, nth) =>
+      [...text.matchAll(itemAt(this.#base64Starts, nth))].flatMap(({ index }) => {
+        const offset = index - characters;
+        const [encoded = ''] = /^[\w+/-]*/.exec(text.slice(offset, offset + this.#windowCharacters)) ?? [];
+        const decoded = Buffer.from(encoded, 'base64').toString('latin1', bytes);
+        const [first] = decoded.matchAll(this.#anyId);
+        return first?.index === 0 ? { id: first[0], offset } : [];
+      }),
+    );
+  }
+}
+
+/**
+ * Whether the bytes look compressed or encrypted, and so may hide any message: four bytes close together are invalid in
+ * UTF-8. Binary formats often have -1 and small numbers, so 0xff does not count, and a byte up to 3 ends the search.
+ */
+export function isOpaque(bytes: Uint8Array): boolean {
+  const unmasked = maskedPayloads(bytes);
+  return (unmasked.length > 0 ? unmasked : [bytes]).some((payload) => {
+    const text = bufferOf(payload).toString('latin1').replaceAll('\xff', '');
+    return noise.test(Buffer.from(text, 'latin1').toString());
+  });
+}
+
+function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
 }
 
 /** The payloads of the masked frames at the start of the bytes (RFC 6455, section 5.2). */

@@ -1,4 +1,4 @@
-/** The largest values in a run. A pass covers nothing beyond them, and a finding may be a limit that is by design. */
+/** The largest values in a run. A pass covers nothing beyond them. */
 
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';

@@ -26,6 +26,16 @@ const vocabularies = {
   multiline: wordsOf(`da\ncapo al\n\nfine ${punctuation} ${unicode}`),
 };
 
+/** The characters that a service may mishandle. No character is in two classes. */
+export const unusualCharacters: readonly { readonly name: string; readonly pattern: RegExp }[] = [
+  { name: 'line breaks', pattern: /\n/g },
+  { name: 'quotes', pattern: /["']/g },
+  { name: 'backslashes', pattern: /\\/g },
+  { name: 'special characters such as % and &', pattern: /[<>&;%+=,:${}]/g },
+  { name: 'characters of two or three bytes', pattern: /[\u{80}-\u{ffff}]/gu },
+  { name: 'four-byte characters', pattern: /[\u{10000}-\u{10ffff}]/gu },
+];
+
 /** Words of exactly `sizeBytes` bytes in UTF-8. The text depends only on the arguments, not on the seed. */
 export function messageBody(number: number, sizeBytes: number, alphabet: WorkloadPlan['alphabet'] = 'ascii'): string {
   const words = vocabularies[alphabet];

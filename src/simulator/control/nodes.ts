@@ -118,7 +118,7 @@ export class NodeControl {
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       countHeldMessage: () => this.#log.counters.count('held-message'),
-      reportExitReason: (reason: string) => ProcessHost.reportExitReason(base, reason),
+      reportExitReason: (reason: string, frame?: string) => ProcessHost.reportExitReason(base, reason, frame),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       traceOutput:
         this.#log.tracer &&

@@ -39,6 +39,8 @@ export interface DiskOperation<Value> {
   readonly maskedName: string;
   /** Its arguments without the callback, for the digest. */
   readonly diskArguments: readonly DiskArgument[];
+  /** More arguments for the trace. They are no part of the digest. */
+  readonly tracedOnly?: readonly DiskArgument[];
   /** Called at most once. */
   effect(operationId: OperationId): DiskResult<Value>;
   /** The value that goes with an error. */
@@ -116,7 +118,9 @@ export class DiskOperations {
       const contentHash = hashAppend(requestHash, resultHash);
       return {
         kind,
-        diskArguments: operation.diskArguments,
+        diskArguments: operation.tracedOnly
+          ? [...operation.diskArguments, ...operation.tracedOnly]
+          : operation.diskArguments,
         contentHash,
         failure: error?.code,
         done: () => done(error, value),

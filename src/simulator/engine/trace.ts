@@ -38,7 +38,8 @@ export type Happening =
   | Named<'power-loss', 'ext4' | 'posix'>
   | Unnamed<'boot' | 'pause' | 'resume' | 'wipe' | 'retire' | 'upgrade' | 'heal'>
   | Named<'crash', ProgramEnding | undefined>
-  | Unnamed<'exit-reason' | 'preemption', string>
+  | ExitReason
+  | Unnamed<'preemption', string>
   | Named<'degrade', Slowdown, { readonly costUs: number }>
   | Named<'slowdown-end', Slowdown>
   | Unnamed<'cut' | 'clog' | 'grey' | 'link-restored', Links>
@@ -81,7 +82,7 @@ interface DiskCompleted {
   readonly name: OperationKind;
   /** Why the operation failed; undefined on success. */
   readonly detail: DiskError['code'] | undefined;
-  /** The file, and then the new name of a rename, or the offset and the bytes of a write. */
+  /** The file, and then the new name of a rename, the new size of a truncation, or the offset and the bytes of a write. */
   readonly diskArguments: readonly DiskArgument[];
 }
 
@@ -97,6 +98,14 @@ export type SocketCall =
 
 interface OnConnection {
   readonly connection: string;
+}
+
+interface ExitReason {
+  readonly what: 'exit-reason';
+  readonly name?: undefined;
+  readonly detail: string;
+  /** The innermost frame of the program's error: `server.py:3, in parse`. */
+  readonly frame?: string | undefined;
 }
 
 /** The changes of one file that a power loss has undone. */

@@ -45,7 +45,7 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   hasFaultHappened(): boolean;
   countHeldMessage(): void;
   /** Traces why the process has ended, such as `exit code 3`. */
-  reportExitReason(reason: string): void;
+  reportExitReason(reason: string, frame?: string): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */
   readonly traceSocket?: ((call: SocketCall, peer: NodeId) => void) | undefined;
   readonly traceOutput?: ((text: string, command?: string) => void) | undefined;

@@ -39,7 +39,7 @@ function chat(keys: object) {
   });
 }
 
-it('shrinking keeps only the extreme value that a finding needs, and the report names its key', async () => {
+it('shrinking keeps only the extreme value that a finding needs, and the report names it', async () => {
   const folder = chat({
     workload: { alphabet: 'multiline' },
     operations: [
@@ -52,7 +52,7 @@ it('shrinking keeps only the extreme value that a finding needs, and the report 
     ],
   });
   const { out } = await tutti(folder, ['shrink', 'chat.yaml:1']);
-  expect(out).toMatch(/extreme +the run has a fault of 5 min \(limits.absence\)\n/);
+  expect(out.match(/ a (fault|text|clock) .*/g)).toEqual([' a fault or a silence above 30s (without this: held)']);
 });
 
 it('explore lists the events of programs that happened, and those that never did', async () => {

@@ -62,6 +62,20 @@ describe('a client that writes its messages in the wrong order', () => {
   });
 });
 
+it('shows the frame of an error that ends a supervised server', () => {
+  const files = {
+    'client.cjs': `require('tutti/user').user.on('broadcast', () => fetch('http://server:3000').catch(() => {}));`,
+    'server.cjs': `require('http').createServer(() =>
+      JSON.parse('')).listen(3000);`,
+  };
+  const programs = {
+    server: { run: './server.cjs', restart: '1s' },
+    client: { run: './client.cjs', role: 'client', after: ['server'] },
+  };
+  const operations = [{ at: '1s', client: 'c1', broadcast: 'general' }];
+  expect(failure(files, { programs, operations }).text).toMatch(/server ends with SyntaxError.*server\.cjs:2:\d+\)/);
+});
+
 describe('a message that leaves the disk', () => {
   /** The server stores the first message, runs `code`, and never delivers anything. */
   const filesWith = (code: string) => ({
@@ -90,10 +104,13 @@ describe('a message that leaves the disk', () => {
     expect(failure(filesWith(code), { operations }).text).toMatch(new RegExp(`server ${operation}.*had c1-s1`));
   });
 
-  it('blames no operation if the file is replaced by a copy', () => {
-    const { text } = failure(filesWith(`fs.writeFileSync('new', text); fs.renameSync('new', 'data/log')`), {
-      operations,
-    });
+  it('says that a copy remains if the file is replaced by one', () => {
+    const code = `fs.writeFileSync('new', text); fs.renameSync('new', 'data/log')`;
+    expect(failure(filesWith(code), { operations }).text).toContain('data/log had c1-s1; new still has it');
+  });
+
+  it('blames no truncation that makes the file longer', () => {
+    const { text } = failure(filesWith(`fs.truncateSync('data/log', 4096)`), { operations });
     expect(text).toContain('server writes c1-s1 to data/log');
     expect(text).not.toContain('had c1-s1');
   });

@@ -19,6 +19,11 @@ it('counts excused anomalies apart from violations, with their reason', () => {
   ]);
 });
 
+it('prints no zero for disorder that a duplicate may hide', () => {
+  const [line] = countsLines(countsWith({ sent: 3, confirmed: 3, violated: { duplicated: 1 } }));
+  expect(line).toBe('3 sent, 3 confirmed: 0 lost, 1 duplicated');
+});
+
 it('says how many runs tested persistence', () => {
   expect(persistenceText(['tested', 'not-exercised'])).toBe('persistence was tested in 1 of 2 runs');
   expect(persistenceText(['not-exercised'])).toMatch(/not exercised/);

@@ -4,12 +4,12 @@ import { timelineOf } from '../../../src/timeline/causes.ts';
 import { resultWith, violationOf } from '../../support/results.ts';
 import { type PartialEntry as Entry, entryWith } from '../../support/trace.ts';
 
-const [server, c1, c2, db] = [1, 2, 3, 4];
-const names = [undefined, 'server', 'c1', 'c2', 'db'];
+const [server, c1, c2, db, c3] = [1, 2, 3, 4, 5];
+const names = [undefined, 'server', 'c1', 'c2', 'db', 'c3'];
 const nodes = names.map((name) => (name === undefined ? undefined : { name, isClient: /^c\d/.test(name) }));
 
 /** Each entry is an event, 10 ms after the one before. Without a finding, c2 is stuck a minute later. */
-function timeline(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>): string[] {
+function stepsOf(trace: readonly (Entry | readonly Entry[])[], finding?: Partial<Violation>) {
   const entries = trace.flat().map((entry, at) => entryWith({ event: at + 1, cause: at, atUs: at * 10_000, ...entry }));
   const { event, atUs } = entries.at(-1)!;
   const result = resultWith({
@@ -20,8 +20,13 @@ function timeline(trace: readonly (Entry | readonly Entry[])[], finding?: Partia
     events: event,
     virtualUs: atUs + 60_000_000,
   });
-  const steps = timelineOf({ entries, nodes, lastEvent: event }, result);
-  return steps.map(({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`);
+  return timelineOf({ entries, nodes, lastEvent: event }, result);
+}
+
+function timeline(...given: Parameters<typeof stepsOf>): string[] {
+  return stepsOf(...given).map(
+    ({ text, mark }) => `${{ fault: '! ', violation: '✗ ', none: '' }[mark ?? 'none']}${text}`,
+  );
 }
 
 /** The patterns match lines in this order. Other lines may come between them. */
@@ -47,7 +52,7 @@ function socket(opener: number, peer: number, nth = 1) {
     const other = node === opener ? peer : opener;
     return { what: 'socket', node, other, name, detail: { connection: `${opener}.${nth}`, ...detail } };
   };
-  const write = (node: number, data: string) => call(node, 'write', { bytes: Buffer.from(data) });
+  const write = (node: number, data: string) => call(node, 'write', { bytes: Buffer.from(data, 'latin1') });
   const read = (node: number, data: string) => call(node, 'read', { length: data.length });
   return {
     call,
@@ -123,6 +128,43 @@ describe('rule 1: the path of the message', () => {
     );
   });
 
+  it('runs on to the delivery that makes a skip a violation', () => {
+    const trace = [
+      start,
+      asked('c1-2'),
+      passed('c1-3'),
+      sender.asks(text('c1-2')),
+      delivers(c1, 'c1-2'),
+      passed('c1-4'),
+    ];
+    const lines = timeline(trace, { ...skipped, nodes: [c2, c1], event: 11, atUs: 100_000 });
+    expectInOrder(lines, /c2 delivers c1-3 to its user, without c1-2/, /c1 sends c1-2 to server/);
+    expect(lines.filter((line) => line.startsWith('✗'))).toEqual(['✗ c1 delivers c1-2 to its user']);
+    expect(lines.at(-1)).toMatch(/^✗/);
+  });
+
+  it('shows the unusual characters of the text', () => {
+    const broadcast = { kind: 'broadcast', room: 'general', message: makeMessage('c1-2', 'a\nb 🎻 🎺') };
+    expect(timeline([operation(c1, broadcast)], skipped)[0]).toMatch(/c1-2 \(with the characters \\n 🎻\)/);
+  });
+
+  it('has each deletion of a copy, but no truncation that spares it', () => {
+    const disk = (name: string, ...diskArguments: (string | number | Uint8Array)[]) =>
+      ({ name, diskArguments }) as Entry;
+    const copies = ['a', 'b', 'c', 'd'].map((file) => disk('write', file, 0, message('c1-2').bytes));
+    const deletions = [
+      disk('truncate', 'a', 100),
+      disk('remove', 'b'),
+      disk('truncate', 'c', 0),
+      disk('rename', 'x', 'd'),
+    ];
+    expect(timeline([asked('c1-2'), copies, deletions], skipped).filter((line) => line.includes('had c1-2'))).toEqual([
+      'server deletes b  (b had c1-2; a still has it)',
+      'server truncates c  (c had c1-2; a still has it)',
+      '✗ server renames x to d  (d had c1-2; a still has it)',
+    ]);
+  });
+
   it('counts only a sync that was issued after the write', () => {
     const write: Entry = { name: 'write', diskArguments: ['log', 0, message('c1-2').bytes] };
     const withSyncFrom = (cause: number) =>
@@ -135,12 +177,15 @@ describe('rule 1: the path of the message', () => {
 describe('rule 2: the faults', () => {
   const many = Array.from({ length: 40 }, () => restart(server)).flat();
 
-  it('are the nearest ones, and the others are counted', () => {
-    const lines = timeline([start, many, asked('c1-2'), outage(c2), many, passed('c1-3')], skipped);
+  it('are all named if they hit the path: the nearest singly, and the others by kind', () => {
+    const pause: Entry = { what: 'pause' };
+    const trace = [start, pause, many, asked('c1-2'), outage(c2), restart(c3), many, passed('c1-3')];
+    const lines = timeline(trace, skipped);
     const shown = lines.filter((line) => line.startsWith('!'));
-    expect(shown).toContainEqual(expect.stringMatching(/c2 goes offline, until 0\.\d+s/));
-    expect(lines.join()).toContain(`${81 - shown.length} faults`);
-    expect(lines.length).toBeLessThanOrEqual(16);
+    expectInOrder(shown, /server is paused/, /server crashes.*the first of 73 such faults/, /c2 goes offline, until/);
+    expect(shown.filter((line) => line.includes('server crashes'))).toHaveLength(8);
+    expect(lines).toContain('(1 other fault is not shown)');
+    expect(lines.length).toBeLessThanOrEqual(20);
   });
 
   it('have one line for a crash loop, with its error and the input before the first exit', () => {
@@ -250,6 +295,24 @@ describe('rule 3: the commands next to the story', () => {
     ]);
   });
 
+  it('have what a program prints in a step of the path, unless it is about another message', () => {
+    const inOneStep = [
+      sender.read(server, text('c1-2')),
+      report(server, 'printed', 'row 2 waits'),
+      report(server, 'printed', 'c1-1 is done'),
+    ];
+    const trace = [
+      start,
+      passed('c1-1'),
+      report(server, 'printed', 'idle'),
+      asked('c1-2'),
+      sender.write(c1, text('c1-2')),
+      inOneStep.map((entry) => ({ ...entry, atUs: 135_000 })),
+      passed('c1-3'),
+    ];
+    expect(timeline(trace, skipped).filter((line) => line.includes('prints'))).toEqual(['server prints: row 2 waits']);
+  });
+
   it('are the causes of an event, if the finding has no message', () => {
     const received: Entry = { what: 'receive', other: c1, detail: { kind: 'vote' } };
     const lines = timeline(
@@ -260,6 +323,45 @@ describe('rule 3: the commands next to the story', () => {
       { nodes: [server] },
     );
     expectInOrder(lines, /c1 boots/, /server receives vote/, /✗ server reports becameLeader/);
+  });
+});
+
+describe('the last program that had a missing message', () => {
+  const holder = (...trace: (Entry | readonly Entry[])[]) =>
+    stepsOf([start, passed('c1-1'), ...trace], skipped).at(-1)?.remark;
+  const backend = socket(server, db);
+  const noise = '\x17\x03\x03\0\x14\x9a\xe1k\xc4\x85\xfb\x90+\xd7\xa3\xee\xb2q\xf6\x8c\xc9\xd0Z\xab\xf1';
+
+  it.each([
+    ['c1 had c1-2 last, and did not send it on', [asked('c1-2')]],
+    ['server had c1-2 last, and did not send it to c2', uploaded('c1-2')],
+    [
+      'server had c1-2 last, and sent it to c2, which never read it',
+      [...uploaded('c1-2'), first.write(server, text('c1-2'))],
+    ],
+    ['c2 read c1-2 from server, and did not deliver it', [...uploaded('c1-2'), ...first.answers(text('c1-2'))]],
+    [
+      'c2 read c1-2 from server, which never completed the exchange #7',
+      [...uploaded('c1-2'), ...first.answers('\x34\x09\0\x01a\0\x07c1-2'), ...first.asks('\x50\x02\0\x07')],
+    ],
+  ])('is named: %s', (expected, trace) => {
+    expect(holder(trace)).toBe(expected);
+  });
+
+  it('may read it only after the skip', () => {
+    const trace = [start, uploaded('c1-2'), passed('c1-3'), first.answers(text('c1-2'))];
+    expect(stepsOf(trace, { ...skipped, event: 13 }).at(-1)).toMatchObject({
+      text: 'c2 receives c1-2 from server',
+      remark: 'c2 read c1-2 from server, and did not deliver it',
+    });
+  });
+
+  it('is not named if encrypted bytes may have carried the message', () => {
+    expect(holder(uploaded('c1-2'), backend.asks(noise))).toBeUndefined();
+  });
+
+  it('is not named if another message has come unseen', () => {
+    expect(holder(uploaded('c1-2'), uploaded('c1-3'), first.answers('3f9a1c'), delivers(c2, 'c1-3'))).toBeUndefined();
   });
 });
 

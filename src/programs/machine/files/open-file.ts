@@ -80,7 +80,7 @@ export class OpenFile {
 
   truncate<Value>(size: number, result: () => Value): DiskWork<Value> {
     const content = this.#overlay.copyUp(this.node);
-    return new DiskWork('truncate', [this.node.path], (operationId) => {
+    const work = new DiskWork('truncate', [this.node.path], (operationId) => {
       this.#overlay.writeBack.addFile(content);
       const oldSize = content.size;
       content.truncate(size, operationId);
@@ -88,6 +88,8 @@ export class OpenFile {
       this.#changes.contentChanged(this.node);
       return result();
     });
+    work.newSize = size;
+    return work;
   }
 
   /** The new size is as durable as that of a truncation. */
@@ -96,11 +98,13 @@ export class OpenFile {
     if (this.node.kind !== 'file') return { errno: 'ENODEV' };
     if (end > maxFileBytes) return { errno: 'EFBIG' };
     const content = this.#overlay.copyUp(this.node);
-    return new DiskWork<0>('truncate', [this.node.path], (operationId) => {
+    const work = new DiskWork<0>('truncate', [this.node.path], (operationId) => {
       if (this.#overlay.isFullFor(this.node) && !content.isAllocated(0, end)) return { errno: 'ENOSPC' };
       content.reservedBytes = Math.max(content.reservedBytes, end);
       return keepsSize || end <= content.size ? 0 : this.truncate<0>(end, () => 0).effect(operationId);
     });
+    work.newSize = keepsSize ? content.size : Math.max(content.size, end);
+    return work;
   }
 
   /** Covers the changes that are complete at the call. */

@@ -14,6 +14,8 @@ export class DiskWork<Value> {
   readonly effect: (operationId: OperationId) => Value | Failure;
   /** More arguments for the trace, and for the digest. */
   tracedArguments: readonly DiskArgument[] = [];
+  /** The size after a truncation, only for the trace. */
+  newSize: number | undefined;
   /** Applies an I/O error. The disk chooses `variant`: with 2, a failed sync also evicts the dirty pages. */
   fail: (variant: 1 | 2) => void = () => undefined;
   /** More work before the call returns. */
@@ -33,10 +35,12 @@ export type Plan<Value> = Value | Failure | DiskWork<Value>;
 export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> {
   const first = plan();
   if (!(first instanceof DiskWork)) return first;
-  return new DiskWork(first.kind, first.paths, (operationId) => {
+  const work = new DiskWork(first.kind, first.paths, (operationId) => {
     const second = plan();
     return second instanceof DiskWork ? second.effect(operationId) : second;
   });
+  work.newSize = first.newSize;
+  return work;
 }
 
 /** The disk tags each operation with the incarnation of its caller. System calls carry none. */
@@ -78,6 +82,7 @@ export class DiskDispatcher {
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       maskedName: names.map(maskedNameOf).join('>'),
       diskArguments: [...names, ...work.tracedArguments],
+      ...(work.newSize !== undefined && { tracedOnly: [work.newSize] }),
       valueOnError: { errno: 'EIO' },
       effect: (operationId) =>
         this.#resultOf(this.#cancelled.has(pending) ? { errno: 'EINTR' } : work.effect(operationId)),

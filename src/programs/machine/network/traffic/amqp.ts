@@ -1,5 +1,5 @@
 /** The frames of AMQP 0-9-1, with RabbitMQ's extensions: https://www.rabbitmq.com/amqp-0-9-1-reference */
-import { type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
+import { type Decoded, type Decoder, type Exchange, integerAt, isText, textOrSize } from './decoder.ts';
 
 const protocolHeader = 'AMQP\0\0\x09\x01';
 const frameTypes = { method: 1, contentHeader: 2, body: 3, heartbeat: 8 };
@@ -72,19 +72,27 @@ export const decodeAmqp: Decoder = (bytes) => {
   const payload = bytes.slice(frameHeaderBytes, end);
   const isCutOff = type === frameTypes.body && end >= bytes.length && end <= maxFrameBytes;
   if (bytes[end] !== frameEnd && !(isCutOff && payload !== '' && isText(payload))) return undefined;
-  const text = describeFrame(type, payload);
-  return text === undefined ? undefined : { text, length: end + frameEnd.length };
+  const frame = decodeFrame(type, payload);
+  return frame && { ...frame, length: end + frameEnd.length };
 };
 
-function describeFrame(type: number, payload: string): string | undefined {
-  if (type === frameTypes.heartbeat) return 'heartbeat';
-  if (type === frameTypes.contentHeader) return '';
-  if (type === frameTypes.body) return textOrSize(payload);
+function decodeFrame(type: number, payload: string): Omit<Decoded, 'length'> | undefined {
+  if (type === frameTypes.heartbeat) return { text: 'heartbeat', isHeartbeat: true };
+  if (type === frameTypes.contentHeader) return { text: '' };
+  if (type === frameTypes.body) return { text: textOrSize(payload) };
   const [className, methods] = classes[integerAt(payload, 0, 2)] ?? [];
   if (type !== frameTypes.method || methods === undefined) return undefined;
   const id = integerAt(payload, 2, 2);
   const method = methods[id] ?? (methods[id - 1] && `${methods[id - 1]}-ok`);
   if (method === undefined) return undefined;
   const name = `${className}.${method}`;
-  return `${name} ${details[name]?.(payload.slice(4)) ?? ''}`.trimEnd();
+  const fields = payload.slice(4);
+  return { text: `${name} ${details[name]?.(fields) ?? ''}`.trimEnd(), exchange: exchangeOf(name, fields) };
+}
+
+/** A delivery needs no reply: the consumer may have turned acknowledgements off, or acknowledge several at once. */
+function exchangeOf(name: string, fields: string): Exchange | undefined {
+  if (name === 'basic.deliver') return { id: integerAt(fields, 1 + fields.charCodeAt(0), 8), expectsReply: false };
+  const hasTag = ['basic.get-ok', 'basic.ack', 'basic.reject', 'basic.nack'].includes(name);
+  return hasTag ? { id: integerAt(fields, 0, 8), expectsReply: false } : undefined;
 }

@@ -1,10 +1,31 @@
 /** A decoder describes one protocol's messages in TCP segments. It sees bytes as Latin-1 text, one character each. */
 
+/** One message of a protocol. Its text is for people: code reads the other fields. */
 export interface Decoded {
-  /** Empty for a message that traces leave out. */
+  /** Empty for a message that traces leave out. It is a part of each segment, and so of the digest. */
   readonly text: string;
   /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;
+  readonly isHeartbeat?: boolean;
+  readonly exchange?: Exchange | undefined;
+  readonly http?: HttpMessage;
+  /** The messages of another protocol within this one. */
+  readonly inner?: readonly Decoded[];
+}
+
+/** A request and its replies share an id, such as MQTT's packet id or AMQP's delivery tag. */
+export interface Exchange {
+  readonly id: number;
+  /** Whether the protocol demands a further message with this id. */
+  readonly expectsReply: boolean;
+}
+
+interface HttpMessage {
+  /** `GET /chat` or `HTTP 200 OK` */
+  readonly start: string;
+  readonly isRequest: boolean;
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly body: string;
 }
 
 /** Reads the first message. Undefined if the bytes belong to another protocol. */
@@ -14,6 +35,15 @@ const controlCharacters = /[^\t\n\r -\xff]+/;
 
 export function isText(bytes: string): boolean {
   return !controlCharacters.test(bytes);
+}
+
+/** An application's own heartbeat is recognized by its words. Engine.IO writes it, and its upgrade, as one digit. */
+export function soundsLikeHeartbeat(payload: string): boolean {
+  return /^(?=.{0,32}$)(.*(p[io]ng|probe|heartbeat)|[235]?$)/is.test(payload.trim());
+}
+
+export function joinTexts(messages: readonly Decoded[]): string {
+  return messages.flatMap(({ text }) => text || []).join('; ');
 }
 
 export function textOrSize(bytes: string): string {

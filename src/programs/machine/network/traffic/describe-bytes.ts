@@ -3,7 +3,7 @@
  * alone, whatever its port. A segment that begins within a message shows as text or as its size.
  */
 import { decodeAmqp } from './amqp.ts';
-import { type Decoder, isText, shorten } from './decoder.ts';
+import { type Decoded, type Decoder, isText, joinTexts, shorten, soundsLikeHeartbeat } from './decoder.ts';
 import { decodeKafka } from './kafka.ts';
 import { decodeMongodb } from './mongodb.ts';
 import { decodeMqtt } from './mqtt.ts';
@@ -16,7 +16,7 @@ const maxCharacters = 100;
 const maxBytes = 4_096;
 
 const brokerDecoders = [decodeMqtt, decodeNats];
-const decodeWebSocket = webSocketDecoder((payload) => describeMessages(payload, brokerDecoders));
+const decodeWebSocket = webSocketDecoder((payload) => decodeMessages(payload, brokerDecoders));
 /** MongoDB is first: its messages begin with any byte, which other decoders would take for a type. */
 const decoders = [
   decodeMongodb,
@@ -29,11 +29,21 @@ const decoders = [
   decodeWebSocket,
 ];
 
-/** Never throws, whatever the bytes. */
-export function describeBytes({ buffer, byteOffset, length }: Uint8Array, limit = maxCharacters): string {
+/** The first messages in the bytes: enough for a text of `limit` characters. Never throws, whatever the bytes. */
+export function decodeBytes({ buffer, byteOffset, length }: Uint8Array, limit: number): readonly Decoded[] {
   const bytes = Buffer.from(buffer, byteOffset, length).toString('latin1', 0, maxBytes);
-  const text =
-    describeMessages(bytes, decoders, limit) ?? (isText(bytes) ? describeSocketIo(bytes) : `${length} bytes`);
+  const messages = decodeMessages(bytes, decoders, limit);
+  if (messages !== undefined) return messages;
+  if (!isText(bytes)) return [{ text: `${length} bytes`, length }];
+  return [{ text: describeSocketIo(bytes), length, isHeartbeat: soundsLikeHeartbeat(bytes) }];
+}
+
+export function describeBytes(bytes: Uint8Array): string {
+  return toLine(joinTexts(decodeBytes(bytes, maxCharacters)), maxCharacters);
+}
+
+/** Turns a decoder's text into one printable line. */
+export function toLine(text: string, limit: number): string {
   const printable = Buffer.from(text, 'latin1')
     .toString()
     .replaceAll('\0', '\\0')
@@ -41,16 +51,23 @@ export function describeBytes({ buffer, byteOffset, length }: Uint8Array, limit 
   return shorten(printable, limit, '…');
 }
 
-function describeMessages(bytes: string, candidates: readonly Decoder[], limit = maxCharacters): string | undefined {
+function decodeMessages(
+  bytes: string,
+  candidates: readonly Decoder[],
+  limit = maxCharacters,
+): readonly Decoded[] | undefined {
   for (const decode of candidates) {
-    let text = '';
-    for (let offset = 0; offset < bytes.length && text.length < limit; ) {
+    const messages: Decoded[] = [];
+    let characters = 0;
+    for (let offset = 0; offset < bytes.length && characters < limit; ) {
       const message = decode(bytes.slice(offset));
       if (message === undefined) break;
-      text += text !== '' && message.text !== '' ? `; ${message.text}` : message.text;
       offset += message.length;
+      if (message.text === '') continue;
+      characters += message.text.length + (messages.length === 0 ? 0 : '; '.length);
+      messages.push(message);
     }
-    if (text !== '') return text;
+    if (messages.length > 0) return messages;
   }
   return undefined;
 }

@@ -51,7 +51,9 @@ export const decodeKafka: Decoder = (bytes) => {
   if (!(length <= maxMessageBytes)) return undefined;
   const message = bytes.slice(4, length);
   const text = describeProduceResponse(message) ?? describeRequest(message);
-  return text === undefined ? undefined : { text, length };
+  return text === undefined
+    ? undefined
+    : { text, length, isHeartbeat: requests[integerAt(message, 0, 2)]?.endsWith('Heartbeat') === true };
 };
 
 /** Requires a client id, which clients send by default. Without one, a header looks like any small numbers. */

@@ -6,7 +6,7 @@ const controlLine = /^(?:P[IO]NG|(?:INFO|CONNECT|SUB|UNSUB|RS[+-]|-ERR|(H?PUB|[H
 export const decodeNats: Decoder = (bytes) => {
   const [line, verb, fields = ''] = controlLine.exec(bytes) ?? [];
   if (line === undefined) return undefined;
-  if (verb === undefined) return { text: line.trimEnd(), length: line.length };
+  if (verb === undefined) return { text: line.trimEnd(), length: line.length, isHeartbeat: /^P[IO]NG/.test(line) };
   const sizes = verb.startsWith('H') ? /^(\S+) (?:(\S+) .*?)??(\d+) (\d+)$/ : /^(\S+) (?:(\S+) .*?)??()(\d+)$/;
   const [, first, second = '', headerBytes, totalBytes] = sizes.exec(fields) ?? [];
   if (first === undefined) return undefined;

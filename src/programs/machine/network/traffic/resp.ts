@@ -7,11 +7,15 @@ const maxDepth = 8;
 const simpleValue = /^(?:[+-]([A-Z][ -~]*)|[:,(](-?[\d.]+)|#([tf])|_|[$*]-1)\r\n/;
 const header = /^([$=!*~>%])(\d+)\r\n/;
 const commandStart = /^\*\d+\r\n\$\d+\r\n[A-Za-z][A-Za-z._]+\r\n/;
+/** `PING` and its replies, also on a subscribed connection. */
+const heartbeat = /^(\+|\*\d\r\n\$4\r\n)p[io]ng\r\n/i;
 
 /** Does not convert a command's name to upper case: a reply that is a list of words looks just like a command. */
 export const decodeResp: Decoder = (bytes) => {
   const value = readValue(bytes, 0);
-  return value && commandStart.test(bytes) ? { text: value.text.slice(1, -1), length: value.length } : value;
+  if (value === undefined) return undefined;
+  const text = commandStart.test(bytes) ? value.text.slice(1, -1) : value.text;
+  return { text, length: value.length, isHeartbeat: heartbeat.test(bytes) };
 };
 
 function readValue(bytes: string, depth: number): Decoded | undefined {

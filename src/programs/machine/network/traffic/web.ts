@@ -1,14 +1,28 @@
 /** HTTP/1 (RFC 9112), WebSocket frames (RFC 6455, section 5.2) and the events of Socket.IO. */
-import { type Decoder, integerAt, isText, textOrSize } from './decoder.ts';
+import {
+  type Decoded,
+  type Decoder,
+  integerAt,
+  isText,
+  joinTexts,
+  soundsLikeHeartbeat,
+  textOrSize,
+} from './decoder.ts';
 
-const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r\n]*)|([A-Z]+ \S+) HTTP\/1\.[01])(?:.*?\r\n\r\n(.*))?/s;
+const httpMessage = /^(?:HTTP\/1\.[01] (\d{3}[^\r\n]*)|([A-Z]+ \S+) HTTP\/1\.[01])(?:(.*?)\r\n\r\n(.*))?/s;
 
 export const decodeHttp: Decoder = (bytes) => {
-  const [found, status, request, body = ''] = httpMessage.exec(bytes) ?? [];
+  const [found, status, request, head = '', body = ''] = httpMessage.exec(bytes) ?? [];
   if (found === undefined) return undefined;
   // The rest belongs to the new protocol.
   if (status?.startsWith('101')) return { text: `HTTP ${status}`, length: bytes.length };
-  return { text: `${request ?? `HTTP ${status}`} ${describeSocketIo(textOrSize(body))}`, length: bytes.length };
+  const start = request ?? `HTTP ${status}`;
+  const headers = Array.from(
+    head.matchAll(/\r\n([^:\r]+): *([^\r]*)/g),
+    ([, name = '', value = '']) => [name, value] as const,
+  );
+  const http = { start, isRequest: request !== undefined, headers, body };
+  return { text: `${start} ${describeSocketIo(textOrSize(body))}`, length: bytes.length, http };
 };
 
 /** `42["chat message",{…}]` is the event "chat message". Other packets of Socket.IO stay as they are. */
@@ -34,15 +48,20 @@ const extendedLengthBytes = new Map([
   [127, 8],
 ]);
 
-/** `describeBinary` recognizes the protocols that run within binary frames. */
-export function webSocketDecoder(describeBinary: (payload: string) => string | undefined): Decoder {
+/** `decodeBinary` recognizes the protocols that run within binary frames. */
+export function webSocketDecoder(decodeBinary: (payload: string) => readonly Decoded[] | undefined): Decoder {
   return (bytes) => {
     const kind = frameKinds.get(bytes.charCodeAt(0));
     if (kind === undefined) return undefined;
     const { payload, length } = readFrame(bytes);
-    if (kind === 'text') return isText(payload) ? { text: describeSocketIo(payload), length } : undefined;
-    const inner = kind === 'binary' ? describeBinary(payload) : undefined;
-    return length <= bytes.length ? { text: inner ?? `WebSocket ${kind}`, length } : undefined;
+    if (kind === 'text') {
+      const isHeartbeat = soundsLikeHeartbeat(payload);
+      return isText(payload) ? { text: describeSocketIo(payload), length, isHeartbeat } : undefined;
+    }
+    if (!(length <= bytes.length)) return undefined;
+    const inner = kind === 'binary' ? decodeBinary(payload) : undefined;
+    if (inner !== undefined) return { text: joinTexts(inner), length, inner };
+    return { text: `WebSocket ${kind}`, length, isHeartbeat: kind === 'ping' || kind === 'pong' };
   };
 }
 

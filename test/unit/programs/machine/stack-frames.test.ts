@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { LastWords } from '../../../../src/programs/machine/last-words.ts';
+
+const python = `Traceback (most recent call last):
+  File "/app/server.py", line 7, in <module>
+    serve()
+  File "/app/server.py", line 3, in parse
+    return json.loads(line)
+  File "/usr/lib/python3.11/json/__init__.py", line 346, in loads
+    return _default_decoder.decode(s)
+json.decoder.JSONDecodeError: Expecting value`;
+
+const go = `panic: strings: negative Repeat count
+
+goroutine 18 [running]:
+strings.Repeat({0x4b, 0x1}, 0xffffffffffffffff)
+\t/usr/local/go/src/strings/strings.go:538 +0x5c5
+main.(*Store).save(0xc000012345, {0x0, 0x0})
+\t/go/src/chat/store.go:21 +0x1d
+main.serve(...)
+\t/go/src/chat/main.go:40`;
+
+const node = `SyntaxError: Unexpected end of JSON input
+    at JSON.parse (<anonymous>)
+    at decode (/app/node_modules/codec/index.js:4:15)
+    at Socket.onData (file:///app/server.mjs:12:3)
+    at file:///app/server.mjs:30:1`;
+
+const java = `Exception in thread "main" java.lang.RuntimeException: failed
+\tat chat.Main.main(Main.java:9)
+Caused by: java.lang.NumberFormatException: For input string: "x"
+\tat java.base/java.lang.Integer.parseInt(Integer.java:668)
+\tat chat.Parser.parse(Parser.java:14)`;
+
+it.each([
+  ['Python', python, { file: '/app/server.py', line: 3, functionName: 'parse' }],
+  ['Go', go, { file: '/go/src/chat/store.go', line: 21, functionName: 'main.(*Store).save' }],
+  ['Node', node, { file: '/app/server.mjs', line: 12, functionName: 'Socket.onData' }],
+  ['Java', java, { file: 'Parser.java', line: 14, functionName: 'chat.Parser.parse' }],
+  ['a package alone', node.split('\n').slice(0, 3).join('\n'), { line: 4, functionName: 'decode' }],
+])("finds the innermost frame, if possible the user's, for %s", (_, output, frame) => {
+  const lastWords = new LastWords();
+  lastWords.add(`${python.replaceAll('server', 'earlier')}\n${output}`, 0);
+  expect(lastWords.frameBefore(0)).toMatchObject(frame);
+});
