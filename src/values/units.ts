@@ -39,6 +39,7 @@ export const duration: QuantityKind = {
     ['ms', 1_000],
     ['s', 1_000_000],
     ['m', 60_000_000],
+    ['min', 60_000_000],
     ['h', 3_600_000_000],
     ['d', 86_400_000_000],
   ]),
@@ -62,10 +63,13 @@ export const size: QuantityKind = {
   noun: 'a size',
   units: new Map([
     ['B', 1],
+    ['bytes', 1],
+    ['kB', 1_000],
     ['KiB', 1_024],
+    ['MB', 1_000_000],
     ['MiB', 1_048_576],
   ]),
-  examples: 'sizes are written 16B, 4KiB or 1MiB',
+  examples: 'sizes are written 16B, 4kB, 4KiB, 1MB or 1MiB',
   max: 16 * 1_048_576,
   format: formatSize,
 };

@@ -17,6 +17,7 @@ describe('a duration', () => {
     ['20ms', 20_000],
     ['1.5s', 1_500_000],
     ['2m', 120_000_000],
+    ['1.5min', 90_000_000],
     ['0.000001s', 1],
     ['1.50ms', 1_500],
     ['24m', 1_440_000_000],
@@ -101,12 +102,16 @@ describe('a size', () => {
     ['4KiB', 4_096],
     ['1.5KiB', 1_536],
     ['1MiB', 1_048_576],
+    ['181bytes', 181],
+    ['320kB', 320_000],
+    ['1.2MB', 1_200_000],
   ])('%s is %d bytes', (text, bytes) => {
     expect(readQuantity(size, text)).toEqual({ value: bytes });
   });
 
   it.each([
-    ['1kB', 'unknown unit "kB" in "1kB"'],
+    ['1kb', 'unknown unit "kb" in "1kb"'],
+    ['320 kB', 'a space inside "320 kB"; did you mean "320kB"?'],
     ['0.5B', '"0.5B" is finer than 1B'],
     ['17MiB', '"17MiB" is more than 16MiB, the limit'],
   ])('cannot be %j', (text, problem) => {
