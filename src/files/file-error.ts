@@ -38,6 +38,10 @@ export class FileError extends Error {
 
 /** Turns errors of the operating system into a FileError about this path. Other errors are rethrown. */
 export function withFileErrors<Value>(path: string, operation: 'read' | 'written', callback: () => Value): Value {
+  if (path.includes('\0')) {
+    const reason = 'a path cannot contain the character NUL';
+    throw new FileError(path.replaceAll('\0', '\\0'), reason, reason);
+  }
   try {
     return callback();
   } catch (error) {

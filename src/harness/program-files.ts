@@ -18,7 +18,7 @@ export function missingPartOf(program: ProgramPlan, folder: string): MissingPart
   const { run, exec, image, setup, ready, commands, cwd, mounts } = program;
   const remedy = `paths start in the folder of the scenario, ${folder}`;
   const directory = cwdOnRealMachine(program, folder);
-  if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd}`, remedy };
+  if (kindOf(directory) !== 'folder') return { key: 'cwd', message: `there is no folder ${cwd ?? folder}`, remedy };
   if (run !== undefined)
     return kindOf(resolve(folder, run)) === 'file'
       ? undefined

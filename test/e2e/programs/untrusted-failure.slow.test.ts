@@ -55,6 +55,14 @@ describe('a failure file', () => {
     expect(existsSync(join(folder, 'private/loaded'))).toBe(false);
   });
 
+  it.each([
+    ['nowhere', 'there is no folder nowhere'],
+    ['a\0b', 'a\\0b: a path cannot contain the character NUL'],
+  ])('with the folder %j gives an error that names it', async (folder, message) => {
+    const result = await home().open(failureWith({ run: 'main.cjs' }, { folder }));
+    expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+  });
+
   it('gains none as a regression, by shrinking, or in the home folder', async () => {
     const { open } = home();
     const failure = failureWith({ run: 'main.cjs', cwd: '..' });
