@@ -12,6 +12,7 @@ import * as contract from '../contract/index.ts';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
+import { debugHooks } from '../simulator/sandbox/debug-hooks.ts';
 import { runUnguarded } from '../simulator/sandbox/guard.ts';
 import { callLocation, describeThrown, displayPath, translatePositions } from '../simulator/sandbox/stack-trace.ts';
 import { runUserCode } from '../simulator/sandbox/user-code.ts';
@@ -174,9 +175,11 @@ function compile(source: TransformOptions, compiler: Jiti): TransformResult {
 
 /** Compiling keeps line numbers and changes columns; the source map restores them. */
 function registerSourceMap(file: string, encodedMap: string): void {
+  const payload = () => JSON.parse(Buffer.from(encodedMap, 'base64').toString());
+  debugHooks?.fileCompiled({ path: resolve(file), mappings: payload().mappings, wrapperLength: wrapper.length });
   let map: SourceMap | undefined;
   translatePositions(resolve(file), (line, column) => {
-    map ??= new SourceMap(JSON.parse(Buffer.from(encodedMap, 'base64').toString()));
+    map ??= new SourceMap(payload());
     const entry = map.findEntry(line - 1, column - 1 - (line === 1 ? wrapper.length : 0));
     return 'originalLine' in entry ? { line: entry.originalLine + 1, column: entry.originalColumn + 1 } : undefined;
   });

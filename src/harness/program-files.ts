@@ -3,7 +3,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { itemAt } from '../base/lists.ts';
 import { kindOf, readFolder } from '../files/read.ts';
-import { cwdOnRealMachine, findBinary, installationRemedy, whyLinuxIsUnavailable } from '../programs/index.ts';
+import { cwdOnRealMachine, findBinary, installationRemedy, locate, whyLinuxIsUnavailable } from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../values/wording.ts';
 
@@ -11,6 +11,11 @@ interface MissingPart {
   readonly key: keyof ProgramPlan;
   readonly message: string;
   readonly remedy: string;
+}
+
+/** The real folder that the program sees as its project. */
+export function projectFolderOf(program: ProgramPlan, folder: string): string {
+  return locate(program, folder).sourceRoot;
 }
 
 /** The first folder, file or binary of the program that is missing. `setup` may build the other binaries. */

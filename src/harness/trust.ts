@@ -54,6 +54,15 @@ export function trustProgram(program: ProgramPlan, folder: string): void {
   for (const access of accessesOf(program, folder)) granted.add(keyOf(access));
 }
 
+/** For `inheritTrust` in another thread. */
+export function currentTrust(): readonly string[] {
+  return [...granted];
+}
+
+export function inheritTrust(trust: readonly string[]): void {
+  for (const key of trust) granted.add(key);
+}
+
 /** For a protocol or a compose file. */
 export function trustFile(file: string): void {
   granted.add(keyOf(fileAccess(file)));

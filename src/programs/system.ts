@@ -285,8 +285,9 @@ function withUser(
   };
 }
 
-function guestOf({ run }: Program): MachineOptions['createGuest'] {
-  return (processSpec, calls) => new (run === undefined ? LinuxGuest : NodeGuest)(processSpec, calls);
+function guestOf({ run }: Program, node: string): MachineOptions['createGuest'] {
+  return (processSpec, calls) =>
+    run === undefined ? new LinuxGuest(processSpec, calls) : new NodeGuest(processSpec, calls, node);
 }
 
 function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | undefined {
@@ -308,7 +309,7 @@ function filesAfterSetup({ id, name, program }: Copy): SetupResult | undefined {
     id,
     firstStart,
     ...withUser(program, processSpecOf({ ...program, ...command }, name, id)),
-    createGuest: guestOf(program),
+    createGuest: guestOf(program, name),
   });
 }
 
@@ -367,7 +368,7 @@ function nodeOf(
       words: command.words?.map((word) => withHostName(word, processSpec.hostName)),
     })),
     mayExit: isFinalReader,
-    createGuest: guestOf(program),
+    createGuest: guestOf(program, name),
   };
   const idsOf = (other: string) => copies.filter((each) => each.program.name === other).map(({ id }) => id);
   return {

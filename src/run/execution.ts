@@ -189,7 +189,12 @@ function executeWithControl(options: RunOptions, executionOptions: ExecutionOpti
   return control.end === 'events' || control.end === 'virtual-time' ? { ...execution, end: control.end } : execution;
 }
 
-function executeOnce(options: RunOptions, executionOptions: ExecutionOptions, { isControl = false } = {}): Execution {
+/** Without a retry or a control run. */
+export function executeOnce(
+  options: RunOptions,
+  executionOptions: ExecutionOptions,
+  { isControl = false } = {},
+): Execution {
   const { schedule, keepGoing = keepsGoingByDefault(options) } = options;
   const { recordDecisions = false, tracer, isolateProcesses } = executionOptions;
   const clock = new RunClock();

@@ -18,6 +18,7 @@ import {
   scenarioRunSyntax,
   withErrorsInFile,
 } from '../inputs.ts';
+import { inspectIfAsked, inspectOptions } from '../inspect.ts';
 import { copyFromMachine } from '../machines/copy.ts';
 import { execOnMachine } from '../machines/exec.ts';
 import { machineOptions } from '../machines/visit.ts';
@@ -40,6 +41,7 @@ const replayOptions = {
     found: { help: 'repeat the failure as it was found, before it was shrunk' },
     protocol: protocolOption,
     set: { ...setOption, help: 'try a fix or another version, for example --set programs.db.env.SYNC=on (repeatable)' },
+    ...inspectOptions,
   }),
   ...optionGroup('Events:', {
     until: { value: 'event|time', help: 'print every event up to this one, for example --until 436 or --until 1.5s' },
@@ -122,6 +124,7 @@ export async function replayFailure(given: string, options: ReplayRequest, termi
   const outputs = [...traceFiles(options), ...pictureFiles(options)];
   requireDistinctFiles(outputs, [file, parseScenarioAndSeed(given)?.file, ...inputFilesOf(prepared)]);
   for (const [, output] of outputs) markOutputFile(output, prepared.system.projects ?? []);
+  await inspectIfAsked(openedFailure, options, terminal);
   terminal.progress(`${file}  replaying`);
   const recorded = withErrorsInFile(openedFailure, () => replayWithTrace(openedFailure, options));
   const listing =

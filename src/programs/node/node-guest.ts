@@ -2,6 +2,7 @@
  * Runs a Node program as the guest of a simulated machine. Each process gets a new worker thread, which is never
  * reused. That thread and the simulator's thread take turns: only one of them runs at a time.
  */
+import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
 import { type Call, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
@@ -21,9 +22,11 @@ export class NodeGuest implements Guest {
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
-  constructor(processSpec: ProcessSpec, calls: SystemCalls) {
+  constructor(processSpec: ProcessSpec, calls: SystemCalls, node: string) {
     this.#calls = { ...calls, modules: new ModuleService(processSpec) };
     this.#thread.channel.send(processSpec);
+    const { sourceRoot, mountPoint } = processSpec;
+    debugHooks?.threadStarted({ threadId: this.#thread.worker.threadId, node, sourceRoot, mountPoint });
   }
 
   step(event: MachineEvent, clocks: ClockReadings): GuestState {
@@ -74,6 +77,8 @@ export class NodeGuest implements Guest {
         throw new NoAnswer(`gets no thread within ${maxStartMs / 1_000} s of real time`, '');
       return;
     }
+    // A pause in the debugger renews all limits.
+    if (debugHooks?.wasPaused()) this.#watchdog = undefined;
     this.#watchdog ??= new Watchdog(worker.threadId, channel.threadId);
     this.#watchdog.check(waitedMs);
   }

@@ -7,6 +7,7 @@
 
 import { promiseHooks } from 'node:v8';
 import { Script } from 'node:vm';
+import { debugHooks } from './debug-hooks.ts';
 import { captureCaller, guard, recordContractViolation, runUnguarded } from './guard.ts';
 import { processorClock } from './processor-time.ts';
 import { isCalledByUser } from './stack-trace.ts';
@@ -122,10 +123,14 @@ export function runWithTimeLimit(
   const allowedMs = (ms + batchMs) * cpuClock.overcountFactor;
   const cpuStartMs = cpuClock.read();
   let events = 0;
+  // A timeout would not stand still at a breakpoint.
+  const hasTimeout = !enforcesOwnLimit && debugHooks === undefined;
   // One event on another thread, such as a boot, may take seconds.
-  const interval = enforcesOwnLimit ? 1 : clockInterval;
+  const interval = hasTimeout ? clockInterval : 1;
   const isOver = () => ++events % interval === 0 && realNowMs() >= endMs;
-  const isDone = runInScript(() => batch(isOver), enforcesOwnLimit ? longestMs : allowedMs * timeoutFactor);
+  debugHooks?.setTimeLimit(enforcesOwnLimit ? 0 : allowedMs);
+  const isDone = runInScript(() => batch(isOver), hasTimeout ? allowedMs * timeoutFactor : longestMs);
+  debugHooks?.setTimeLimit(0);
   if (isDone) return 'done';
   const wasBusy = cpuClock.read() - cpuStartMs < allowedMs;
   if (wasBusy || (events > 0 && clockInterval > 1)) throw new Starved(wasBusy);

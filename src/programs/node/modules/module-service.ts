@@ -5,6 +5,7 @@ import { dirname, join, posix, relative, sep } from 'node:path';
 import type { TsConfigResult } from 'get-tsconfig';
 import { defined } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/maps.ts';
+import { debugHooks } from '../../../simulator/sandbox/debug-hooks.ts';
 import { runUnguarded } from '../../../simulator/sandbox/guard.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { saveBundleCode } from '../threads.ts';
@@ -61,6 +62,8 @@ export class ModuleService implements ModuleCalls {
           : runUnguarded(() => compileTypeScript({ file, source, format, options }));
       this.#cache.compilations.set(file, { input, output });
       this.#sourceMaps.set(file, output.map);
+      const path = this.#realPathOf(file);
+      if (path) debugHooks?.fileCompiled({ path, mappings: output.map.payload.mappings, wrapperLength: 0 });
       return { code: output.code, format: output.format };
     } catch (error) {
       return compileErrorOf(error);
@@ -113,10 +116,16 @@ export class ModuleService implements ModuleCalls {
 
   readonly saveBundleCode = saveBundleCode;
 
-  #tsconfigOf(file: string): TsConfigResult | null {
+  /** Undefined for a file outside the project. */
+  #realPathOf(file: string): string | undefined {
     const { sourceRoot, mountPoint } = this.#processSpec;
-    if (!file.startsWith(`${mountPoint}/`)) return null;
-    const directory = dirname(join(sourceRoot, file.slice(mountPoint.length)));
+    return file.startsWith(`${mountPoint}/`) ? join(sourceRoot, file.slice(mountPoint.length)) : undefined;
+  }
+
+  #tsconfigOf(file: string): TsConfigResult | null {
+    const path = this.#realPathOf(file);
+    if (path === undefined) return null;
+    const directory = dirname(path);
     return getOrCreate(this.#tsconfigs, directory, () => {
       try {
         return runUnguarded(() => tsconfigReader().getTsconfig(directory));

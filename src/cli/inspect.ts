@@ -1,0 +1,144 @@
+/**
+ * `replay --inspect`: executes the run once under a debugger. The replay that follows runs without it, so that no
+ * expression in the debugger can change the verdict.
+ */
+import { Worker } from 'node:worker_threads';
+import { defined } from '../base/assert.ts';
+import { FileError } from '../files/file-error.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
+import { projectFolderOf } from '../harness/program-files.ts';
+import { currentTrust } from '../harness/trust.ts';
+import { InputError } from '../scenario/errors.ts';
+import type { ProgramPlan } from '../scenario/index.ts';
+import { didYouMean } from '../values/wording.ts';
+import { filesIn, type openFailure, type PreparedFailure } from './inputs.ts';
+import { type OptionValues, requireMode } from './options.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Chrome and VS Code look here first. */
+const defaultPort = 9229;
+
+export const inspectOptions = {
+  inspect: {
+    value: 'program',
+    isValueOptional: true,
+    help: 'wait for Chrome or VS Code, and debug the protocol, all programs with run:, or one program or node',
+  },
+  inspectPort: { value: 'port', help: `its port on 127.0.0.1; 0 is any free one (default: ${defaultPort})` },
+} as const;
+
+type OpenRequest = Parameters<typeof openFailure>[1];
+
+export interface InspectThreadData {
+  readonly file: string;
+  readonly request: OpenRequest;
+  readonly trust: readonly string[];
+  readonly memory: Int32Array;
+}
+
+/** Does nothing without `--inspect`. @throws InputError if there is nothing to debug, or the port is not free. */
+export async function inspectIfAsked(
+  { file, failure, prepared }: PreparedFailure,
+  request: OptionValues<typeof inspectOptions> & OpenRequest,
+  terminal: Terminal,
+): Promise<void> {
+  requireMode(request, 'inspect', ['inspectPort']);
+  if (request.inspect === undefined) return;
+  const port = parsePort(request.inspectPort);
+  const programs = selectPrograms(prepared, request.inspect);
+  // Loaded on demand, because Node may be built without its inspector.
+  const { inspect } = await import('../inspector/inspector.ts');
+  const digest = await inspect({
+    port,
+    title: `tutti replay ${file}`,
+    files: programs.flatMap(({ program }) => sourceFilesOf(program, prepared)),
+    nodes: programs.flatMap(({ nodes }) => nodes),
+    onListening: (address, url) => terminal.log(instructions(address, url)),
+    startRun(memory) {
+      const workerData: InspectThreadData = { file, request, trust: currentTrust(), memory };
+      // The replay prints the output of a protocol again.
+      const worker = new Worker(new URL('./inspect-thread.js', import.meta.url), { workerData, stdout: true });
+      worker.stdout.resume();
+      return worker;
+    },
+  }).catch((error) => {
+    if (error?.syscall !== 'listen') throw error;
+    const reason = error.code === 'EADDRINUSE' ? 'is in use' : `cannot be opened (${error.code})`;
+    throw InputError.of('--inspect', `port ${port} ${reason}`, 'choose another one with --inspect-port');
+  });
+  terminal.log(outcomeText(digest, failure.digest));
+}
+
+function parsePort(text = String(defaultPort)): number {
+  if (/^\d{1,5}$/.test(text) && Number(text) < 2 ** 16) return Number(text);
+  const message = `expected a port from 0 to 65535, found ${JSON.stringify(text)}`;
+  throw InputError.of('--inspect-port', message, 'the address is always 127.0.0.1');
+}
+
+interface Selection {
+  readonly program: ProgramPlan;
+  readonly nodes: readonly string[];
+}
+
+/** Empty for a protocol. `name` is that of a program or a node. @throws InputError */
+function selectPrograms({ scenario }: PreparedScenario, name: string | true): readonly Selection[] {
+  if (scenario.programs === undefined) {
+    if (name === true) return [];
+    const remedy = `leave out "${name}", and give the breakpoint a condition`;
+    throw InputError.of('--inspect', 'the nodes of a protocol share their code', remedy);
+  }
+  const all = scenario.programs.map((program) => ({
+    program,
+    nodes: [...program.nodes, program.finalReader ?? []].flat(),
+  }));
+  const named = all
+    .map(({ program, nodes }) => ({
+      program,
+      nodes: nodes.filter((node) => [true, node, program.name].includes(name)),
+    }))
+    .filter(({ nodes }) => nodes.length > 0);
+  if (named.length === 0) {
+    const names = [...new Set(all.flatMap(({ program, nodes }) => [program.name, ...nodes]))];
+    const message = `there is no program or node "${name}"${didYouMean(String(name), names)}`;
+    throw InputError.of('--inspect', message, `programs and nodes are ${names.join(', ')}`);
+  }
+  const selected = named.filter(({ program }) => program.run !== undefined);
+  if (selected.length > 0) return selected;
+  throw InputError.of(
+    '--inspect',
+    `${name === true ? 'every program' : name} runs with exec: or image:, and only one with run: can be debugged`,
+    'start a Node program with run:, or look at it with --logs and --exec',
+  );
+}
+
+/** A debugger takes seconds to list more. */
+const maxListedFiles = 2_000;
+
+/** A program in JavaScript may be compiled from TypeScript, which the debugger then finds by source maps. */
+function sourceFilesOf(program: ProgramPlan, { folder }: PreparedScenario): readonly string[] {
+  const endings = /\.[cm]?js$/.test(program.run ?? '') ? /\.[cm]?js$/ : /\.[cm]?[jt]sx?$/;
+  try {
+    const files = filesIn(projectFolderOf(program, defined(folder, 'the folder of the programs')));
+    return files.filter((path) => endings.test(path)).slice(0, maxListedFiles);
+  } catch (error) {
+    // The project may hold the unreadable folder of a database. Each file then appears when it is loaded.
+    if (error instanceof FileError) return [];
+    throw error;
+  }
+}
+
+function instructions(address: string, url: string): string {
+  const port = Number(address.split(':')[1]);
+  const configure = port === defaultPort ? '' : `, add ${address} under "Configure"`;
+  return `waiting for a debugger at ${url}
+  Chrome    open chrome://inspect${configure}, and click "inspect"
+  VS Code   start the launch configuration { "name": "tutti", "type": "node", "request": "attach", "port": ${port} }
+If no breakpoint is set, the run pauses at its first line.`;
+}
+
+function outcomeText(digest: string | undefined, recorded: string | undefined): string {
+  if (digest === undefined) return 'the debugged run has ended early; the replay without the debugger follows';
+  if (recorded === undefined) return `the debugged run has the digest ${digest}`;
+  if (digest === recorded) return `the debugged run has the recorded digest, ${digest}`;
+  return `the debugged run has the digest ${digest}, not the recorded ${recorded}: the code or --set differs from the recording, or an expression in the debugger had a side effect`;
+}

@@ -1,0 +1,57 @@
+/**
+ * The endpoint that Chrome and VS Code find, as that of `node --inspect`. A debugger can run any code, so the server
+ * listens on loopback only, and its WebSocket has a secret path that no web page can read.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { type WebSocket, WebSocketServer } from 'ws';
+
+const loopback = '127.0.0.1';
+
+export interface InspectorServer {
+  /** `127.0.0.1:9229`. */
+  readonly address: string;
+  readonly url: string;
+  /** Also disconnects all debuggers. */
+  close(): void;
+}
+
+/** With DNS rebinding a web page reaches loopback, but under its own host name. */
+function isLocal({ headers }: IncomingMessage): boolean {
+  return /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i.test(headers.host ?? '');
+}
+
+/** Port 0 is any free one. @throws the error of `listen`. */
+export async function listen(port: number, title: string, onSocket: (socket: WebSocket) => void) {
+  const id = randomUUID();
+  const server = createServer().listen(port, loopback);
+  await once(server, 'listening');
+  const address = `${loopback}:${(server.address() as AddressInfo).port}`;
+  server.on('request', (request, response) => {
+    const page = isLocal(request) ? pageOf(request, { id, title }) : undefined;
+    const body = JSON.stringify(page ?? {});
+    // chrome://inspect ignores an answer without a length.
+    const headers = { 'Content-Type': 'application/json; charset=UTF-8', 'Content-Length': Buffer.byteLength(body) };
+    response.writeHead(page ? 200 : 404, headers).end(body);
+  });
+  const verifyClient = ({ req }: { req: IncomingMessage }) => isLocal(req);
+  const sockets = new WebSocketServer({ server, path: `/${id}`, verifyClient }).on('connection', onSocket);
+  const close = () => {
+    for (const socket of sockets.clients) socket.terminate();
+    server.close();
+    server.closeAllConnections();
+  };
+  return { address, url: `ws://${address}/${id}`, close } satisfies InspectorServer;
+}
+
+function pageOf({ url = '', headers }: IncomingMessage, { id, title }: { id: string; title: string }) {
+  if (/^\/json\/version\b/.test(url)) return { Browser: `node.js/${process.version}`, 'Protocol-Version': '1.1' };
+  if (!/^\/json(?:\/list)?\/?(?:\?|$)/.test(url)) return undefined;
+  // The debugger may reach the port through a tunnel.
+  const socket = `${headers.host}/${id}`;
+  const devtoolsFrontendUrl = `devtools://devtools/bundled/js_app.html?experiments=true&v8only=true&ws=${socket}`;
+  const addresses = { url: 'file://', devtoolsFrontendUrl, webSocketDebuggerUrl: `ws://${socket}` };
+  return [{ id, title, type: 'node', description: 'tutti', ...addresses }];
+}
