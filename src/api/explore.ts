@@ -1,13 +1,7 @@
 /** `explore()`: what `tutti explore` does, for a program or a test. It writes no files and prints nothing. */
 
 import type { Failure } from '../failures/failure.ts';
-import {
-  prepareRegression,
-  type Regression,
-  readRegression,
-  regressionFilesOf,
-  withCurrentScenario,
-} from '../failures/regressions.ts';
+import { loadRegression, type Regression, regressionFilesOf } from '../failures/regressions.ts';
 import { Deadline } from '../harness/deadline.ts';
 import type { Batch } from '../run/index.ts';
 import type { ExploredScenario } from '../search/explore.ts';
@@ -103,7 +97,7 @@ export async function explore(
     return { input: prepared.input, prepared };
   });
   checkWorkers(workers, planned);
-  const regressions = mutant === undefined && protocol === undefined ? regressionsOf(planned) : [];
+  const regressions = regressionsOf(planned, { mutant, chosen: protocol });
   // Imported here, so that programs which only simulate do not load them.
   const driver = await import('../search/explore.ts');
   const { summarize } = await import('../search/summary.ts');
@@ -126,18 +120,21 @@ export async function explore(
 }
 
 /** @throws InputError for a file that is no regression, or no longer fits its scenario. */
-function regressionsOf(planned: readonly ExploredScenario[]): readonly Regression[] {
-  const setsByFile = new Map(
-    planned.flatMap(({ prepared: { scenarioFile, sets } }) =>
-      scenarioFile === undefined ? [] : regressionFilesOf(scenarioFile).map((file) => [file, sets] as const),
+function regressionsOf(
+  planned: readonly ExploredScenario[],
+  choices: Parameters<typeof loadRegression>[2],
+): readonly Regression[] {
+  const byFile = new Map(
+    planned.flatMap(({ prepared }) =>
+      prepared.scenarioFile === undefined
+        ? []
+        : regressionFilesOf(prepared.scenarioFile).map((file) => [file, prepared] as const),
     ),
   );
-  return Array.from(setsByFile, ([file, sets]) => {
-    const failureFile = readRegression(readText(file).text, file);
-    if (!('failure' in failureFile)) throw new InputError([failureFile]);
-    const regression = prepareRegression(withCurrentScenario(failureFile, sets));
-    if ('errors' in regression) throw new InputError(regression.errors);
-    return regression;
+  return [...byFile].flatMap(([file, { sets }]) => {
+    const regression = loadRegression(readText(file).text, file, { ...choices, set: sets });
+    if (regression !== undefined && 'errors' in regression) throw new InputError(regression.errors);
+    return regression ?? [];
   });
 }
 

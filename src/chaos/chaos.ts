@@ -85,13 +85,13 @@ export class Chaos {
     const input = this.#input;
     const { scenario } = input;
     const classes = classesOfSeed(seed, classesOf(scenario));
-    const data =
+    const { data, situations }: GeneratedScenario =
       scenario.programs === undefined
-        ? withoutClasses(drawProtocolRun(RandomStream.ofSeed(seed), input, classes), input.data, without)
-        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed, without).data;
+        ? { data: withoutClasses(drawProtocolRun(RandomStream.ofSeed(seed), input, classes), input.data, without) }
+        : drawProgramRun(this.#generatorOf(defined(profile, 'the profile of programs')), seed, without);
     const { chaos: _, ...drawn } = data;
     // `at-least: 0`: the run is valid even if a generated fault never happens.
     const optional = randomFaultRates(scenario).flatMap(([name, ppm]) => (ppm === 0 ? [[name, 0]] : []));
-    return { data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }) };
+    return { data: withDrawn(drawn, { 'at-least': Object.fromEntries(optional) }), situations };
   }
 }

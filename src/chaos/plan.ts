@@ -6,7 +6,7 @@ import { defined } from '../base/assert.ts';
 import type { GeneratedScenario, Generator, NamedScript } from './generator.ts';
 import { endOf } from './generator.ts';
 import type { TimedFault } from './script.ts';
-import type { Situation, SituationKind } from './situations/define.ts';
+import { cellOf, type Situation, type SituationKind } from './situations/define.ts';
 import { families, profilingKinds } from './situations/index.ts';
 
 /** A situation as reports know it. */
@@ -73,10 +73,8 @@ export class Plan {
     const scripts = situations.map((situation, index) =>
       index === 0 ? this.#generator.firstScriptOf(situation) : this.#generator.scriptOf(situation),
     );
-    return this.#generator.scenarioOf(
-      scripts,
-      situations.map(({ kind }) => kind),
-    );
+    const kinds = situations.map(({ kind }) => kind);
+    return { ...this.#generator.scenarioOf(scripts, kinds), situations: situations.map(cellOf) };
   }
 
   /** Whether each fault of the situation has struck, and traffic has met it. `counts` are by the name of the fault. */

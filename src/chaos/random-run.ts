@@ -10,7 +10,7 @@ import { isAbout } from './known.ts';
 import { drawParameters } from './parameters.ts';
 import { metro } from './protocols/outages.ts';
 import { RandomStream, type ScenarioFragment } from './random-stream.ts';
-import type { Situation } from './situations/define.ts';
+import { cellOf, type Situation } from './situations/define.ts';
 import { families } from './situations/index.ts';
 
 /** The cost of a run's situations in events, and their number. */
@@ -52,9 +52,9 @@ export function drawProgramRun(
   const draw = (situations: readonly Situation[], startUs = 0) => {
     const parameters = drawParameters(random, generator.usual, generator.system.profile, extraUs);
     const situation = random.oneOf(situations);
-    const cell = { kind: situation.kind.name, program: situation.program ?? null };
+    const cell = cellOf(situation);
     const isLeftOut = without.some((known) => isAbout(known, cell));
-    return { ...generator.scriptOf(situation, parameters, startUs), isLeftOut };
+    return { ...generator.scriptOf(situation, parameters, startUs), cell, isLeftOut };
   };
   // Each inner list overlaps.
   const drawn: ReturnType<typeof draw>[][] = [];
@@ -78,7 +78,8 @@ export function drawProgramRun(
     const kept = overlap(scripts.filter(({ isLeftOut }) => !isLeftOut));
     return kept.name === '' ? [] : { ...kept, name: `${index + 1}. ${kept.name}` };
   });
-  return generator.scenarioOf(numbered, [], environment);
+  const situations = drawn.flat().flatMap(({ cell, isLeftOut }) => (isLeftOut ? [] : cell));
+  return { ...generator.scenarioOf(numbered, [], environment), situations };
 }
 
 function overlap(scripts: readonly NamedScript[]): NamedScript {

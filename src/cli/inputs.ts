@@ -11,18 +11,11 @@ import {
   regressionFolderName,
   setupErrorIn,
 } from '../failures/file.ts';
-import {
-  prepareRegression,
-  type Regression,
-  readRegression,
-  regressionFilesOf,
-  withCurrentScenario,
-} from '../failures/regressions.ts';
+import { loadRegression, type Regression, regressionFilesOf, withCurrentScenario } from '../failures/regressions.ts';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { hasPrograms, loadOwnProtocol, scenarioTextOf } from '../harness/own-protocol.ts';
 import {
   asScenarioError,
-  type ChosenProtocol,
   chooseProtocol,
   type PreparedScenario,
   prepare,
@@ -164,13 +157,9 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
   const large: string[] = [];
   const errors: ScenarioError[] = [];
   const addRegression = (text: string, file: string) => {
-    const failureFile = readRegression(text, file);
-    if (!('failure' in failureFile)) errors.push(failureFile);
-    else if (isApplicable(failureFile, request, chosenProtocol)) {
-      const regression = prepareRegression(withCurrentScenario(failureFile, request.set));
-      if ('errors' in regression) errors.push(...regression.errors);
-      else regressions.push(regression);
-    }
+    const regression = loadRegression(text, file, { ...request, chosen: chosenProtocol });
+    if (regression !== undefined && 'errors' in regression) errors.push(...regression.errors);
+    else if (regression !== undefined) regressions.push(regression);
   };
   const readAll = (files: readonly string[]) =>
     files.flatMap((file) => {
@@ -220,20 +209,6 @@ export function planScenarios(given: readonly string[], request: ScenarioRequest
 
 function isLinuxExample(path: string): boolean {
   return join(realpathSync(dirname(path)), basename(path), sep).startsWith(linuxExamplesFolder + sep);
-}
-
-/** A regression runs only with its own protocol, and never with `--mutant`. */
-function isApplicable(
-  { failure }: FailureFile,
-  { mutant }: ScenarioRequest,
-  chosen: ChosenProtocol | undefined,
-): boolean {
-  if (mutant !== undefined) return false;
-  if (chosen === undefined) return true;
-  const { protocol = failure.scenario.protocol } = failure;
-  return (
-    protocol === chosen.protocol.name || relative('.', String(protocol)) === relative('.', chosen.protocolSpecifier)
-  );
 }
 
 export interface PreparedFailure extends FailureFile {

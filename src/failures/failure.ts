@@ -46,6 +46,8 @@ export interface Failure {
   readonly scenario: Readonly<Record<string, unknown>>;
   /** The file that the scenario came from, if any. Relative to the folder where tutti ran. */
   readonly scenarioFile?: string;
+  /** Under `chaos`: the situations in the run as it was found. A random run of a protocol has none. */
+  readonly situations?: readonly { readonly kind: string; readonly program: string | null }[];
   /** The value of `--protocol`. A path is relative to the folder where tutti ran. */
   readonly protocol?: string;
   /** For programs: the folder of the scenario, where their paths start. Relative to the folder where tutti ran. */
@@ -161,6 +163,7 @@ export function failureOfRun(
     toolVersion,
     scenario: data,
     ...(scenarioFile !== undefined && { scenarioFile: relativeToFolder(scenarioFile) }),
+    ...(prepared.situations && { situations: prepared.situations }),
     ...(protocolSpecifier !== undefined && { protocol: relativeToFolder(protocolSpecifier) }),
     ...(folder !== undefined && { folder: relativeToFolder(folder) || '.' }),
     ...(mutant !== undefined && { mutant }),

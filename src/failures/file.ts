@@ -116,6 +116,10 @@ export const failureSchema = z.strictObject({
   toolVersion: z.string().describe('name and version of tutti'),
   scenario: z.record(z.string(), z.unknown()).describe('the data of the scenario file'),
   scenarioFile: z.string().optional().describe('the file of the scenario, seen from where tutti ran'),
+  situations: z
+    .array(z.strictObject({ kind: z.string(), program: z.string().nullable() }))
+    .optional()
+    .describe('the rows and columns of the table whose situations the run had'),
   protocol: z.string().optional().describe('value of --protocol: a name or a file'),
   folder: z.string().optional().describe('for programs: the folder of the scenario, seen from where tutti ran'),
   mutant: z.string().optional(),
@@ -364,9 +368,10 @@ export function prepareFailure(
 }
 
 /** The error with its position in the file. Undefined if it concerns the protocol's code. */
-export function setupErrorIn({ file, text }: FailureFile, error: SetupError): ScenarioError | undefined {
+export function setupErrorIn({ file, text, failure }: FailureFile, error: SetupError): ScenarioError | undefined {
   const path = error instanceof ScheduleError ? ['schedule', ...error.keyPath] : ['scenario', ...error.path];
-  return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message);
+  const remedy = failure.expect === 'held' ? 'if this regression no longer fits your system, delete it' : undefined;
+  return path.length === 1 ? undefined : errorAt(locationOfValue(text, file, path), error.message, remedy);
 }
 
 function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined {
@@ -383,9 +388,17 @@ function protocolOfFailure(failureFile: FailureFile): ChosenProtocol | undefined
   ]);
 }
 
-function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string): ChosenProtocol {
+/** Where the path of a failure's protocol starts. A regression takes that path from its scenario. */
+export function findProtocolFolder({ file, failure }: FailureFile, path: string): string | undefined {
+  const scenarioFile = failure.expect === 'held' ? findScenarioFile(failure, file) : undefined;
+  if (scenarioFile !== undefined && existsSync(join(dirname(scenarioFile), path))) return dirname(scenarioFile);
+  return findBaseFolder(file, path);
+}
+
+function findProtocolFile(failureFile: FailureFile, protocolSpecifier: string): ChosenProtocol {
+  const { file, text } = failureFile;
   if (!isProtocolFile(protocolSpecifier)) return chooseProtocol(protocolSpecifier);
-  const base = findBaseFolder(file, protocolSpecifier);
+  const base = findProtocolFolder(failureFile, protocolSpecifier);
   const location = locationOfValue(text, file, ['protocol']);
   if (base !== undefined) {
     const path = base === '.' ? protocolSpecifier : join(base, protocolSpecifier);
@@ -403,12 +416,18 @@ function findProtocolFile({ file, text }: FailureFile, protocolSpecifier: string
 }
 
 /** The base folder of the paths of a failure's programs, relative to the current folder. */
-export function findProgramsFolder({ folder, scenario }: Failure, file: string): string | undefined {
+export function findProgramsFolder(failure: Failure, file: string): string | undefined {
+  const { folder, scenario, scenarioFile, expect } = failure;
   if (folder === undefined) return undefined;
+  if (expect === 'held' && scenarioFile !== undefined && isInRegressionFolder(file))
+    return dirname(findScenarioFile(failure, file) ?? join(dirname(file), '..', basename(scenarioFile)));
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
   const paths = [...programs.map((program) => program?.run), scenario.compose].flat();
-  const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path)) ?? '';
-  return join(findBaseFolder(file, join(folder, known)) ?? '.', folder);
+  const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path));
+  // Any of these files shows where tutti ran.
+  const signs = [scenarioFile, known && join(folder, known)].flatMap((path) => path ?? []);
+  const base = signs.map((path) => findBaseFolder(file, path)).find((each) => each !== undefined);
+  return join(base ?? (existsSync(folder) ? '.' : (findBaseFolder(file, folder) ?? '.')), folder);
 }
 
 /**
@@ -417,9 +436,15 @@ export function findProgramsFolder({ folder, scenario }: Failure, file: string):
  */
 export function findScenarioFile({ scenarioFile, expect }: Failure, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
-  const beside = expect === 'held' ? scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile))) : [];
-  const recorded = join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
-  return [...beside, recorded].find((path) => existsSync(path));
+  const paths =
+    expect === 'held' && isInRegressionFolder(file)
+      ? scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)))
+      : [join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile)];
+  return paths.find((path) => existsSync(path));
+}
+
+export function isInRegressionFolder(file: string): boolean {
+  return basename(dirname(resolve(file))) === regressionFolderName;
 }
 
 /** The inverse of `regressionFoldersOf`. */
@@ -436,13 +461,16 @@ export function regressionFoldersOf(scenarioFile: string): readonly [string, str
   return [join(folder, regressionFolderName), join(folder, 'scenarios', regressionFolderName)];
 }
 
-/** Paths in a failure file start in the folder where tutti ran: the current folder, or one above the file. */
+/**
+ * Paths in a failure file start in the folder where tutti ran: one above the file, or else the current folder. That may
+ * be another project, whose files have the same names.
+ */
 function findBaseFolder(file: string, path: string): string | undefined {
-  const folders = ['.'];
+  const folders: string[] = [];
   for (let folder = resolve(dirname(file)); folder !== dirname(folder); folder = dirname(folder)) {
     folders.push(relative('.', folder) || '.');
   }
-  return [...folders, relative('.', '/') || '.'].find((folder) => existsSync(join(folder, path)));
+  return [...folders, '.', relative('.', '/') || '.'].find((folder) => existsSync(join(folder, path)));
 }
 
 /** Turns errors about the options `--protocol` and `--mutant` into errors about values of the file. */

@@ -2,19 +2,22 @@
  * A regression is the failure file of a fixed bug. It lies in a folder `regressions` beside its scenario. It keeps its
  * own faults and messages, but takes the programs, their claims and the known findings from the scenario as it is now.
  */
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { kindOf, readFolder, readText } from '../files/read.ts';
-import type { PreparedScenario } from '../harness/prepare.ts';
-import { errorAt } from '../scenario/errors.ts';
+import { scenarioTextOf } from '../harness/own-protocol.ts';
+import { type ChosenProtocol, isProtocolFile, type PreparedScenario } from '../harness/prepare.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError } from '../scenario/index.ts';
 import { readSections } from '../scenario/parse.ts';
 import { systemSections } from './changes.ts';
-import type { Failure } from './failure.ts';
+import { asFound, type Failure } from './failure.ts';
 import {
   type FailureFile,
   failureText,
+  findProtocolFolder,
   findScenarioFile,
+  isFailureText,
   prepareFailure,
   readFailure,
   regressionFoldersOf,
@@ -48,10 +51,46 @@ export function regressionFilesOf(scenarioFile: string): readonly string[] {
     const text = readText(file);
     const failure = readFailure(text, file);
     // A folder of this name may also hold the data of other tests.
-    if (!('schedule' in failure)) return text.includes('"toolVersion"');
+    if (!('schedule' in failure)) return isFailureText(text) || !isJson(text);
     if (failure.scenarioFile === undefined) return false;
     return resolve(findScenarioFile(failure, file) ?? scenarioFile) === resolve(scenarioFile);
   });
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** What a command or a test has chosen in place of the scenario's own values. */
+interface Choices {
+  readonly set?: readonly string[] | undefined;
+  readonly mutant?: string | undefined;
+  readonly chosen: ChosenProtocol | undefined;
+}
+
+/** Undefined if the regression does not apply: it runs only with its own protocol, and never with a mutant. */
+export function loadRegression(
+  text: string,
+  file: string,
+  { set, mutant, chosen }: Choices,
+): Regression | InvalidScenario | undefined {
+  const stored = readRegression(text, file);
+  if (!('failure' in stored)) return { errors: [stored] };
+  if (mutant !== undefined) return undefined;
+  const failureFile = withCurrentScenario(stored, set);
+  return chosen === undefined || hasProtocol(failureFile, chosen) ? prepareRegression(failureFile) : undefined;
+}
+
+function hasProtocol(failureFile: FailureFile, chosen: ChosenProtocol): boolean {
+  const { failure } = failureFile;
+  const protocol = String(failure.protocol ?? failure.scenario.protocol);
+  if (protocol === chosen.protocol.name) return true;
+  return resolve(findProtocolFolder(failureFile, protocol) ?? '.', protocol) === resolve(chosen.protocolSpecifier);
 }
 
 /** Fails for a failure without `expect: held`, which is no regression. */
@@ -72,19 +111,28 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
 }
 
 /**
- * The failure with the known findings that its scenario file has now. A regression also gets the `systemSections`.
+ * The failure with the known findings that its scenario file has now. A regression also gets the `systemSections`,
+ * or the file of the protocol.
  * `set` applies to the scenario file. Without that file, the failure stays as it is.
  *
- * @throws FileError
+ * @throws FileError; InputError if the scenario of a regression cannot be read.
  */
 export function withCurrentScenario(failureFile: FailureFile, set: readonly string[] = []): FailureFile {
   const { file, failure } = failureFile;
   const scenarioFile = findScenarioFile(failure, file);
-  const current =
-    scenarioFile && kindOf(scenarioFile) === 'file' && readSections(readText(scenarioFile), scenarioFile, set);
-  if (!current) return failureFile;
+  if (scenarioFile === undefined || kindOf(scenarioFile) !== 'file') return failureFile;
+  const isRegression = failure.expect === 'held';
+  const read = readSections(scenarioTextOf(scenarioFile, readText(scenarioFile)), scenarioFile, set);
+  if ('errors' in read) {
+    if (isRegression) throw new InputError(read.errors);
+    return failureFile;
+  }
+  const current = read.data;
   const hasPrograms = failure.folder !== undefined && ('programs' in current || 'compose' in current);
-  const takesPrograms = hasPrograms && failure.expect === 'held';
+  const takesPrograms = hasPrograms && isRegression;
+  const { protocol } = current;
+  const takesProtocol =
+    isRegression && failure.protocol !== undefined && typeof protocol === 'string' && isProtocolFile(protocol);
   const keys = ['known', ...(takesPrograms ? systemSections : [])];
   const update = (scenario: Failure['scenario']) =>
     Object.fromEntries([
@@ -94,14 +142,20 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
   const updated: Failure = {
     ...failure,
     scenario: update(failure.scenario),
-    ...(takesPrograms && { folder: relative('.', dirname(scenarioFile)) || '.' }),
+    ...(takesProtocol && { protocol }),
     ...(failure.found && { found: { ...failure.found, scenario: update(failure.found.scenario) } }),
   };
   // Errors name lines of the text, so it stays if it can.
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
 }
 
-/** Leaves out what only describes the code that had the bug. */
-export function asRegression({ files, binaries, architecture, checkpoints, ...failure }: Failure): Failure {
+/**
+ * Leaves out what only describes the code that had the bug. A failure whose shrinking has not ended lists thousands of
+ * decisions, so the run is then kept as it was found.
+ */
+export function asRegression(given: Failure): Failure {
+  const { files, binaries, architecture, checkpoints, ...failure } = given.counterexample?.isMinimal
+    ? given
+    : asFound(given);
   return { ...failure, expect: 'held' };
 }

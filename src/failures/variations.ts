@@ -4,6 +4,7 @@
  *
  * It varies the run as it was found. A shrunk run has only the one message that hit the race, and misses it after an edit.
  */
+import { isAbout } from '../chaos/index.ts';
 import { type Deadline, unlessAborted } from '../harness/deadline.ts';
 import {
   type ExecutedRun,
@@ -15,6 +16,8 @@ import {
 } from '../harness/prepare.ts';
 import { kindsOfFindings, nameOfKind, type RunResult, signatureOf } from '../run/index.ts';
 import { withVerdictOfRecordedRun } from '../run/verdict/verdict.ts';
+import { classOfFault } from '../scenario/fault-catalogue.ts';
+import type { KnownFinding } from '../scenario/index.ts';
 import { isOfFault, type Schedule, seedOf } from '../simulator/random/index.ts';
 import { asFound, type Failure, type FailureViolation, type VariationCounts } from './failure.ts';
 
@@ -31,12 +34,19 @@ export function evidenceOf(result: RunResult, failure: Failure, { scenario }: Pr
   if (result.verdict === 'held') return 'gone';
   if (result.verdict === 'vacuous' || result.verdict === 'cut-short') return 'unproven';
   const isOld = (kind: string) =>
-    scenario.known.some(({ finding }) => finding === nameOfKind(kind)) ||
+    scenario.known.some((entry) => entry.finding === nameOfKind(kind) && isAboutRun(entry, failure, result)) ||
     (failure.expect === undefined && failure.otherKinds?.includes(kind) === true);
   if (!kindsOfFindings(result).every(isOld)) return 'new';
   // A failing run may end before all messages have had their time.
   const isDecided = result.counts.excused.every(({ reason }) => reason !== 'unfinished' && reason !== 'stuck');
   return isDecided && result.verdict === 'violated' ? 'gone' : 'unproven';
+}
+
+/** A run without situations has only classes of faults. */
+function isAboutRun(entry: KnownFinding, { situations }: Failure, { faults }: RunResult): boolean {
+  if (situations !== undefined) return situations.some((cell) => isAbout(entry, cell));
+  const isOfClass = (fault: string) => entry.class !== undefined && classOfFault(fault) === entry.class;
+  return entry.program === undefined && [...faults.keys()].some(isOfClass);
 }
 
 function hasRecordedFinding(result: RunResult, { signature, kind }: FailureViolation): boolean {
@@ -73,7 +83,11 @@ export function runVariation(
     overrides: varied.schedule.overrides.filter(({ decision }) => isOfFault(decision)),
   };
   const options = { ...extra, keepGoing: keepsGoing(varied, own) };
-  const ran = executePrepared(withPreferredViolationKind(own, varied.violation), schedule, options);
+  const ran = executePrepared(
+    withPreferredViolationKind({ ...own, situations: failure.situations }, varied.violation),
+    schedule,
+    options,
+  );
   const result = withVerdictOfRecordedRun(ran.result, varied.schedule, ran.execution.nemesis, varied.struckFaults);
   return { ...ran, result, schedule, evidence: evidenceOf(result, varied, own) };
 }

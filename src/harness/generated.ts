@@ -89,13 +89,13 @@ export function knownFindingErrors({ scenario, errorAt: errorAtPath }: ParsedSce
 
 export function withGenerated<Prepared extends Source>(
   prepared: Prepared,
-  { data, maxOwedBytes }: GeneratedScenario,
+  { data, maxOwedBytes, situations }: GeneratedScenario,
 ): Prepared {
   const parsed = parseChanged(prepared, data);
   if ('errors' in parsed)
     throw new Error(`chaos made a wrong scenario of ${prepared.file}: ${parsed.errors[0]?.message}`);
   const scenario = { ...parsed.scenario, isDrawn: true as const, ...(maxOwedBytes && { maxOwedBytes }) };
-  return { ...prepared, scenario, data: parsed.data, isGenerated: true };
+  return { ...prepared, scenario, data: parsed.data, isGenerated: true, situations };
 }
 
 /** By the data of a scenario. */

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { defined } from '../base/assert.ts';
-import { measureProfile, type Profile } from '../chaos/index.ts';
+import { type GeneratedScenario, measureProfile, type Profile } from '../chaos/index.ts';
 import type { ContractViolation, FindingKind, Protocol } from '../contract/index.ts';
 import { kindOf } from '../files/read.ts';
 import { ProgramError, programSystem } from '../programs/index.ts';
@@ -95,6 +95,7 @@ export interface PreparedScenario extends ParsedScenario {
   readonly leadingKind?: string | undefined;
   /** Whether `chaos` generated this scenario. */
   readonly isGenerated?: true;
+  readonly situations?: GeneratedScenario['situations'];
 }
 
 /**

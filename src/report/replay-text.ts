@@ -211,8 +211,9 @@ function divergenceSteps(replay: Replay, colors: Colors): string[] {
 
 const maxUnusedDecisions = 3;
 
-function unusedDecisionLines({ unusedDecisions: all }: Replay): string[] {
-  if (all.length === 0) return [];
+/** A fix usually leaves decisions unused, and the variations have their own. */
+function unusedDecisionLines({ unusedDecisions: all, variations }: Replay): string[] {
+  if (all.length === 0 || variations !== undefined) return [];
   const [one = ''] = all;
   if (all.length === 1) return [`this run never used a decision of the file: ${one}`];
   const more = all.length > maxUnusedDecisions ? [`and ${formatCount(all.length - maxUnusedDecisions)} more`] : [];

@@ -284,6 +284,8 @@ export function labelOfRun({ seed, planned: [first, ...others] = [] }: RunIdenti
 
 /** The label, for a sentence: `seed 7`. */
 export function nameOfRun(run: RunIdentity): string {
+  // A shrunk run has no seed.
+  if (run.seed === 'defaults') return 'the recorded run';
   return run.planned?.length ? labelOfRun(run) : `seed ${run.seed}`;
 }
 

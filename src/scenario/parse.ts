@@ -1,6 +1,6 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
 import { isScalar } from 'yaml';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { faultSchema } from '../faults/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
 import { checkPrograms, checkProgramsOrProtocol } from './check-programs.ts';
@@ -113,15 +113,24 @@ export function parseScenario(
   };
 }
 
-/** The top-level keys of a scenario file with these `--set` values, unchecked. Undefined if they cannot be read. */
-export function readSections(text: string, file: string, set: readonly string[]): ParsedScenario['data'] | undefined {
+/** The top-level keys of a scenario file with these `--set` values. Only `known` is checked. */
+export function readSections(
+  text: string,
+  file: string,
+  set: readonly string[],
+): Pick<ParsedScenario, 'data'> | InvalidScenario {
   const source = readSource(text, file);
-  if (!(source instanceof SourceDocument) || applyOverrides(source, set).length > 0) return undefined;
+  if (!(source instanceof SourceDocument)) return { errors: sortErrors(source) };
+  const overrideErrors = applyOverrides(source, set);
+  if (overrideErrors.length > 0) return { errors: overrideErrors };
   removeEmptySections(source);
   completePrograms(source);
   const plain = toPlainData(source);
-  const data = 'data' in plain ? plain.data : undefined;
-  return typeof data === 'object' && data !== null && !Array.isArray(data) ? { ...data } : undefined;
+  if (!('data' in plain)) return { errors: sortErrors(plain) };
+  const checked = z.looseObject({ known: sections.known }).safeParse(plain.data);
+  return checked.success
+    ? { data: plain.data as ParsedScenario['data'] }
+    : { errors: describeIssues(checked.error, source) };
 }
 
 /** Adds the services of `compose:` to the programs. `stated` has the programs without them. */

@@ -92,7 +92,10 @@ function decidingRuns(records: readonly RunRecord[]): readonly RunRecord[] {
   const counted = records.filter(
     ({ result, jobIndex }) => !provesNothing(result) || (jobIndex === 0 && mayHideFinding(result)),
   );
-  return counted.length > 0 ? counted : records.slice(0, 1);
+  const dropped = records.filter((ran) => !counted.includes(ran));
+  if (counted.length === 0 || dropped.length === 0) return counted.length === 0 ? records.slice(0, 1) : counted;
+  const warning = `${dropped.length} of its ${records.length} runs did not count: ${dropped[0]?.result.reason}`;
+  return counted.map((ran) => ({ ...ran, result: { ...ran.result, warnings: [...ran.result.warnings, warning] } }));
 }
 
 /** `records` has at least one. `isPartial`: some runs are missing. */

@@ -1,6 +1,6 @@
 /** `tutti keep`: tests a fix with the scenario as it is now, and saves the failure as a regression. */
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { failureText, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { failureText, isInRegressionFolder, regressionFolderName, regressionFoldersOf } from '../../failures/file.ts';
 import { availableFileName } from '../../failures/file-names.ts';
 import { asRegression } from '../../failures/regressions.ts';
 import { replay } from '../../failures/replay.ts';
@@ -55,15 +55,18 @@ async function keepFailure(given: string, { protocol }: KeepRequest, terminal: T
     const scenarioFile = ownScenarioFile(prepared.scenarioFile);
     const folder =
       scenarioFile === undefined ? join('scenarios', regressionFolderName) : regressionFoldersOf(scenarioFile)[0];
-    const regression = { ...failure, ...(protocol !== undefined && { protocol }) };
-    const isInPlace = basename(dirname(resolve(file))) === regressionFolderName;
-    const kept = isInPlace
+    const { scenarioFile: _, ...withoutScenario } = failure;
+    const regression = {
+      ...(scenarioFile === undefined ? withoutScenario : failure),
+      ...(protocol !== undefined && { protocol }),
+    };
+    const kept = isInRegressionFolder(file)
       ? file
       : join(folder, availableFileName(folder, basename(file).replace(/(\.json)?$/, '.json'), regression));
     // Unlike the files in `failures`, it is a source file of the project, and so is not marked as output.
     createFolder(dirname(kept));
     writeAtomically(kept, [failureText(regression)]);
-    next = `commit ${kept}; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
+    next = `kept as ${kept}: commit it; it runs with ${commandLine({ command: 'explore', file: scenarioFile ?? 'scenarios' })}`;
   }
   terminal.print(replayText(replayed, { colors: terminal.colors, file, protocol, toolVersion, saved, next }));
   return exitCode;

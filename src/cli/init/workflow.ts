@@ -23,6 +23,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo apt-get update && sudo apt-get install -y bubblewrap
       - run: npm ci${build === undefined ? '' : ` && ${build}`}
+      # Add steps here that install or build the binaries of your exec: lines.
       # Runs the regressions and the whole plan. With --for 20m, random runs fill the remaining time.
       - run: npx tutti explore tutti.yaml
       - uses: actions/upload-artifact@v4

@@ -160,6 +160,7 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const variations = isSameCode ? original.variations : undefined;
   return {
     ...fields,
+    ...(original.situations && { situations: original.situations }),
     ...(files && { files }),
     ...(variations && { variations }),
     counterexample,

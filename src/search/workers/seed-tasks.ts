@@ -171,16 +171,11 @@ function runRegression(
     return { ...ran, result, evidence: evidenceOf(result, failure, prepared) };
   };
   const { result, evidence, timelineOf } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
-  const isKnown =
-    evidence !== 'same' && evidence !== 'new' && (result.verdict === 'violated' || result.verdict === 'stuck');
-  const asExpected = result.verdict === 'held' || isKnown;
-  return {
-    ...result,
-    scenario: name,
-    asExpected,
-    timeline: asExpected ? [] : timelineOf(result),
-    ...(isKnown && { knownFindings: [] }),
-  };
+  const named = { ...result, scenario: name, asExpected: evidence === 'gone' };
+  if (evidence === 'same' || evidence === 'new') return { ...named, timeline: timelineOf(result) };
+  if (result.verdict !== 'violated' && result.verdict !== 'stuck') return named;
+  if (evidence === 'gone') return { ...named, knownFindings: [] };
+  return { ...named, verdict: 'vacuous', violations: [], stuck: null, reason: 'a known finding has ended the run' };
 }
 
 function selfCheck(task: SelfCheckTask, prepared: PreparedScenario, { keepGoing, onProgress }: TaskHooks): SeedReply {

@@ -93,7 +93,7 @@ it('a regression is kept with one command, and runs with the current programs wh
 
   writeFileSync(join(folder, 'tutti.yaml'), programs('on') + crash);
   const kept = await tutti(folder, ['keep', file]);
-  expect(kept.out).toMatch(/commit regressions\/\S+\.json; it runs with npx tutti explore tutti\.yaml/);
+  expect(kept.out).toMatch(/kept as regressions\/\S+\.json: commit it; it runs with npx tutti explore tutti\.yaml/);
   expect(kept.code).toBe(0);
 
   // The folder gives the scenario its name. Only the regression has the crash now.
@@ -106,6 +106,37 @@ it('a regression is kept with one command, and runs with the current programs wh
   expect(await explore('other.yaml')).toMatchObject({ code: 0, out: expect.not.stringContaining(' 9 runs ') });
   renameSync(join(checkout, 'other.yaml'), join(checkout, 'tutti.yaml'));
   expect(await explore('tutti.yaml')).toMatchObject({ code: 1, out: expect.stringContaining('replay regressions/') });
+
+  // A regression without its scenario runs with any other, and never takes one from a folder above.
+  renameSync(join(checkout, 'tutti.yaml'), join(checkout, 'renamed.yaml'));
+  writeFileSync(join(checkout, '..', 'tutti.yaml'), programs('on'));
+  expect((await explore('renamed.yaml')).out).toContain(' 9 runs ');
+  writeFileSync(join(checkout, 'regressions', 'empty.json'), '');
+  expect((await explore('renamed.yaml')).code).toBe(2);
+});
+
+it('a failure is replayed with its own project, also from a folder that has files of the same names', async () => {
+  const buggy = projectWith(`${programs('on')}workload: { broadcasts: 2 }`, 2);
+  const fixed = projectWith(`${programs('on')}workload: { broadcasts: 2 }`);
+  const { code, out } = await tutti(fixed, ['replay', join(buggy, await failureIn(buggy))]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/^✗ {2}reproduced /)]);
+});
+
+it('a known finding excuses a new one in a replay only if the run has its situation', async () => {
+  const scenario = `${programs('off')}chaos: [crashes]\n`;
+  const folder = projectWith(scenario);
+  await tutti(folder, ['run', '--situation', 'crashes-when-idle']);
+  const file = readdirSync(join(folder, 'failures')).find((name) => name.includes('-lost-'));
+  writeFileSync(join(folder, packageFile), 'module.exports = 2;');
+  const replayWith = async (situation: string) => {
+    writeFileSync(
+      join(folder, 'tutti.yaml'),
+      `${scenario}known: [{ finding: duplicated, situation: ${situation}, reason: x }]`,
+    );
+    return (await tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on'])).code;
+  };
+  expect(await replayWith('hard-texts')).toBe(4);
+  expect(await replayWith('crashes-when-idle')).not.toBe(4);
 });
 
 describe('known findings', () => {
