@@ -16,7 +16,7 @@ defineClient({
     await fetch('http://server:3000', { method: 'POST', body: text });
   },
   async *receive(_, { after = 0 }) {
-    for (; ; await sleep(500)) {
+    for (; ; await sleep(4000)) {
       const texts = await (await fetch('http://server:3000')).json();
       for (const text of texts.slice(after)) yield { text, cursor: ++after };
     }
@@ -35,8 +35,10 @@ createServer(async (request, response) => {
   if (request.method === 'GET') return response.end(JSON.stringify(messages));
   const message = await text(request).catch(() => undefined);
   if (message === undefined) return;
-  for (let copy = 0; copy < copies; copy++) messages.push(message);
-  if (process.env.DISK === 'on') appendFileSync('/data/log', JSON.stringify(message) + '\\n');
+  for (let copy = 0; copy < copies; copy++) {
+    messages.push(message);
+    if (process.env.DISK === 'on') appendFileSync('/data/log', JSON.stringify(message) + '\\n');
+  }
   response.end();
 }).listen(3000);`;
 
@@ -45,10 +47,10 @@ programs:
   server: { run: ./server.mjs, restart: 100ms, files: { /data/: '' }, env: { DISK: '${disk}' } }
   client: { run: ./client.mjs, role: client, count: 2, after: [server] }
 topology: { rooms: [general] }
-heal: { within: 5s }
+heal: { within: 15s }
 `;
 
-const crash = 'workload: { broadcasts: 3, every: 100ms }\nfaults: [{ at: 2s, crash: server, restart: 100ms }]\n';
+const crash = 'workload: { broadcasts: 3, every: 100ms }\nfaults: [{ at: 5s, crash: server, restart: 100ms }]\n';
 const packageFile = 'node_modules/copies/index.js';
 
 function projectWith(scenario: string, copies = 1): string {
@@ -136,7 +138,7 @@ it('a known finding excuses a new one in a replay only if the run has its situat
     return (await tutti(folder, ['replay', `failures/${file}`, '--set', 'programs.server.env.DISK=on'])).code;
   };
   expect(await replayWith('hard-texts')).toBe(4);
-  expect(await replayWith('crashes-when-idle')).not.toBe(4);
+  expect(await replayWith('crashes-when-idle')).toBe(0);
 });
 
 describe('known findings', () => {

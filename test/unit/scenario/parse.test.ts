@@ -70,6 +70,7 @@ describe('a scenario file', () => {
       deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
       eventOrder: 'fifo',
       mayLose: [],
+      known: [],
       heal: { mode: 'all', withinUs: 10_000_000 },
       limits: {
         events: 20_000_000,

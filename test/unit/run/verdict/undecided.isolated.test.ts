@@ -50,7 +50,7 @@ it('explore, a shard of it, and merge', async () => {
 });
 
 it('run and replay of a shrunk regression', async () => {
-  const { failure } = failing(powerLoss, '1', ackBeforeSync);
+  const { mutant: _, ...failure } = failing(powerLoss, '1', ackBeforeSync).failure;
   const text = failureText({ ...failure, expect: 'held', schedule: { base: 'defaults', overrides: [] } });
   const file = join(temporaryFolder({ 'old.json': text }), 'old.json');
   const namesFile = /proved nothing.*repeat +npx tutti replay \S+old.json/s;
