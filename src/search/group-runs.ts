@@ -36,17 +36,22 @@ const ofWholeSearch = ['fault-rule', 'fault-setting', 'trigger', 'at-least', 'so
 
 const sharedRunReason = 'the run has other situations too, so test a fix with the failure file';
 
+const untracedReason =
+  'its shared run has failed, and the search ended before it could test whether the finding is known';
+
 /** From good to bad. */
 const Trouble = { none: 0, undecided: 1, failed: 2 } as const;
 
 interface Decision {
   /** The worst that a situation was blamed for. */
   readonly trouble: number;
-  /** Whether a known finding of these situations may be the cause of this kind of finding in a shared run. */
+  /** Whether one of these situations has had this kind of finding as a known one. */
   explains(kind: string): boolean;
+  /** The situations that the end of the search has left without a run of their own. */
+  readonly notRun: readonly string[];
 }
 
-const noTrouble: Decision = { trouble: Trouble.none, explains: () => false };
+const noTrouble: Decision = { trouble: Trouble.none, explains: () => false, notRun: [] };
 
 /** `attempt` is the run of all `names`. */
 export async function decideGroup(
@@ -54,8 +59,7 @@ export async function decideGroup(
   attempt: Attempt | undefined,
   context: GroupContext,
 ): Promise<Decision> {
-  // The end of the search must not turn a known finding into a failure of the shared run.
-  if (attempt === undefined) return { ...noTrouble, explains: (kind) => context.isKnown(kind, names) };
+  if (attempt === undefined) return { ...noTrouble, notRun: names };
   const { result } = attempt;
   const decide = async (part: readonly string[]) =>
     part.length === 0 ? noTrouble : decideGroup(part, await context.attempt(part), context);
@@ -86,6 +90,7 @@ export async function decideGroup(
   const ofParts = {
     trouble: Math.max(Trouble.none, ...parts.map((part) => part.trouble)),
     explains: (kind: string) => parts.some((part) => part.explains(kind)),
+    notRun: parts.flatMap((part) => part.notRun),
   };
   if (ofParts.trouble >= trouble) return ofParts;
   const outcome = outcomeOf(suspect, result, context);
@@ -95,6 +100,11 @@ export async function decideGroup(
     if (findings.length > 0) context.settle({ ...outcome, state: 'known', findings });
     context.accept(attempt);
     return { ...ofParts, explains: (kind) => findings.includes(kind) || ofParts.explains(kind) };
+  }
+  if (outcome.state === 'failed' && unknown.every((kind) => context.isKnown(kind, ofParts.notRun))) {
+    context.settle({ ...noOutcome(suspect), reason: untracedReason });
+    context.accept(attempt);
+    return ofParts;
   }
   const isShared = outcome.state === 'failed' && begun.length > 1;
   context.settle({ ...outcome, findings: unknown, ...(isShared && { reason: sharedRunReason }) });

@@ -18,7 +18,10 @@ interface Situation extends Cell, Pick<SituationOutcome, 'findings'> {
   readonly state: SituationOutcome['state'] | 'not run';
 }
 
-/** The entries that no run has needed, although none of their situations is open, or has another finding. `situations` is the whole plan. */
+/**
+ * The entries that no run has needed. An entry stays if one of its situations is open, or has a finding that may hide
+ * the known one. `situations` is the whole plan.
+ */
 export function staleEntries(
   known: readonly KnownFinding[],
   situations: readonly Situation[],
@@ -44,8 +47,9 @@ export interface RandomFailure {
 }
 
 /**
- * The entries that would accept the findings of a search. A finding in the table gets an entry for its cell. One that
- * only a class can cover gets the harshest class of its faults: that of a random run, and each one of a protocol.
+ * The entries that would accept the findings of a search. A finding of the plan gets an entry for its cell. A random
+ * run has no cell, so its entry names the harshest class of its faults. Only such entries match the random runs of a
+ * protocol, so a protocol gets them for its plan too.
  */
 export function suggestedEntries(
   { known, hasPrograms }: TestCase,

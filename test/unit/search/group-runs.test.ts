@@ -129,7 +129,11 @@ it('a known finding of another situation is no excuse', async () => {
   expect(blamed).toEqual(['b in b']);
 });
 
-it('the end of the search does not turn a known finding into a failure', async () => {
+it('a finding that may be known is undecided if the search ends before the parts have run', async () => {
   const results = { abc: failsIn('abc', 'c'), c: 'interrupt', ab: 'interrupt' } as const;
-  expect(await decide('abc', results, '', 'a')).toMatchObject({ blamed: [], accepted: ['abc'], states: {} });
+  expect(await decide('abc', results, '', 'a')).toMatchObject({
+    blamed: [],
+    accepted: ['abc'],
+    states: { c: expect.stringMatching(/^undecided: its shared run has failed/) },
+  });
 });
