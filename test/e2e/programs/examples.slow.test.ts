@@ -29,7 +29,8 @@ it('a failure of programs repeats from any folder, and reports that their code h
   const failure = simulate(join(folder, 'tests/programs/http-chat.yaml')).failure();
   if (failure === undefined) throw new Error('the chat loses no message');
   // As if tutti had run in this folder.
-  const file = writeFailureFile({ ...failure, folder: 'tests/programs' }, join(folder, 'failures'), 'moved.json');
+  const moved = { ...failure, folder: 'tests/programs', scenarioFile: 'tests/programs/http-chat.yaml' };
+  const file = writeFailureFile(moved, join(folder, 'failures'), 'moved.json');
   expect(replay(file)).toMatchObject({ outcome: 'reproduced', isChanged: false });
 
   const server = join(folder, 'tests/programs/http-chat/server.mjs');
