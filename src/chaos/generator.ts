@@ -1,5 +1,6 @@
 /** Turns situations into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
-import { allowedClasses, type FaultClass, formatDuration, type Scenario } from '../scenario/index.ts';
+import { allowedClasses, clientNumber, type FaultClass, formatDuration, type Scenario } from '../scenario/index.ts';
+import type { ProgramPlan } from '../scenario/types.ts';
 import { formatSize } from '../values/units.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
@@ -23,10 +24,14 @@ export interface GeneratedScenario {
 /** One entry of a scenario's `situations`. */
 export interface NamedScript extends Pick<Script, 'operations' | 'faults'> {
   readonly name: string;
+  readonly hasCrowd?: boolean | undefined;
 }
 
 /** So many bytes of a message take as much processor time as one event. */
 const bytesPerEvent = 1_000;
+
+/** For each user of a crowd. */
+const crowdEvents = { login: 10, delivery: 3 };
 
 /** A protocol's deadlines allow for many unlucky elections in a row, and for retries that have backed off. */
 const deadlineRestarts = 40;
@@ -39,12 +44,27 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
   );
 }
 
-/** Unless the scenario states them, one room is enough, and so are three clients of a protocol. */
+/** Unless the scenario states them, one room is enough, and so are three clients of a protocol, or one user per copy. */
 export function smallTopologyOf({ scenario, data }: Pick<ChaosInput, 'scenario' | 'data'>): ScenarioFragment {
   const isNamed = scenario.operations.length + scenario.faults.length > 0 || isStated(data, 'workload', 'senders');
   const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
   const namesClients = isNamed || isStated(data, 'topology', 'rooms') || isStated(data, 'topology', 'members');
-  return { ...(!namesRooms && { rooms: 1 }), ...(scenario.programs === undefined && !namesClients && { clients: 3 }) };
+  const ofProtocol = namesClients ? undefined : 3;
+  const clients = scenario.programs === undefined ? ofProtocol : fewUsersOf(scenario.programs, data);
+  return { ...(!namesRooms && { rooms: 1 }), ...(clients !== undefined && { clients }) };
+}
+
+/** One client per copy, and all that the scenario names. Undefined if no program has further users. */
+function fewUsersOf(programs: readonly ProgramPlan[], data: ScenarioFragment): number | undefined {
+  if (programs.every(({ clients, nodes }) => clients.length <= nodes.length)) return undefined;
+  const lastClientIn = (value: unknown, key: string): number => {
+    if (typeof value === 'number') return key === 'members' ? value : 0;
+    if (typeof value === 'string') return [clientNumber(value, programs)].find(Number.isFinite) ?? 0;
+    return Object.entries(value ?? {}).reduce((last, [name, part]) => Math.max(last, lastClientIn(part, name)), 0);
+  };
+  const copies = programs.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
+  const { operations, faults, workload, topology, network } = data;
+  return Math.max(copies, lastClientIn([operations, faults, workload, topology, network], ''));
 }
 
 export class Generator {
@@ -62,6 +82,7 @@ export class Generator {
         isStated(data, 'topology', 'rooms') || scenario.topology.rooms.length > 1 || scenario.operations.length > 0,
       size: isStated(data, 'workload', 'size'),
       alphabet: isStated(data, 'workload', 'alphabet'),
+      clients: input.scenario.topology.clients,
     };
     const hasNoFaults = Array.isArray(data.faults) && data.faults.length === 0;
     this.system = new System(scenario, profile, stated, hasNoFaults ? [] : classesOf(input.scenario));
@@ -84,7 +105,8 @@ export class Generator {
     if (!kind.classes.every((name) => system.allows(name))) return [];
     return kind.situationsOf(system).filter((situation) => {
       const script = this.scriptOf(situation);
-      return endOf(script) <= limits.virtualUs && this.costOf(script) <= limits.events;
+      // The user has asked for a crowd. If it exceeds the limit, its run says so.
+      return endOf(script) <= limits.virtualUs && (kind.hasCrowd || this.costOf(script) <= limits.events);
     });
   }
 
@@ -95,7 +117,8 @@ export class Generator {
     const script = new Script({ ...parameters, limits: { ...scenario.limits, sizeBytes } });
     script.nowUs = startUs;
     situation.write(script, parameters);
-    return { name: situation.name, operations: script.operations, faults: script.faults };
+    const { operations, faults } = script;
+    return { name: situation.name, operations, faults, hasCrowd: situation.kind.hasCrowd };
   }
 
   /** The script of a situation that begins a run. It must meet clients that are connected. */
@@ -113,11 +136,19 @@ export class Generator {
   /** An estimate, in events. */
   costOf(script: NamedScript): number {
     const { events } = this.system.profile;
+    const users = script.hasCrowd ? this.system.stated.clients : 0;
+    const costOfMessage = (size: number) =>
+      events.message + users * crowdEvents.delivery + ((1 + users) * size) / bytesPerEvent;
     const costOfMessages = (operation: TimedOperation) =>
-      'broadcast' in operation ? (operation.count ?? 1) * (events.message + operation.size / bytesPerEvent) : 0;
+      'broadcast' in operation ? (operation.count ?? 1) * costOfMessage(operation.size) : 0;
     const messages = script.operations.reduce((sum, operation) => sum + costOfMessages(operation), 0);
     const restarts = script.faults.filter((fault) => 'restart' in fault).length;
-    return Math.ceil(messages + restarts * events.restart + (endOf(script) / 1_000_000) * events.idleSecond);
+    return Math.ceil(
+      users * crowdEvents.login +
+        messages +
+        restarts * events.restart +
+        (endOf(script) / 1_000_000) * events.idleSecond,
+    );
   }
 
   /** `kinds` are those of the scripts. Keys that the user has written take precedence over `environment`. */
@@ -136,6 +167,7 @@ export class Generator {
       );
     const hasOwnMessages = ['broadcasts', 'every'].some((key) => isStated(data, 'workload', key));
     const rooms = kinds.find((kind) => kind.rooms !== undefined)?.rooms;
+    const crowd = kinds.some(({ hasCrowd }) => hasCrowd) && { clients: stated.clients };
     const within = duration(Math.max(minDeadlineUs, deadlineRestarts * this.usual.restartUs));
     const virtualUs = scripts.reduce(
       (sum, script) => sum + 2 * (endOf(script) + scenario.heal.withinUs),
@@ -143,7 +175,7 @@ export class Generator {
     );
     const generated = {
       summary: scripts.map(({ name }) => name).join(', '),
-      topology: { ...smallTopologyOf({ scenario, data }), ...(rooms && { rooms }) },
+      topology: { ...smallTopologyOf({ scenario, data }), ...(rooms && { rooms }), ...crowd },
       ...environment,
       'event-order': 'random',
       // A service may refuse messages during any outage.

@@ -147,6 +147,7 @@ function groupsOf(situations: readonly Situation[], generator: Generator): reado
     return (
       group.length < maxGroupSize &&
       kinds.every(({ rooms }) => rooms === undefined) &&
+      kinds.every(({ hasCrowd }) => hasCrowd === next.kind.hasCrowd) &&
       kinds.filter(({ endsRun }) => endsRun).length <= 1 &&
       sum(scripts.slice(0, -1), (script) => generator.costOf(script)) < maxCost &&
       sum(scripts, (script) => generator.costOf(script)) <= limits.events &&

@@ -35,7 +35,10 @@ export function drawProgramRun(
     .map((kinds) =>
       kinds.filter(
         (kind) =>
-          kind.rooms === undefined && !kind.triesSizes && !(isFirst && (kind.classes.length > 0 || kind.endsRun)),
+          kind.rooms === undefined &&
+          !kind.hasCrowd &&
+          !kind.triesSizes &&
+          !(isFirst && (kind.classes.length > 0 || kind.endsRun)),
       ),
     )
     .map((kinds) => kinds.map((kind) => generator.situationsOf(kind)).filter(({ length }) => length > 0))

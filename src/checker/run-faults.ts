@@ -18,8 +18,8 @@ export class RunFaults implements Property {
   readonly #lastServer: NodeId;
   readonly #facts: RunFacts;
   readonly #add: (fact: HistoryFact) => void;
-  readonly #paused = new Set<NodeId>();
-  readonly #disconnected = new Set<NodeId>();
+  readonly #paused = new Map<NodeId, FaultPlace>();
+  readonly #disconnected = new Map<NodeId, FaultPlace>();
   /** The programs that are down for good. */
   readonly #lostServers = new Set<NodeId>();
   readonly #instantFaultsUs = new Map<string, number>();
@@ -57,8 +57,8 @@ export class RunFaults implements Property {
   packetFailed(from: NodeId, to: NodeId, name: PacketFault): void {
     for (const { scope, node, peer } of this.#endsOf(from, to)) {
       this.#addInstant(name, {
+        ...this.#placeOf(node),
         scope: scope === 'server' && name !== 'broken-connection' ? 'network' : scope,
-        node,
         peers: [peer],
         onlyDelays: name === 'retransmission' || undefined,
       });
@@ -67,27 +67,26 @@ export class RunFaults implements Property {
 
   /** A fault without a duration, such as a step of the clock. */
   struck(name: string, node: NodeId): void {
-    this.#addInstant(name, { scope: this.#scopeOf(node), node });
+    this.#addInstant(name, this.#placeOf(node));
   }
 
-  requested(node: NodeId, { kind }: Operation): void {
-    if (kind === 'disconnect') this.#begin(this.#disconnected, node, kind);
-    if (kind === 'connect') this.#end(this.#disconnected, node);
+  /** A user logs out alone. Only a machine can lose its network silently. */
+  requested(node: NodeId, operation: Operation): void {
+    if (operation.kind === 'connect') this.#end(this.#disconnected, node);
+    if (operation.kind !== 'disconnect') return;
+    const place = operation.isSilent ? this.#placeOf(node) : { scope: this.#scopeOf(node), node };
+    this.#begin(this.#disconnected, node, 'disconnect', place);
   }
 
   booted(node: NodeId, incarnation: number): void {
-    if (incarnation > 1) this.#add({ type: 'recovered', scope: this.#isClient(node) ? 'client' : 'crash', node });
+    if (incarnation > 1) this.#add({ type: 'recovered', ...this.#placeOfCrash(node) });
   }
 
   crashed(node: NodeId, isExit?: boolean): void {
     this.#end(this.#paused, node);
     this.#end(this.#disconnected, node);
-    this.#add({
-      type: 'fault',
-      scope: this.#isClient(node) ? 'client' : 'crash',
-      node,
-      name: isExit ? 'exit' : 'crash',
-    });
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.#end(this.#disconnected, user);
+    this.#add({ type: 'fault', ...this.#placeOfCrash(node), name: isExit ? 'exit' : 'crash' });
   }
 
   retired(node: NodeId): void {
@@ -100,7 +99,7 @@ export class RunFaults implements Property {
   }
 
   paused(node: NodeId): void {
-    this.#begin(this.#paused, node, 'pause');
+    this.#begin(this.#paused, node, 'pause', this.#placeOf(node));
   }
 
   unpaused(node: NodeId): void {
@@ -108,11 +107,11 @@ export class RunFaults implements Property {
   }
 
   degraded(node: NodeId, name?: string): void {
-    this.#add({ type: 'fault', scope: this.#scopeOf(node), node, name });
+    this.#add({ type: 'fault', ...this.#placeOf(node), name });
   }
 
   recovered(node: NodeId): void {
-    this.#add({ type: 'recovered', scope: this.#scopeOf(node), node });
+    this.#add({ type: 'recovered', ...this.#placeOf(node) });
   }
 
   outageStarted(outage: LinkOutage): void {
@@ -129,9 +128,9 @@ export class RunFaults implements Property {
     const clientsIn = (side: ReadonlySet<NodeId>) => [...side].filter((node) => this.#isClient(node));
     const fromServers = serversIn(from);
     const toServers = serversIn(to);
-    if (fromServers.length + toServers.length === 0) return [...from, ...to].map((node) => ({ scope: 'client', node }));
+    if (fromServers.length + toServers.length === 0) return [...from, ...to].map((node) => this.#placeOf(node));
     const links = (nodes: readonly NodeId[], peers: readonly NodeId[]) =>
-      peers.length === 0 ? [] : nodes.map((node) => ({ scope: this.#scopeOf(node), node, peers }));
+      peers.length === 0 ? [] : nodes.map((node) => ({ ...this.#placeOf(node), peers }));
     return [...links([...from], toServers), ...links(clientsIn(to), fromServers)];
   }
 
@@ -152,13 +151,25 @@ export class RunFaults implements Property {
     this.#add({ type: 'recovered', ...place });
   }
 
-  #begin(affectedNodes: Set<NodeId>, node: NodeId, name: string): void {
-    if (!affectedNodes.has(node)) this.degraded(node, name);
-    affectedNodes.add(node);
+  #begin(active: Map<NodeId, FaultPlace>, node: NodeId, name: string, place: FaultPlace): void {
+    if (active.has(node)) return;
+    active.set(node, place);
+    this.#add({ type: 'fault', ...place, name });
   }
 
-  #end(affectedNodes: Set<NodeId>, node: NodeId): void {
-    if (affectedNodes.delete(node)) this.recovered(node);
+  #end(active: Map<NodeId, FaultPlace>, node: NodeId): void {
+    const place = active.get(node);
+    active.delete(node);
+    if (place !== undefined) this.#add({ type: 'recovered', ...place });
+  }
+
+  /** The place of a fault that hits the node's machine. */
+  #placeOf(node: NodeId): FaultPlace {
+    return { scope: this.#scopeOf(node), node, ...(this.#facts.otherUsers?.has(node) && { hitsAllUsers: true }) };
+  }
+
+  #placeOfCrash(node: NodeId): FaultPlace {
+    return this.#isClient(node) ? this.#placeOf(node) : { scope: 'crash', node };
   }
 
   #scopeOf(node: NodeId): 'client' | 'server' {

@@ -71,8 +71,11 @@ export class RunHistory implements Property {
     this.#onEvent = onEvent;
     this.#hasMembershipLog = observes.has('applied') && observes.has('memberJoined');
     this.reportsConnections = cluster !== undefined && observes.has('connected') && observes.has('disconnected');
+    const machines = new Map<NodeId, NodeId>();
+    for (const [machine, users] of facts.otherUsers ?? []) for (const user of users) machines.set(user, machine);
     this.checker = new MessageChecker({
       ...options,
+      machineOf: (node) => machines.get(node) ?? node,
       guarantees,
       checksLatency: hasLatencyLimit || this.reportsConnections,
       reachableSinceUs:
@@ -284,6 +287,7 @@ export class RunHistory implements Property {
     if (!this.#isClient(node)) return;
     this.disconnected(node);
     this.add({ type: 'restarted', node, isDurable: this.#durableClients.has(node) });
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.crashed(user);
   }
 
   lostPower(node: NodeId): void {
@@ -296,6 +300,7 @@ export class RunHistory implements Property {
     for (const room of this.checker.rooms.values()) {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });
     }
+    for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
   }
 
   #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {

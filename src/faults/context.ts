@@ -22,7 +22,10 @@ export interface FaultContextOptions extends ClusterView {
 
 export class FaultContext {
   readonly simulator: SimulatorControl;
+  /** Resolves to machines. */
   readonly targets: TargetResolver;
+  /** Also resolves to the users that share a machine. */
+  readonly userTargets: TargetResolver;
   readonly badCopies: BadCopyBudget;
   readonly nodesByRegion: ReadonlyMap<string, readonly NodeId[]>;
   readonly #affected = new Map<string, Map<NodeId, number>>();
@@ -35,6 +38,9 @@ export class FaultContext {
   constructor(options: FaultContextOptions) {
     this.simulator = options.simulator;
     this.targets = new TargetResolver(options.simulator, options);
+    const { participants, participantsAndUsers: all } = options.simulator;
+    this.userTargets =
+      all.length > participants.length ? new TargetResolver(options.simulator, options, all) : this.targets;
     this.badCopies = options.badCopies ?? { allowsBadCopy: () => false };
     this.nodesByRegion = options.nodesByRegion ?? new Map();
   }
@@ -50,6 +56,12 @@ export class FaultContext {
   /** Whether a fault has yet to end, or to take its next step. */
   get hasActiveFaults(): boolean {
     return this.#pendingCount > 0;
+  }
+
+  /** Sets the meaning of `it`: the node of the event that has triggered a fault, or 0. */
+  setEventNode(node: NodeId): void {
+    this.targets.eventNode = this.simulator.nodes[node]?.runsOn.id ?? node;
+    this.userTargets.eventNode = node;
   }
 
   /** Ends fault injection: no callback runs from now on. */
@@ -75,7 +87,8 @@ export class FaultContext {
   onEvent(entry: TraceEntry): void {
     if (this.#waiting.size === 0) return;
     for (const awaited of this.#waiting) {
-      if (!matchesEvent(awaited.pattern, entry, (target, node) => this.targets.matchesTarget(target, node))) continue;
+      if (!matchesEvent(awaited.pattern, entry, (target, node) => this.userTargets.matchesTarget(target, node)))
+        continue;
       this.#waiting.delete(awaited);
       this.#occurred.add(awaited.pattern);
       this.#runAt(this.simulator.nowUs, awaited.callback);

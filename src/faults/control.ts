@@ -11,6 +11,8 @@ export interface FaultTarget {
   readonly state: 'up' | 'paused' | 'down';
   readonly incarnation: number;
   readonly retired: boolean;
+  /** For a user in the process of another node, that node. Its state, incarnation and retirement count. */
+  readonly runsOn: FaultTarget;
 }
 
 /** The parts of the simulator that faults may use. */
@@ -25,6 +27,8 @@ export interface SimulatorControl {
   readonly nodes: readonly (FaultTarget | undefined)[];
   /** The nodes that faults may hit. */
   readonly participants: readonly FaultTarget[];
+  /** The nodes that a disconnect may hit. */
+  readonly participantsAndUsers: readonly FaultTarget[];
   schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;

@@ -28,6 +28,11 @@ export class FaultDecisions {
     return this.#context.targets.resolve(target, this.#decisionOf(name), isEligible);
   }
 
+  /** Like `nodes`, with each user of a process as a node of its own. */
+  users(target: Target, isEligible: IsEligible): readonly FaultTarget[] {
+    return this.#context.userTargets.resolve(target, this.#decisionOf('target'), isEligible);
+  }
+
   /** `draw` turns a random 32-bit word into the value. */
   value(name: string, defaultValue: number, draw: (word: number) => number): number {
     return this.#context.simulator.decisions.decide(this.#decisionOf(name), defaultValue, draw);

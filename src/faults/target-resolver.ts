@@ -32,13 +32,16 @@ export class TargetResolver {
   readonly #simulator: SimulatorControl;
   readonly #cluster: ClusterView;
   readonly #nodes: readonly FaultTarget[];
+  readonly #byId: ReadonlyMap<NodeId, FaultTarget>;
   /** The node of the event that triggered the fault, or 0. Scenarios call it `it`. */
   eventNode: NodeId = 0;
 
-  constructor(simulator: SimulatorControl, cluster: ClusterView) {
+  /** Targets mean only these `nodes`. */
+  constructor(simulator: SimulatorControl, cluster: ClusterView, nodes = simulator.participants) {
     this.#simulator = simulator;
     this.#cluster = cluster;
-    this.#nodes = simulator.participants;
+    this.#nodes = nodes;
+    this.#byId = new Map(nodes.map((node) => [node.id, node]));
   }
 
   /**
@@ -67,7 +70,7 @@ export class TargetResolver {
       case 'one':
         return this.#draw(this.#nodesOfRole(target.role), 1, decision, isEligible);
       case 'copy': {
-        const copies = this.#nodes.filter(({ name }) => target.names.includes(name));
+        const copies = this.#nodes.filter((node) => isCopy(node, target));
         return this.#draw(copies, 1, decision, isEligible);
       }
       case 'leader': {
@@ -100,15 +103,16 @@ export class TargetResolver {
    */
   matchesTarget(target: Target, id: NodeId): boolean {
     const { leaderOf, gatewayOf } = this.#cluster;
-    const node = this.#nodes.find((candidate) => candidate.id === id);
+    const node = this.#byId.get(id);
     if (node === undefined) return false;
     switch (target.kind) {
       case 'it':
         // `it` is the node of the event itself, so it cannot select events.
         return false;
       case 'named':
-      case 'copy':
         return target.names.includes(node.name);
+      case 'copy':
+        return isCopy(node, target);
       case 'all':
       case 'one':
         return isOfRole(node, target.role);
@@ -208,6 +212,10 @@ export class TargetResolver {
     if (node === undefined) throw new Error(`a fault needs a node of the layout, none is named '${name}'`);
     return node;
   }
+}
+
+function isCopy({ name, spec }: FaultTarget, target: Extract<Target, { kind: 'copy' }>): boolean {
+  return target.names.includes(name) || spec.program?.name === target.program;
 }
 
 function majorityOf(voters: readonly NodeId[]): number {

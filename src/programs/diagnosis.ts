@@ -10,6 +10,8 @@ export interface ProgramNode {
   readonly id: NodeId;
   readonly name: string;
   readonly isClient: boolean;
+  /** Set for a user in the process of another node. `status` is then that node's. */
+  readonly runsOn?: NodeId | undefined;
   readonly status: Diagnostics;
 }
 
@@ -39,7 +41,7 @@ export class ProgramDiagnosis implements Diagnosis {
   /** `nodes` are in the order of their ids. */
   constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]) {
     this.#nodes = nodes;
-    this.#programs = nodes.filter(({ id }) => !finalReaders.includes(id));
+    this.#programs = nodes.filter(({ id, runsOn }) => runsOn === undefined && !finalReaders.includes(id));
   }
 
   onWorkloadStart(): void {
@@ -64,7 +66,8 @@ export class ProgramDiagnosis implements Diagnosis {
     return looping && crashLoopOf(looping);
   }
 
-  explain(symptom: Symptom) {
+  explain(ofUsers: Symptom) {
+    const symptom = { ...ofUsers, nodes: [...new Set(ofUsers.nodes.map((id) => this.#nodes[id - 1]?.runsOn ?? id))] };
     const root = symptom.cause === 'crash-loop' ? undefined : this.#findCause(symptom);
     const { cause, nodes } = root ?? symptom;
     const named = this.#programs.filter(({ id }) => nodes.includes(id));

@@ -2,12 +2,13 @@
 
 import { posix } from 'node:path';
 import { defined } from '../base/assert.ts';
-import type { Guarantees, NodeId, RoomSpec } from '../contract/index.ts';
+import { itemAt } from '../base/lists.ts';
+import type { Guarantees, NodeId } from '../contract/index.ts';
 import { withHostName } from '../scenario/command.ts';
 import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
 import type { ProgramPlan, ReadyCheck } from '../scenario/types.ts';
-import type { ProgramNodeSpec, RunCost, SystemUnderTest } from '../simulator/index.ts';
+import type { ProgramNodeSpec, RunCost, SystemLayout, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
 import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
@@ -31,8 +32,9 @@ import { type MachineOptions, ProgramMachine, type Version } from './machine/mac
 import { addressOf, Capture, codec, Hosts, type Packet } from './machine/network/index.ts';
 import { PreemptionBudget } from './machine/preemption-budget.ts';
 import { Usage } from './machine/usage.ts';
-import { type ClientAssignment, UserAdapter } from './machine/user-adapter.ts';
+import { UserAdapter } from './machine/user-adapter.ts';
 import { NodeGuest } from './node/node-guest.ts';
+import { type Placed, place } from './placement.ts';
 import { ProgramError } from './program-error.ts';
 import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
@@ -51,22 +53,20 @@ interface Program extends ProgramPlan {
   readonly next?: Program | undefined;
 }
 
-interface Copy {
-  readonly id: NodeId;
-  readonly name: string;
-  readonly program: Program;
-  readonly isFinalReader: boolean;
+interface Copy extends Placed<Program> {
   /** The result of the `setup` command or the first start. */
   readonly saved?: SetupResult | undefined;
   /** The same for the container of the next version. */
   readonly savedOfNext?: SetupResult | undefined;
   /** Shared by all copies of a run. */
   readonly filesRead?: Set<string>;
-  readonly assignment?: ClientAssignment | undefined;
 }
 
-/** A run takes about a second, and `limits.events` could take days. */
-const cost: RunCost = { timeoutMs: 300_000, keepsTrace: true, needsCodeCache: true };
+/** A run takes about a second, and some milliseconds for each further user. `limits.events` could take days. */
+function costOf(plans: readonly ProgramPlan[]): RunCost {
+  const furtherUsers = plans.reduce((sum, { clients, nodes }) => sum + Math.max(0, clients.length - nodes.length), 0);
+  return { timeoutMs: 300_000 + 30 * furtherUsers, keepsTrace: true, needsCodeCache: true };
+}
 
 /** Also runs setups and first starts. Relative paths are resolved against `scenarioFolder`. @throws ProgramError */
 export function programSystem(
@@ -78,15 +78,17 @@ export function programSystem(
     ...programOf(plan, scenarioFolder),
     next: nextProgramOf(plan, scenarioFolder),
   }));
+  // The further users of a program share the setup of its copies.
+  const copyCount = programs.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
   const setups = new Map(
-    copiesOf(programs, Infinity).map((copy) => [
+    place(programs, { clients: copyCount, rooms: [], to }).map((copy) => [
       copy.name,
       { saved: filesAfterSetup(copy), savedOfNext: filesOfNextContainer(copy) },
     ]),
   );
   const system: SystemUnderTest = {
     name: 'programs',
-    cost,
+    cost: costOf(plans),
     sometimesInSource: sometimesNamesOf(plans.flatMap(versionsOf), scenarioFolder),
     topologyOptions: [],
     codec,
@@ -99,37 +101,59 @@ export function programSystem(
     explainDivergence: () => (programs.some(({ run }) => run === undefined) ? processor.untrapped() : undefined),
     // Each process has its own thread, so none shares a variable.
     instantiate: () => system,
-    layout({ clients, rooms }) {
-      const copies = copiesOf(programs, clients);
-      const names = copies.map(({ name }) => name);
-      const hosts = new Hosts(names, programs);
-      const usages = new Map(programs.map((program) => [program, new Usage()]));
-      const nodes = copies.map(({ id, name, program }) => {
-        const check = readyCheckOf(program, name);
-        const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
-        return { id, name, isClient: program.role === 'client', status };
-      });
-      const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
-      const preemptionBudget = new PreemptionBudget(finalReaders.length > 0);
-      const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
-      const filesRead = new Set(setupResults.flatMap((result) => [...(result?.filesRead ?? [])]));
-      return {
-        filesRead,
-        nodes: copies.map((copy, index) =>
-          nodeOf(
-            { ...copy, ...setups.get(copy.name), filesRead, assignment: assignmentOf(copy, copies, rooms, to) },
-            defined(nodes[index], 'the node of a copy').status,
-            copies,
-            { hosts, preemptionBudget },
-          ),
-        ),
-        finalReaders,
-        readBack: programReadBack(nodes, finalReaders),
-        diagnosis: new ProgramDiagnosis(nodes, finalReaders),
-      };
-    },
+    layout: ({ clients, rooms }, needMachines) =>
+      layoutOf(programs, place(programs, { clients, rooms, to, needMachines }), setups),
   };
   return system;
+}
+
+/** `setups` are by the name of a copy. */
+function layoutOf(
+  programs: readonly Program[],
+  placed: readonly Placed<Program>[],
+  setups: ReadonlyMap<string, Pick<Copy, 'saved' | 'savedOfNext'>>,
+): SystemLayout {
+  const copies = placed.filter(({ runsOn }) => runsOn === undefined);
+  const hosts = new Hosts(
+    placed.map(({ name, runsOn }) => (runsOn === undefined ? name : undefined)),
+    programs,
+  );
+  const usages = new Map(programs.map((program) => [program, new Usage()]));
+  const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
+  const shared = { hosts, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
+  const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
+  const filesRead = new Set(setupResults.flatMap((result) => [...(result?.filesRead ?? [])]));
+  const machines = new Map(
+    copies.map((copy) => {
+      const { id, name, program } = copy;
+      const check = readyCheckOf(program, name);
+      const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
+      const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
+      const users = new Map<NodeId, UserAdapter>();
+      return [
+        id,
+        { status, users, spec: nodeOf({ ...copy, ...setup, filesRead }, status, copies, { ...shared, users }) },
+      ];
+    }),
+  );
+  const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
+  const nodes = placed.map((node) => {
+    const { id, name, program, runsOn, isFinalReader, assignment } = node;
+    const { status, users } = machineOf(node);
+    users.set(id, new UserAdapter(status, isFinalReader, assignment));
+    status.userCount = users.size;
+    return { id, name, isClient: program.role === 'client', runsOn, status };
+  });
+  return {
+    filesRead,
+    nodes: placed.map((node) => {
+      const { name, runsOn } = node;
+      return runsOn === undefined ? machineOf(node).spec : { ...machineOf(node).spec, name, runsOn };
+    }),
+    finalReaders,
+    readBack: programReadBack(nodes, finalReaders),
+    diagnosis: new ProgramDiagnosis(nodes, finalReaders),
+  };
 }
 
 function nextProgramOf(plan: ProgramPlan, scenarioFolder: string): Program | undefined {
@@ -174,33 +198,6 @@ function checkReadOnly({ name, setup, 'read-only': paths }: Program, disk: DiskI
   if (missing === undefined) return;
   const remedy = 'name a path that exists at the start; `files` can create a folder';
   throw new ProgramError(name, 'read-only', `its machine has no ${missing}`, remedy);
-}
-
-/** The servers, the first `clientCount` clients, and one final reader per client program. */
-function copiesOf(programs: readonly Program[], clientCount: number): readonly Copy[] {
-  const all = programs.flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
-  const servers = all.filter(({ program }) => program.role === 'server');
-  const clients = all.filter(({ program }) => program.role === 'client');
-  const active = clients.slice(0, clientCount);
-  const finalReaders = [...new Set(active.map(({ program }) => program))].map((program) => ({
-    name: defined(program.finalReader, 'the final reader of a client'),
-    program,
-    isFinalReader: true,
-  }));
-  return [...servers, ...active, ...finalReaders].map((copy, index) => ({ ...copy, id: index + 1 }));
-}
-
-/** A final reader reads every room. */
-function assignmentOf(
-  { id, name, program, isFinalReader }: Copy,
-  copies: readonly Copy[],
-  rooms: readonly RoomSpec[],
-  to: Guarantees['to'],
-): ClientAssignment | undefined {
-  if (program.role !== 'client') return undefined;
-  const number = id - copies.findIndex((copy) => copy.program.role === 'client');
-  const own = rooms.filter(({ members }) => isFinalReader || members.includes(number));
-  return { name, rooms: own.map((room) => room.name), durable: to === 'subscribed' };
 }
 
 function diskImageOf(program: Program, processSpec: MachineOptions['processSpec']): DiskImage {
@@ -348,18 +345,17 @@ function nodeOf(
   copy: Copy,
   diagnostics: Diagnostics,
   copies: readonly Copy[],
-  shared: Pick<MachineOptions, 'hosts' | 'preemptionBudget'>,
+  parts: Pick<MachineOptions, 'hosts' | 'preemptionBudget' | 'users'>,
 ): ProgramNodeSpec<Packet> {
-  const { name, program, isFinalReader, assignment } = copy;
+  const { name, program, isFinalReader } = copy;
   const { role, restartUs, after, next } = program;
   const { processSpec, diskImage, stopSignal } = versionOf(copy);
   const options: MachineOptions = {
     processSpec,
     diskImage,
     nextVersion: next && versionOf({ ...copy, program: next, saved: copy.savedOfNext }),
-    ...shared,
+    ...parts,
     diagnostics,
-    user: new UserAdapter(diagnostics, isFinalReader, assignment),
     restartUs,
     restartsOnlyOnFailure: program['restart-on'] === 'failure',
     stopSignal,

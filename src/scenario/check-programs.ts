@@ -48,10 +48,10 @@ export function checkPrograms(
   if (heal?.mode === 'quorum') {
     addError(['heal', 'mode'], 'programs have no shards, so there is no quorum to heal', 'remove this key');
   }
-  const clients = programs.flatMap(({ role, nodes }) => (role === 'client' ? nodes : [])).length;
+  const clients = programs.reduce((sum, program) => sum + program.clients.length, 0);
   if (topology !== undefined && topology.clients > clients) {
     const message = `expected at most ${clients} clients, found ${topology.clients}`;
-    addError(['topology', 'clients'], message, 'raise `count` of a program with role: client');
+    addError(['topology', 'clients'], message, 'raise `count` or `users` of a program with role: client');
   }
   for (const [index, rule] of faults.entries()) {
     for (const [target, keyPath] of rule === undefined ? [] : targetsOf(rule)) {
@@ -65,7 +65,7 @@ export function checkPrograms(
     if (planned?.operation.kind !== 'command') continue;
     const { name } = planned.operation;
     const declared =
-      programs.find(({ nodes }) => nodes.includes(planned.node))?.commands.map((each) => each.name) ?? [];
+      programs.find((program) => hasNode(program, planned.node))?.commands.map((each) => each.name) ?? [];
     if (declared.length === 0 || declared.includes(name)) continue;
     const remedy = `the commands of ${planned.node} are ${joinShortened(declared)}`;
     addError(['operations', index, 'command'], `unknown command "${name}"${didYouMean(name, declared)}`, remedy);
@@ -112,7 +112,7 @@ function dependencyPath(from: string, to: string, programs: Programs, seen: Set<
 function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
   if (!('names' in target))
     return { problem: 'upgrade takes a program or its copies', remedy: 'name a program that has the key upgrade' };
-  const isHit = ({ name, nodes }: ProgramPlan) => [name, ...nodes].some((each) => target.names.includes(each));
+  const isHit = (program: ProgramPlan) => target.names.some((each) => each === program.name || hasNode(program, each));
   const name = programs.find((program) => isHit(program) && program.upgrade === undefined)?.name;
   if (name === undefined) return undefined;
   const remedy = `add programs.${name}.upgrade with its run, exec, image, args or env; or use deploy`;
@@ -122,14 +122,17 @@ function upgradeIssue(target: Target, programs: Programs): Issue | undefined {
 /** Programs have no leaders, replicas and gateways. */
 function targetProblem(target: Target, programs: Programs): string | undefined {
   if (target.kind === 'named') {
-    const nodes = programs.flatMap((program) => [program.name, ...program.nodes]);
-    const unknown = target.names.find((name) => !nodes.includes(name));
+    const unknown = target.names.find((name) => !programs.some((each) => name === each.name || hasNode(each, name)));
     return unknown && `there is no program "${unknown}"${didYouMean(unknown, validTargetWords(programs))}`;
   }
   const isRole = target.kind === 'one' || target.kind === 'all';
   if (target.kind === 'it' || target.kind === 'copy') return undefined;
   if (isRole && target.role !== 'replica' && target.role !== 'gateway') return undefined;
   return `programs have no ${target.kind === 'gateway-of' ? 'gateways' : (wordOf(target) ?? `${target.kind} of a shard`)}`;
+}
+
+function hasNode({ nodes, clients }: ProgramPlan, name: string): boolean {
+  return nodes.includes(name) || clients.includes(name);
 }
 
 const roleWords = ['server', 'servers', 'client', 'clients', 'node', 'nodes'];

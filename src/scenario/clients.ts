@@ -8,7 +8,14 @@ import { clientPattern } from '../values/targets.ts';
 import { didYouMean, quoteValue } from '../values/wording.ts';
 
 /** The programs of a scenario; undefined for a protocol. */
-type Programs = readonly { readonly role: string; readonly nodes: readonly string[] }[] | undefined;
+type Programs = readonly { readonly nodes: readonly string[]; readonly clients: readonly string[] }[] | undefined;
+
+interface Numbering {
+  readonly names: readonly string[];
+  readonly numbers: ReadonlyMap<string, number>;
+}
+
+const numberings = new WeakMap<NonNullable<Programs>, Numbering>();
 
 const namePattern = /^[a-z][a-z0-9-]*$/;
 
@@ -23,18 +30,18 @@ export function clientSchema() {
 }
 
 export function clientName(number: number, programs: Programs): string {
-  return programs === undefined ? `c${number}` : itemAt(namesOf(programs), number - 1);
+  return programs === undefined ? `c${number}` : itemAt(numberingOf(programs).names, number - 1);
 }
 
 /** Infinite if no client has this name. */
 export function clientNumber(name: string, programs: Programs): number {
-  if (programs !== undefined) return namesOf(programs).indexOf(name) + 1 || Number.POSITIVE_INFINITY;
+  if (programs !== undefined) return numberingOf(programs).numbers.get(name) ?? Number.POSITIVE_INFINITY;
   return clientPattern.test(name) ? Number(name.slice(1)) : Number.POSITIVE_INFINITY;
 }
 
 /** The error for a name that none of the first `clients` clients has. */
 export function unknownClient(name: string, clients: number, programs: Programs) {
-  const known = namesOf(programs ?? []).slice(0, clients);
+  const known = numberingOf(programs ?? []).names.slice(0, clients);
   const names = programs === undefined ? `c1 to c${clients}` : joinShortened(known);
   return {
     problem: `there is no client ${name}${didYouMean(name, known)}`,
@@ -42,6 +49,13 @@ export function unknownClient(name: string, clients: number, programs: Programs)
   };
 }
 
-function namesOf(programs: NonNullable<Programs>): readonly string[] {
-  return programs.flatMap(({ role, nodes }) => (role === 'client' ? nodes : []));
+/** The copies of all programs come before their further users, so a small `topology.clients` keeps each program. */
+function numberingOf(programs: NonNullable<Programs>): Numbering {
+  const known = numberings.get(programs);
+  if (known !== undefined) return known;
+  const copies = programs.flatMap(({ nodes, clients }) => clients.slice(0, nodes.length));
+  const names = copies.concat(...programs.map(({ nodes, clients }) => clients.slice(nodes.length)));
+  const numbering = { names, numbers: new Map(names.map((name, index) => [name, index + 1])) };
+  numberings.set(programs, numbering);
+  return numbering;
 }

@@ -34,6 +34,10 @@ import { type SourceDocument, setDefault } from './source.ts';
 export const programsProtocol = 'programs';
 
 const maxCopies = 100;
+const maxUsers = 1_000_000;
+const maxDevices = 10;
+/** With `users`: enough for a sender, a receiver, and a client that a fault hits. */
+const defaultCopies = 3;
 const maxCpus = 64;
 const maxHostNameLength = 64;
 const maxDnsNameLength = 253;
@@ -110,8 +114,14 @@ const programSchema = mapping({
     ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
   count: count(0, maxCopies)
-    .prefault(1)
-    .describe('Number of copies, each on a node of its own. 0 leaves the program out.'),
+    .optional()
+    .describe('Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),
+  users: count(1, maxUsers)
+    .optional()
+    .describe('For a client of defineClient: number of users, spread over its copies. Default: one per copy.'),
+  devices: count(1, maxDevices)
+    .optional()
+    .describe('With users: number of clients of each user. They log in with the name of the first. Default: 1.'),
   balance: keyword(['sticky', 'round-robin', 'dns'])
     .prefault('sticky')
     .describe(
@@ -196,6 +206,8 @@ export interface ProgramPlan
   readonly name: string;
   /** The nodes of its copies: `name`, or `name1`, `name2` and so on. Clients always have a number. */
   readonly nodes: readonly string[];
+  /** The names of its clients, one per device of each user. Those of the copies come first. Empty for a server. */
+  readonly clients: readonly string[];
   /** For a client, the name of one more copy. */
   readonly finalReader: string | undefined;
   /** Paths and contents, in the order of the paths. */
@@ -212,15 +224,18 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
   )
   .transform((programs, context) => {
     const taken = new Set<string>();
-    const present = sortedEntries(programs).filter(([, { count }]) => count > 0);
+    const present = sortedEntries(programs).filter(([, { count }]) => count !== 0);
     return present.map(([name, stated]): ProgramPlan => {
-      const { restart, env, files, role, count, reliable, ...program } = stated;
+      const { restart, env, files, role, count: _, reliable, ...program } = stated;
+      const { copies, clients: clientCount } = sizesOf(stated);
       const isClient = role === 'client';
       const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
-      const nodes = count === 1 && !isClient ? [name] : Array.from({ length: count }, (_, nth) => nameOfCopy(nth + 1));
-      const finalReader = isClient ? nameOfCopy(count + 1) : undefined;
-      const hostNames = [name, ...nodes, ...(finalReader === undefined ? [] : [finalReader])];
-      const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program);
+      const numbered = (length: number) => Array.from({ length }, (_, nth) => nameOfCopy(nth + 1));
+      const nodes = copies === 1 && !isClient ? [name] : numbered(copies);
+      const clients = isClient ? numbered(clientCount) : [];
+      const finalReader = isClient ? nameOfCopy(clientCount + 1) : undefined;
+      const hostNames = [name, ...(finalReader === undefined ? nodes : [...clients, finalReader])];
+      const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program) ?? usersProblem(stated);
       if (problem !== undefined) addIssue(context, { problem }, [name], true);
       else checkUpgrade(stated, (issue, key) => addIssue(context, issue, [name, 'upgrade', key], true));
       for (const hostName of hostNames) taken.add(hostName);
@@ -228,6 +243,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
         ...program,
         name,
         nodes,
+        clients,
         finalReader,
         role,
         env: Object.fromEntries(sortedEntries(env)),
@@ -238,6 +254,18 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       };
     });
   });
+
+function sizesOf({ count, users, devices = 1 }: Pick<StatedProgram, 'count' | 'users' | 'devices'>) {
+  if (users === undefined) return { copies: count ?? 1, clients: count ?? 1 };
+  const clients = count === 0 ? 0 : users * devices;
+  return { copies: Math.min(count ?? defaultCopies, clients), clients };
+}
+
+function usersProblem({ role, users, devices = 1 }: StatedProgram): string | undefined {
+  if (users === undefined) return devices > 1 ? 'devices needs users; add users: 2, or more' : undefined;
+  if (role !== 'client') return 'only a client has users; add role: client';
+  return users * devices > maxUsers ? `expected at most ${maxUsers} devices of all users together` : undefined;
+}
 
 /** Both versions use one disk, whose initial files differ between Node modules, Linux commands and images. */
 function checkUpgrade({ run, image, upgrade }: StatedProgram, report: (issue: Issue, key: string) => void): void {
@@ -315,8 +343,8 @@ export function completePrograms(source: SourceDocument): void {
   let clients = 0;
   for (const { value } of programs.items) {
     if (!isMap(value) || value.get('role') !== 'client') continue;
-    const copies = value.get('count');
-    clients += typeof copies === 'number' ? copies : 1;
+    const numberAt = (key: string) => [value.get(key)].find((stated) => typeof stated === 'number');
+    clients += sizesOf({ count: numberAt('count'), users: numberAt('users'), devices: numberAt('devices') }).clients;
   }
   setDefault(source.document, ['topology', 'clients'], clients);
 }
@@ -354,9 +382,11 @@ export function wordOf(target: Target): string | undefined {
   }
 }
 
-/** The nodes of the program with this name. Any other name stands for itself. */
+/** The copies of the server with this name, or the clients of such a program. Any other name stands for itself. */
 export function nodesOfProgram(name: string, programs: readonly ProgramPlan[] = []): readonly string[] {
-  return programs.find((program) => program.name === name)?.nodes ?? [name];
+  const program = programs.find((each) => each.name === name);
+  if (program === undefined) return [name];
+  return program.role === 'client' ? program.clients : program.nodes;
 }
 
 /** In regions, the name of a program means all its copies. */
@@ -365,7 +395,10 @@ export function expandProgramsInRegions(network: NetworkPlan, programs: readonly
     ...region,
     members: region.members.map((member) =>
       member.kind === 'named'
-        ? { ...member, names: member.names.flatMap((name) => nodesOfProgram(name, programs)) }
+        ? {
+            ...member,
+            names: member.names.flatMap((name) => programs.find((each) => each.name === name)?.nodes ?? name),
+          }
         : member,
     ),
   }));

@@ -112,7 +112,9 @@ export const topologySchema = mapping({
   gateways: count(0, 1_000).prefault(2).describe('Number of gateways: nodes between clients and replicas.'),
   clients: count(0, maxClients)
     .prefault(12)
-    .describe('Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies of the clients.'),
+    .describe(
+      'Number of clients. Those of a protocol are c1, c2, … Default with programs: all copies or users of the clients.',
+    ),
   rooms: rooms
     .prefault(3)
     .describe(

@@ -4,6 +4,7 @@
  * time, and memory has no bound.
  */
 
+import { getOrCreate } from '../base/maps.ts';
 import { newArena } from '../contract/bytes/index.ts';
 import type { AnyPacket, Codec, NodeId, ObservationName, Operation } from '../contract/index.ts';
 import { ClockControl } from './control/clocks.ts';
@@ -38,6 +39,8 @@ export class Simulator {
   readonly nodes: SimNodes;
   /** The nodes that take part from the start, in order. Only these are booted, healed and hit by faults. */
   readonly participants: readonly SimNode[];
+  /** The same, and the users that run in their processes. */
+  readonly participantsAndUsers: readonly SimNode[];
   /** The other nodes. Each stays down until it is restarted by its id. */
   readonly standbyNodes: readonly SimNode[];
   readonly decisions: Decisions;
@@ -111,7 +114,10 @@ export class Simulator {
     const validator = new ObservationValidator(options);
     const services = { queue, log, runner, transport, timers, decisions, validator };
     this.standbyNodes = (options.standbyNodes ?? []).map((id) => nodeWithId(nodes, id));
-    this.participants = nodes.filter((node) => node !== undefined).filter((node) => !this.standbyNodes.includes(node));
+    this.participantsAndUsers = nodes
+      .filter((node) => node !== undefined)
+      .filter((node) => !this.standbyNodes.includes(node));
+    this.participants = this.participantsAndUsers.filter((node) => node.runsOn === node);
     this.nodeControl = new NodeControl(nodes, this.participants, dispatcher.serviceQueues, services);
     this.links = new LinkControl(log, network, transport);
     this.disks = new DiskControl(log, nodes);
@@ -262,13 +268,14 @@ export class Simulator {
   /** Passes an operation to a node; false if its process is down or paused. */
   perform(id: NodeId, operation: Operation): boolean {
     const node = this.node(id);
-    if (node.state !== 'up') return false;
+    const { runsOn } = node;
+    if (runsOn.state !== 'up') return false;
     const contentHash = this.#transport.sealer.seal(operation);
     this.#log.recordEvent({ what: 'operation', detail: operation }, id, 0, contentHash);
     this.#log.observer.requested(id, operation);
     this.#runner.perform(node, operation);
     // The operation keeps a slow node busy, which delays its queued events.
-    if (node.mayQueueEvents) this.#dispatcher.serviceQueues.charge(node);
+    if (runsOn.mayQueueEvents) this.#dispatcher.serviceQueues.charge(runsOn);
     return true;
   }
 
@@ -357,11 +364,21 @@ export type EndReason = 'stopped' | 'violation' | 'events' | 'virtual-time' | 'r
 
 function buildNodes(options: SimulatorOptions, context: DiskContext): SimNodes {
   const { layout, initialFiles = [], clocks, decisions } = options;
-  const nodes = layout.map((spec, index) => {
+  const nodes: (SimNode | undefined)[] = [undefined];
+  const users = new Map<SimNode, SimNode[]>();
+  for (const [index, spec] of layout.entries()) {
     const id = index + 1;
-    const model = spec.isReliable ? { ...options.disk, faults: noFaults } : options.disk;
-    const disk = new SimDisk({ node: { id, name: spec.name }, model, initial: initialFiles[index], context });
-    return new SimNode(id, spec, new NodeClock(spec.name, clocks, decisions), disk);
-  });
-  return [undefined, ...nodes];
+    if (spec.runsOn === undefined) {
+      const model = spec.isReliable ? { ...options.disk, faults: noFaults } : options.disk;
+      const disk = new SimDisk({ node: { id, name: spec.name }, model, initial: initialFiles[index], context });
+      nodes.push(new SimNode(id, spec, new NodeClock(spec.name, clocks, decisions), disk));
+    } else {
+      const machine = nodeWithId(nodes, spec.runsOn);
+      const user = new SimNode(id, spec, machine.clock, machine.disk, machine);
+      nodes.push(user);
+      getOrCreate(users, machine, () => []).push(user);
+    }
+  }
+  for (const [machine, others] of users) machine.otherUsers = others;
+  return nodes;
 }

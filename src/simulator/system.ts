@@ -56,8 +56,11 @@ export interface SystemUnderTest extends Declarations {
   readonly projects?: readonly string[];
   /** The system for one execution, without state from earlier ones. @throws SetupError */
   instantiate(options: InstanceOptions): SystemUnderTest;
-  /** Each execution calls this once, so the result may hold state of the run. */
-  layout(topology: Topology): SystemLayout;
+  /**
+   * Each execution calls this once, so the result may hold state of the run. A client that is named in `needMachines`
+   * does not run on the machine of another.
+   */
+  layout(topology: Topology, needMachines?: ReadonlySet<string>): SystemLayout;
 }
 
 export interface InstanceOptions {
@@ -116,6 +119,8 @@ export type StartCondition = 'started' | 'ready' | 'completed';
 
 interface MachineParts<Packet extends AnyPacket = AnyPacket> {
   readonly program: ProgramStatus;
+  /** Set for a user in the process of another client. It never boots, and shares that node's state and faults. */
+  readonly runsOn?: NodeId;
   /** Its disk has no random faults. */
   readonly isReliable?: boolean;
   /** The programs that must meet a condition before this one starts. */

@@ -23,13 +23,19 @@ export interface UserRequests {
 
 export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
 
+type Listener = (request: never) => unknown;
+
 /** The connection to the simulator, if the program runs in one. */
 interface Simulation {
-  listen(kind: string, listener: (request: never) => unknown): void;
+  /** tutti holds back the requests of a kind until a report `listens` names it. */
+  subscribe(kind: string, listener: Listener): void;
   report(event: { readonly type: string } & Readonly<Record<string, unknown>>): void;
   assert(condition: unknown, description: string): void;
   misused(description: string): void;
 }
+
+/** One user's part of that connection. */
+type UserChannel = Pick<Simulation, 'subscribe' | 'report'>;
 
 const simulationKey = Symbol.for('tutti.simulation');
 const devicePath = '/dev/tutti';
@@ -55,13 +61,12 @@ function openDevice(): Simulation | undefined {
   let lines: NodeJS.EventEmitter | undefined;
   return {
     report,
-    listen(kind, listener) {
+    subscribe(kind, listener) {
       lines ??= readLines(fs.openSync(devicePath, 'r'));
       lines.on('line', (line: string) => {
         const { kind: requested, ...request } = JSON.parse(line);
         if (requested === kind) listener(request as never);
       });
-      report({ type: 'listens', kind });
     },
     assert(condition, description) {
       if (!condition) report({ type: 'unreachable', description });
@@ -75,6 +80,11 @@ function readLines(fd: number): NodeJS.EventEmitter {
   return process.getBuiltinModule('node:readline').createInterface(new Socket({ fd, writable: false }));
 }
 
+function listen(channel: UserChannel | undefined, kind: string, listener: Listener): void {
+  channel?.subscribe(kind, listener);
+  channel?.report({ type: 'listens', kind });
+}
+
 export const user = {
   /**
    * Calls the listener for each request of this kind.
@@ -83,7 +93,7 @@ export const user = {
    * user.on('broadcast', ({ room, text }) => socket.emit('say', room, text));
    */
   on<Kind extends keyof UserRequests>(kind: Kind, listener: UserListener<Kind>): void {
-    simulation()?.listen(kind, listener);
+    listen(simulation(), kind, listener);
   },
 
   /**
@@ -202,8 +212,10 @@ export class Refused extends Error {
 }
 
 export interface Login {
-  /** The client's name, such as `c1`. */
+  /** The user's name, such as `c1`. */
   readonly name: string;
+  /** Unique for each client. It differs from `name` only for the further `devices` of a user. */
+  readonly device: string;
   /** The client's rooms. After a join or a leave, the client connects again. */
   readonly rooms: readonly string[];
   /** Aborts when the connection is closed. */
@@ -278,6 +290,7 @@ export interface ClientDefinition<Connection, Cursor> {
 /**
  * Runs a client. It sends messages in order, and reports outcomes and deliveries. After an error or a timeout it closes
  * the connection, and connects again with a backoff. A producer needs no `receive`, and a consumer no `send`.
+ * With `users` in the scenario, one process runs many such clients, so keep the state of each in its connection.
  *
  * @example
  * defineClient({
@@ -291,11 +304,41 @@ export interface ClientDefinition<Connection, Cursor> {
 export function defineClient<Connection = undefined, Cursor = unknown>(
   definition: ClientDefinition<Connection, Cursor>,
 ): void {
-  if (simulation() === undefined) return;
+  const channel = simulation();
+  if (channel === undefined) return;
   const assignment = process.env.TUTTI_CLIENT;
   const mistake = assignment === undefined ? 'as a server; add `role: client`' : mistakeIn(definition);
   if (assignment === undefined || mistake !== undefined) misused(`calls defineClient ${mistake}`);
-  else void new Client(definition, JSON.parse(assignment)).run();
+  else runUsers(definition, JSON.parse(assignment), channel);
+}
+
+/** Runs the process's own user, and each further one that tutti logs in. */
+function runUsers<Connection, Cursor>(
+  definition: ClientDefinition<Connection, Cursor>,
+  own: Assignment,
+  channel: UserChannel,
+): void {
+  const channelOf = own.shared ? splitByDevice(channel) : () => channel;
+  const start = (assignment: Assignment) => void new Client(definition, assignment, channelOf(assignment.device)).run();
+  if (own.shared) listen(channel, 'login', start);
+  start(own);
+}
+
+/** In a process with several users, each request and report names its device. */
+function splitByDevice(channel: UserChannel): (device: string) => UserChannel {
+  const listenersByKind = new Map<string, Map<string, Listener>>();
+  const listenersOf = (kind: string) => {
+    const known = listenersByKind.get(kind);
+    if (known !== undefined) return known;
+    const listeners = new Map<string, Listener>();
+    listenersByKind.set(kind, listeners);
+    channel.subscribe(kind, ({ device, ...request }: { device: string }) => listeners.get(device)?.(request as never));
+    return listeners;
+  };
+  return (device) => ({
+    report: (event) => channel.report({ ...event, device }),
+    subscribe: (kind, listener) => listenersOf(kind).set(device, listener),
+  });
 }
 
 const defaultTimeoutMs = 5000;
@@ -330,24 +373,19 @@ function misused(description: string): void {
   simulation()?.misused(description);
 }
 
-/** The report of a stuck run quotes these lines. */
-function logFailure(step: string, reason: unknown): void {
-  const { message, code, cause } = Object(reason);
-  const text = [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
-  console.log(`${step} failed${text && `: ${text}`}`);
-  if (step !== 'close') simulation()?.report({ type: 'failed', step, reason: text });
-}
-
 function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {
   return typeof Object(value)[name] === 'function';
 }
 
-/** The value of `TUTTI_CLIENT`. */
+/** The value of `TUTTI_CLIENT`, or a request `login`. */
 interface Assignment {
   readonly name: string;
+  readonly device: string;
   readonly rooms: readonly string[];
   /** Subscriptions outlive their connections. */
   readonly durable: boolean;
+  /** The process may run further users. */
+  readonly shared: boolean;
 }
 
 /**
@@ -381,6 +419,7 @@ class Timeout extends Error {}
 class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
   readonly #assignment: Assignment;
+  readonly #channel: UserChannel;
   readonly #rooms: Set<string>;
   readonly #cursors = new Map<string, Cursor>();
   readonly #outbox: Outgoing[] = [];
@@ -393,9 +432,10 @@ class Client<Connection, Cursor> {
   #isListening = false;
   #wake = () => {};
 
-  constructor(definition: ClientDefinition<Connection, Cursor>, assignment: Assignment) {
+  constructor(definition: ClientDefinition<Connection, Cursor>, assignment: Assignment, channel: UserChannel) {
     this.#definition = definition;
     this.#assignment = assignment;
+    this.#channel = channel;
     this.#rooms = new Set(assignment.rooms);
   }
 
@@ -459,7 +499,8 @@ class Client<Connection, Cursor> {
 
   async #connect(session: Session): Promise<Connection> {
     const lost = (reason?: unknown) => this.#fail(session, 'the connection', reason);
-    const login = { name: this.#assignment.name, rooms: [...this.#rooms], signal: session.signal, lost };
+    const { name, device } = this.#assignment;
+    const login = { name, device, rooms: [...this.#rooms], signal: session.signal, lost };
     const connecting = Promise.resolve(this.#definition.connect?.(login) as Connection);
     const connection = await this.#inTime(connecting).catch((error) => {
       connecting.then((late) => this.#close(late)).catch(() => {});
@@ -475,43 +516,47 @@ class Client<Connection, Cursor> {
     if (this.#isListening) return;
     this.#isListening = true;
     if (this.#definition.receive !== undefined) {
-      simulation()?.report({ type: 'receives' });
-      simulation()?.listen('hold', ({ isOn }: { isOn: boolean }) => {
+      this.#channel.report({ type: 'receives' });
+      listen(this.#channel, 'hold', ({ isOn }: { isOn: boolean }) => {
         for (const report of this.#held ?? []) report();
         this.#held = isOn ? [] : undefined;
         this.#wake();
       });
     }
-    user.on('join', ({ room }) => {
+    this.#on('join', ({ room }) => {
       this.#rooms.add(room);
       this.#endOnRequest();
     });
-    user.on('leave', ({ room }) => {
+    this.#on('leave', ({ room }) => {
       this.#rooms.delete(room);
       this.#endOnRequest();
     });
     if (this.#definition.send !== undefined) {
-      user.on('broadcast', ({ room, text }) => {
+      this.#on('broadcast', ({ room, text }) => {
         this.#outbox.push({ room, text, wasTried: false });
         this.#wake();
       });
     }
     if (this.#definition.command !== undefined) {
-      user.on('command', (command) => {
+      this.#on('command', (command) => {
         this.#commands.push(command);
         this.#wake();
       });
     }
-    // A client without a connection cannot log out, so its machine loses the network instead.
-    if (this.#definition.connect === undefined) return;
-    user.on('disconnect', () => {
+    // A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+    if (this.#definition.connect === undefined && !this.#assignment.shared) return;
+    this.#on('disconnect', () => {
       this.#isOnline = false;
       this.#endOnRequest();
     });
-    user.on('connect', () => {
+    this.#on('connect', () => {
       this.#isOnline = true;
       this.#wake();
     });
+  }
+
+  #on<Kind extends keyof UserRequests>(kind: Kind, listener: UserListener<Kind>): void {
+    listen(this.#channel, kind, listener);
   }
 
   #send(session: Session, connection: Connection, message: Outgoing): void {
@@ -536,7 +581,7 @@ class Client<Connection, Cursor> {
       try {
         await (timeout === undefined ? this.#inTime(answer) : Promise.race([answer, Promise.reject(timeout)]));
         this.#delayMs = minDelayMs;
-        user.accepted(message.text);
+        this.#channel.report({ type: 'accepted', text: message.text });
       } catch (error) {
         if (error instanceof Timeout) timeout = error;
         this.#unconfirmed(session, message, error);
@@ -550,15 +595,16 @@ class Client<Connection, Cursor> {
   #unconfirmed(session: Session, message: Outgoing, error: unknown): void {
     if (error instanceof Refused) {
       this.#delayMs = minDelayMs;
-      if (message.wasTried) user.unknown(message.text);
-      else user.refused(message.text, error.message);
+      if (message.wasTried) this.#channel.report({ type: 'unknown', text: message.text });
+      else this.#channel.report({ type: 'refused', text: message.text, reason: error.message });
       return;
     }
     this.#fail(session, 'send', error);
     message.wasTried = true;
     if (this.#definition.retry) session.retries.push(message);
     // A retry may arrive after a later send. `unknown` exempts it from sender order, and `accepted` may still follow.
-    if (!this.#definition.retry || session.sends.length > 1) user.unknown(message.text);
+    if (!this.#definition.retry || session.sends.length > 1)
+      this.#channel.report({ type: 'unknown', text: message.text });
   }
 
   async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {
@@ -581,7 +627,7 @@ class Client<Connection, Cursor> {
         subscribed: () => {
           if (session.state !== 'open' || session.subscribedRooms.has(room)) return;
           session.subscribedRooms.add(room);
-          user.subscribed(room);
+          this.#channel.report({ type: 'subscribed', room });
         },
         deliver: async (message) => {
           if (!(await this.#deliver(session, room, message))) await new Promise(() => {});
@@ -610,12 +656,12 @@ class Client<Connection, Cursor> {
       const report = () => {
         if (cursor !== undefined) this.#cursors.set(room, cursor);
         this.#delayMs = minDelayMs;
-        user.delivered(room, text, position);
+        this.#channel.report({ type: 'delivered', room, text, position });
         resolve(true);
       };
       if (this.#held === undefined) return report();
       this.#held.push(report);
-      simulation()?.report({ type: 'held' });
+      this.#channel.report({ type: 'held' });
     });
   }
 
@@ -624,14 +670,23 @@ class Client<Connection, Cursor> {
       if (this.#definition.close) await this.#inTime(this.#definition.close(connection));
       else if (hasMethod(connection, 'close')) await this.#inTime(connection.close());
     } catch (error) {
-      logFailure('close', error);
+      this.#logFailure('close', error);
     }
   }
 
   #fail(session: Session, step: string, reason: unknown): void {
     if (reason instanceof ReferenceError) misused(`has a bug in \`${step}\`: ${reason.message}`);
-    if (session.state === 'open') logFailure(step, reason);
+    if (session.state === 'open') this.#logFailure(step, reason);
     this.#end(session);
+  }
+
+  /** The report of a stuck run quotes these lines. */
+  #logFailure(step: string, reason: unknown): void {
+    const { message, code, cause } = Object(reason);
+    const text = [message || code || reason, cause?.message].filter((part) => typeof part === 'string').join(': ');
+    const { shared, device } = this.#assignment;
+    console.log(`${shared ? `${device}: ` : ''}${step} failed${text && `: ${text}`}`);
+    if (step !== 'close') this.#channel.report({ type: 'failed', step, reason: text });
   }
 
   #endOnRequest(): void {
@@ -643,7 +698,8 @@ class Client<Connection, Cursor> {
   #end(session: Session | undefined): void {
     if (session?.state !== 'open') return;
     session.state = 'ending';
-    if (!this.#assignment.durable) for (const room of session.subscribedRooms) user.unsubscribed(room);
+    if (!this.#assignment.durable)
+      for (const room of session.subscribedRooms) this.#channel.report({ type: 'unsubscribed', room });
     this.#wake();
   }
 

@@ -57,8 +57,10 @@ type Client[C any] struct {
 
 // Login is the argument of Connect. After a join or a leave, the client connects again.
 type Login struct {
-	Name  string
-	Rooms []string
+	Name string
+	// Device is unique for each client. It differs from Name only for the further devices of a user.
+	Device string
+	Rooms  []string
 	// Lost reports that the connection has failed.
 	Lost func(reason error)
 }
@@ -85,26 +87,93 @@ type Subscription struct {
 }
 
 // Run sends messages in order, and reports outcomes and deliveries. After an error or a timeout it closes the
-// connection, and connects again with a backoff. It never returns, except outside tutti.
+// connection, and connects again with a backoff. It never returns, except outside tutti. With users in the scenario,
+// one process runs many such clients, so keep the state of each in its connection.
 func Run[C any](client Client[C]) {
-	device, err := os.OpenFile(devicePath, os.O_WRONLY, 0)
+	output, err := os.OpenFile(devicePath, os.O_WRONLY, 0)
 	if err != nil {
 		return
 	}
 	if client.Timeout == 0 {
 		client.Timeout = defaultTimeout
 	}
-	r := &runner[C]{Client: client, device: device, cursors: map[string]string{}, delay: minDelay, isOnline: true}
-	r.changed = sync.NewCond(&r.mutex)
-	if json.Unmarshal([]byte(os.Getenv("TUTTI_CLIENT")), &r.assignment) != nil {
-		r.misused("calls tutti.Run as a server; add `role: client`")
+	p := &process[C]{client: client, output: output, runners: map[string]*runner[C]{}}
+	var own assignment
+	if json.Unmarshal([]byte(os.Getenv("TUTTI_CLIENT")), &own) != nil {
+		p.misused("calls tutti.Run as a server; add `role: client`")
 	} else if client.Send != nil && client.Pipeline != nil {
-		r.misused("calls tutti.Run with both `Send` and `Pipeline`; set only one")
-	} else if !r.canSend() && client.Receive == nil {
-		r.misused("calls tutti.Run without `Send` and `Receive`; set at least one")
+		p.misused("calls tutti.Run with both `Send` and `Pipeline`; set only one")
+	} else if client.Send == nil && client.Pipeline == nil && client.Receive == nil {
+		p.misused("calls tutti.Run without `Send` and `Receive`; set at least one")
 	} else {
-		r.run()
+		p.run(own)
 	}
+}
+
+// An assignment is the value of TUTTI_CLIENT, or a request "login".
+type assignment struct {
+	Name, Device string
+	Rooms        []string
+	Durable      bool // Subscriptions outlive their connections.
+	Shared       bool // The process may run further users. Each request and report then names its device.
+}
+
+// A process runs its own user, and each further one that tutti logs in.
+type process[C any] struct {
+	client  Client[C]
+	output  *os.File
+	reads   sync.Once
+	runners map[string]*runner[C] // By the device of their requests. Once requests are read, only their reader uses it.
+}
+
+func (p *process[C]) run(own assignment) {
+	r := p.add(own)
+	if own.Shared {
+		p.report(report{"type": "listens", "kind": "login"})
+		p.reads.Do(p.readRequests)
+	}
+	r.run()
+}
+
+func (p *process[C]) add(user assignment) *runner[C] {
+	r := &runner[C]{Client: p.client, process: p, assignment: user, delay: minDelay, isOnline: true}
+	r.cursors = map[string]string{}
+	r.changed = sync.NewCond(&r.mutex)
+	if user.Shared {
+		r.tag = user.Device
+	}
+	p.runners[r.tag] = r
+	return r
+}
+
+func (p *process[C]) readRequests() {
+	input, err := os.Open(devicePath)
+	must(err)
+	go func() {
+		for lines := json.NewDecoder(input); ; {
+			var next request
+			must(lines.Decode(&next))
+			if next.Kind == "login" {
+				go p.add(next.assignment).run()
+			} else {
+				p.runners[next.Device].handle(next)
+			}
+		}
+	}()
+}
+
+func (p *process[C]) misused(description string) {
+	p.report(report{"type": "misused", "description": description})
+}
+
+// report makes one write, so that tutti gets the reports together.
+func (p *process[C]) report(reports ...report) {
+	var lines strings.Builder
+	for _, each := range reports {
+		must(json.NewEncoder(&lines).Encode(each))
+	}
+	_, err := p.output.WriteString(lines.String())
+	must(err)
 }
 
 type sessionState int
@@ -145,30 +214,28 @@ type hold struct{ deliveries []delivery }
 type request struct {
 	Kind, Room, Text string
 	IsOn             bool
-	Command
+	Arguments        map[string]any
+	assignment       // Name is also that of a command.
 }
 
 type report map[string]string
 
 type runner[C any] struct {
 	Client[C]
-	device  *os.File
+	process *process[C]
+	tag     string // The device in its reports, if the process is shared.
 	listens sync.Once
 
 	mutex      sync.Mutex // Guards the fields below, and the sessions.
 	changed    *sync.Cond
-	assignment struct {
-		Name    string
-		Rooms   []string
-		Durable bool // Subscriptions outlive their connections.
-	}
-	cursors  map[string]string
-	outbox   []outgoing
-	commands []Command
-	hold     *hold
-	delay    time.Duration
-	isOnline bool
-	session  *session
+	assignment assignment
+	cursors    map[string]string
+	outbox     []outgoing
+	commands   []Command
+	hold       *hold
+	delay      time.Duration
+	isOnline   bool
+	session    *session
 }
 
 func (r *runner[C]) run() {
@@ -180,7 +247,7 @@ func (r *runner[C]) run() {
 		}
 		r.session = s
 		lost := func(reason error) { r.fail(s, "the connection", reason) }
-		login := Login{Name: r.assignment.Name, Rooms: r.assignment.Rooms, Lost: lost}
+		login := Login{Name: r.assignment.Name, Device: r.assignment.Device, Rooms: r.assignment.Rooms, Lost: lost}
 		r.mutex.Unlock()
 		r.serve(s, login)
 		r.abandon(s)
@@ -231,7 +298,7 @@ func (r *runner[C]) serve(s *session, login Login) {
 		return
 	}
 	if r.closerOf(connection) == nil {
-		r.misused("has a connection without a method `Close`; set `Close` in tutti.Client")
+		r.process.misused("has a connection without a method `Close`; set `Close` in tutti.Client")
 		return
 	}
 	if r.Receive != nil {
@@ -255,7 +322,7 @@ func (r *runner[C]) serve(s *session, login Login) {
 	r.mutex.Unlock()
 	cancel() // The Close of a pool waits until Receive has released its connection.
 	if err := r.inTime(r.closerOf(connection), nil); err != nil {
-		fmt.Println("close failed:", err)
+		r.logFailure("close", err)
 	}
 }
 
@@ -302,8 +369,8 @@ func (r *runner[C]) canSend() bool {
 // listen shows tutti that the client has logged in.
 func (r *runner[C]) listen() {
 	kinds := []string{"join", "leave"}
-	// A client without a connection cannot log out, so its machine loses the network instead.
-	if r.Connect != nil {
+	// A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+	if r.Connect != nil || r.tag != "" {
 		kinds = append(kinds, "disconnect", "connect")
 	}
 	if r.canSend() {
@@ -323,15 +390,7 @@ func (r *runner[C]) listen() {
 		reports = append(reports, report{"type": "receives"})
 	}
 	r.report(reports...)
-	input, err := os.Open(devicePath)
-	must(err)
-	go func() {
-		for requests := json.NewDecoder(input); ; {
-			var next request
-			must(requests.Decode(&next))
-			r.handle(next)
-		}
-	}()
+	r.process.reads.Do(r.process.readRequests)
 }
 
 func (r *runner[C]) handle(next request) {
@@ -343,7 +402,7 @@ func (r *runner[C]) handle(next request) {
 		id, _, _ := strings.Cut(text, " ")
 		r.outbox = append(r.outbox, outgoing{Message: Message{Room: room, ID: id, Text: text}})
 	case "command":
-		r.commands = append(r.commands, next.Command)
+		r.commands = append(r.commands, Command{next.Name, next.Arguments})
 	case "hold":
 		r.release()
 		if next.IsOn {
@@ -518,7 +577,7 @@ func (r *runner[C]) fail(s *session, step string, reason error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if s.state == open {
-		fmt.Println(step, "failed:", reason) // The report of a stuck run quotes these lines.
+		r.logFailure(step, reason)
 		r.report(report{"type": "failed", "step": step, "reason": fmt.Sprint(reason)})
 	}
 	r.end(s)
@@ -571,18 +630,21 @@ func (r *runner[C]) inTime(work func() error, undo func()) error {
 	}
 }
 
-func (r *runner[C]) misused(description string) {
-	r.report(report{"type": "misused", "description": description})
+func (r *runner[C]) report(reports ...report) {
+	for _, each := range reports {
+		if r.tag != "" {
+			each["device"] = r.tag
+		}
+	}
+	r.process.report(reports...)
 }
 
-// report makes one write, so that tutti gets the reports together.
-func (r *runner[C]) report(reports ...report) {
-	var lines strings.Builder
-	for _, each := range reports {
-		must(json.NewEncoder(&lines).Encode(each))
+// logFailure prints a line that the report of a stuck run quotes.
+func (r *runner[C]) logFailure(step string, reason error) {
+	if r.tag != "" {
+		step = r.tag + ": " + step
 	}
-	_, err := r.device.WriteString(lines.String())
-	must(err)
+	fmt.Println(step, "failed:", reason)
 }
 
 func without(rooms []string, room string) (others []string) {

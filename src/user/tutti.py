@@ -25,8 +25,11 @@ _MAX_DELAY = 3.2
 _SIGNATURES = "connect(login), send(connection, message), receive(connection, subscription) and command(connection, command)"
 _ASYNC_FLAGS = 0x80 | 0x200  # CO_COROUTINE and CO_ASYNC_GENERATOR. Importing `inspect` would slow down each start.
 
-Login = collections.namedtuple("Login", "name rooms lost")
-Login.__doc__ = "`lost(reason)` reports that the connection has failed. After a join or a leave, the client connects again."
+Login = collections.namedtuple("Login", "name rooms lost device")
+Login.__doc__ = """`lost(reason)` reports that the connection has failed. After a join or a leave, the client connects again.
+
+`device` is unique for each client. It differs from `name` only for the further `devices` of a user.
+"""
 
 Message = collections.namedtuple("Message", "room id text")
 Message.__doc__ = "`id` is the first word of `text`. It is unique, and the same in each retry."
@@ -62,18 +65,20 @@ def run_client(
 
     With `pipeline`, `send` only writes the message, and returns a function that waits for the confirmation. The next
     `send` begins at once. These functions are called in order, one at a time, each with its own `timeout`.
+
+    With `users` in the scenario, one process runs many such clients, so keep the state of each in its connection.
     """
     if not os.path.exists(_DEVICE):
         return
-    client = _Client(connect, send, receive, command, close, retry, pipeline, timeout)
+    process = _Process((connect, send, receive, command, close, retry, pipeline, timeout))
     for name, function in dict(connect=connect, send=send, receive=receive, command=command, close=close).items():
         if getattr(getattr(function, "__code__", None), "co_flags", 0) & _ASYNC_FLAGS:
-            return client.misused(f"has an async `{name}`; write a plain function that blocks")
+            return process.misused(f"has an async `{name}`; write a plain function that blocks")
     if "TUTTI_CLIENT" not in os.environ:
-        return client.misused("calls run_client as a server; add `role: client`")
+        return process.misused("calls run_client as a server; add `role: client`")
     if send is None and receive is None:
-        return client.misused("calls run_client without `send` and `receive`; pass at least one")
-    client.run(**json.loads(os.environ["TUTTI_CLIENT"]))
+        return process.misused("calls run_client without `send` and `receive`; pass at least one")
+    process.run(json.loads(os.environ["TUTTI_CLIENT"]))
 
 
 def _start(function, *arguments):
@@ -128,14 +133,58 @@ class _Session:
         self.retries = []  # The messages of failed sends, oldest first. The next session begins with them.
 
 
+class _Process:
+    """Runs the process's own user, and each further one that tutti logs in. With several users, each request and report
+    names its device."""
+
+    def __init__(self, definition):
+        self._definition = definition
+        self._output = os.open(_DEVICE, os.O_WRONLY)
+        self._clients = {}
+        self._is_reading = False
+
+    def run(self, own):
+        client = self._add(own)
+        if own["shared"]:
+            self.report(dict(type="listens", kind="login"))
+            self.read_requests()
+        client.run()
+
+    def misused(self, description):
+        self.report(dict(type="misused", description=description))
+
+    def report(self, *reports):
+        """Makes one write, so that tutti gets the reports together."""
+        os.write(self._output, "".join(json.dumps(report) + "\n" for report in reports).encode())
+
+    def read_requests(self):
+        if not self._is_reading:
+            self._is_reading = True
+            _start(self._dispatch)
+
+    def _add(self, assignment):
+        client = _Client(self, assignment, *self._definition)
+        self._clients[client.tag.get("device")] = client
+        return client
+
+    def _dispatch(self):
+        for line in open(_DEVICE, "rb"):
+            request = json.loads(line)
+            if request["kind"] == "login":
+                _start(self._add(request).run)
+            else:
+                self._clients[request.pop("device", None)].handle(request)
+
+
 class _Client:
-    def __init__(self, connect, send, receive, command, close, retry, pipeline, timeout):
+    def __init__(self, process, assignment, connect, send, receive, command, close, retry, pipeline, timeout):
+        self._process, self._assignment = process, assignment
+        self.tag = dict(device=assignment["device"]) if assignment["shared"] else {}
         self._connect, self._send, self._receive, self._close = connect, send, receive, close
         self._command, self._retry, self._pipeline, self._timeout = command, retry, pipeline, timeout
-        self._device = os.open(_DEVICE, os.O_WRONLY)
         self._is_listening = False
         self._changed = threading.Condition()  # Guards the fields below, and the sessions.
-        self._rooms = []
+        self._rooms = assignment["rooms"]
         self._cursors = {}
         self._outbox = collections.deque()
         self._commands = collections.deque()
@@ -145,13 +194,13 @@ class _Client:
         self._is_online = True
         self._session = None
 
-    def run(self, name, rooms, durable):
-        self._rooms, self._is_durable = rooms, durable
+    def run(self):
+        name, device = self._assignment["name"], self._assignment["device"]
         while True:
             with self._changed:
                 self._changed.wait_for(lambda: self._is_online)
                 session = self._session = _Session()
-                login = Login(name, list(self._rooms), self._failure_handler(session))
+                login = Login(name, list(self._rooms), self._failure_handler(session), device)
             self._serve(session, login)
             self._abandon(session)
             self._back_off()
@@ -172,11 +221,13 @@ class _Client:
             self._changed.wait_for(lambda: self._delay == _MIN_DELAY, self._delay - _MIN_DELAY)
             self._delay = min(2 * self._delay, _MAX_DELAY)
 
-    def misused(self, description):
-        self._report(type="misused", description=description)
-
     def _report(self, **fields):
-        os.write(self._device, json.dumps(fields).encode() + b"\n")
+        self._process.report({**fields, **self.tag})
+
+    def _print(self, text):
+        """The report of a stuck run quotes these lines."""
+        prefix = f"{self.tag['device']}: " if self.tag else ""
+        print(f"{prefix}{text}\n", end="", flush=True)
 
     def _failure_handler(self, session):
         return lambda reason="it is closed": self._fail(session, "the connection", reason)
@@ -192,7 +243,7 @@ class _Client:
             _start(self._close_late, connecting)
             return
         if connection is not None and self._close is None and not hasattr(connection, "close"):
-            self.misused("has a connection without a method `close`; pass `close` to run_client")
+            self._process.misused("has a connection without a method `close`; pass `close` to run_client")
         if self._receive is not None and session.state == "open":
             for room in login.rooms:
                 _start(self._follow, session, connection, room, self._cursors.get(room))
@@ -211,7 +262,7 @@ class _Client:
         try:
             _Call(self._close_connection, connection).result(self._timeout)
         except Exception as error:
-            print(f"close failed: {error!r}", flush=True)
+            self._print(f"close failed: {error!r}")
 
     def _listen(self):
         """The first listener shows tutti that the client has logged in."""
@@ -220,18 +271,17 @@ class _Client:
         self._is_listening = True
         kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
         kinds += ["hold"] if self._receive else []
-        # A client without a connection cannot log out, so its machine loses the network instead.
-        kinds += ["disconnect", "connect"] if self._connect else []
+        # A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+        kinds += ["disconnect", "connect"] if self._connect or self.tag else []
         reports = [dict(type="listens", kind=kind) for kind in kinds]
         reports += [dict(type="receives")] if self._receive else []
-        os.write(self._device, "".join(json.dumps(report) + "\n" for report in reports).encode())
-        _start(self._read_requests)
+        self._process.report(*({**report, **self.tag} for report in reports))
+        self._process.read_requests()
 
-    def _read_requests(self):
-        for line in open(_DEVICE, "rb"):
-            with self._changed:
-                self._handle(**json.loads(line))
-                self._changed.notify_all()
+    def handle(self, request):
+        with self._changed:
+            self._handle(**request)
+            self._changed.notify_all()
 
     def _handle(self, kind, room=None, text=None, name=None, arguments=None, isOn=None):
         if kind == "broadcast":
@@ -276,7 +326,7 @@ class _Client:
         wait = self._send(connection, message)
         if self._pipeline:
             if not callable(wait):
-                self.misused("has `pipeline`, but its `send` returns no function; return one that awaits the answer")
+                self._process.misused("has `pipeline`, but its `send` returns no function; return one that awaits the answer")
             with self._changed:
                 session.may_overlap = True
                 self._changed.notify_all()
@@ -343,7 +393,7 @@ class _Client:
                 if session.state == "abandoned":
                     raise Abandoned()
                 if not isinstance(text, str):
-                    self.misused(f"receives {type(text).__name__} as the `text` of a message; decode it to str")
+                    self._process.misused(f"receives {type(text).__name__} as the `text` of a message; decode it to str")
                 held = self._held
                 if held is None:
                     return self._report_delivery(room, text, cursor, position)
@@ -383,12 +433,12 @@ class _Client:
         place = _place_of(reason)
         description = f"{reason!r} at {place}" if place else repr(reason)
         if isinstance(reason, (NameError, ImportError)):
-            self.misused(f"has a bug in `{step}`: {description}")
+            self._process.misused(f"has a bug in `{step}`: {description}")
         elif isinstance(reason, TypeError) and not place:
-            self.misused(f"has a wrong `{step}`: {reason}; write {_SIGNATURES}")
+            self._process.misused(f"has a wrong `{step}`: {reason}; write {_SIGNATURES}")
         with self._changed:
             if session.state == "open":
-                print(f"{step} failed: {description}", flush=True)  # The report of a stuck run quotes these lines.
+                self._print(f"{step} failed: {description}")
                 self._report(type="failed", step=step, reason=description)
             self._end(session)
 
@@ -400,7 +450,7 @@ class _Client:
         if session.state != "open":
             return
         session.state = "ending"
-        if not self._is_durable:
+        if not self._assignment["durable"]:
             for room in session.subscribed_rooms:
                 self._report(type="unsubscribed", room=room)
         self._changed.notify_all()

@@ -23,6 +23,7 @@ export function simulatedProgram(
   const defaults = {
     name: 'server',
     nodes: ['server'],
+    clients: [],
     role: 'server' as const,
     after: [],
     aliases: [],

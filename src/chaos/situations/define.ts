@@ -15,6 +15,8 @@ interface Traits {
   readonly endsRun?: true;
   /** It tries sizes that the service need not take. */
   readonly triesSizes?: true;
+  /** All `users` take part, so it shares a run only with its like. Other situations have one client per copy. */
+  readonly hasCrowd?: true;
   /** It needs these rooms, and so a run of its own. */
   readonly rooms?: readonly string[];
 }

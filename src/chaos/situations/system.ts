@@ -1,5 +1,6 @@
 /** The system as situations see it: who can send, and which nodes faults may hit. */
-import { clientName, type FaultClass, type Scenario } from '../../scenario/index.ts';
+import { clientName, clientNumber, type FaultClass, type Scenario } from '../../scenario/index.ts';
+import type { ProgramPlan } from '../../scenario/types.ts';
 import type { Profile, ProfiledNode } from '../profile.ts';
 import type { Sender } from '../script.ts';
 
@@ -33,6 +34,8 @@ export interface Stated {
   readonly rooms: boolean;
   readonly size: boolean;
   readonly alphabet: boolean;
+  /** With all `users`. */
+  readonly clients: number;
 }
 
 /** More senders make a situation dearer, and find no more. */
@@ -65,6 +68,15 @@ export class System {
 
   get hasPrograms(): boolean {
     return this.scenario.programs !== undefined;
+  }
+
+  /** The client programs that have more users than copies. */
+  get crowdPrograms(): readonly ProgramPlan[] {
+    const { programs = [] } = this.scenario;
+    return programs.filter(({ clients, nodes }) => {
+      const firstUser = clients[nodes.length];
+      return firstUser !== undefined && clientNumber(firstUser, programs) <= this.stated.clients;
+    });
   }
 
   get rooms(): readonly string[] {

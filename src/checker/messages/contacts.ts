@@ -10,6 +10,12 @@ export class Contacts {
   readonly #peers: (readonly NodeId[] | undefined)[] = [];
   /** By server, all servers that it reaches, and itself. The servers of a group share one set. */
   readonly #groups = new Map<NodeId, ReadonlySet<NodeId>>();
+  readonly #machineOf: (node: NodeId) => NodeId;
+
+  /** Contacts are those of machines. `machineOf` finds the one of a user. */
+  constructor(machineOf: (node: NodeId) => NodeId) {
+    this.#machineOf = machineOf;
+  }
 
   add({ scope, node, peer }: EventOf<'contact'>): void {
     this.#peers[node] = [peer].concat(this.#peers[node] ?? []);
@@ -22,11 +28,11 @@ export class Contacts {
   hasReached(node: NodeId, server: NodeId): boolean {
     if (this.#peers.length === 0) return true;
     const leadsThere = (peer: NodeId) => peer === server || this.#groups.get(peer)?.has(server) === true;
-    return leadsThere(node) || (this.#peers[node] ?? []).some(leadsThere);
+    return leadsThere(node) || (this.#peers[this.#machineOf(node)] ?? []).some(leadsThere);
   }
 
   arePeers(node: NodeId, other: NodeId): boolean {
-    const lists = (one: NodeId, peer: NodeId) => this.#peers[one]?.includes(peer) === true;
+    const lists = (one: NodeId, peer: NodeId) => this.#peers[this.#machineOf(one)]?.includes(peer) === true;
     return this.#peers.length === 0 || lists(node, other) || lists(other, node);
   }
 }

@@ -85,6 +85,8 @@ export interface FaultPlace {
   readonly node?: NodeId | undefined;
   /** Set if the fault hits only the node's links to these nodes. */
   readonly peers?: readonly NodeId[] | undefined;
+  /** The fault hits all users of the client's machine. */
+  readonly hitsAllUsers?: boolean | undefined;
   /** The fault cannot lose a message, like the loss of a segment that TCP retransmits. */
   readonly onlyDelays?: boolean | undefined;
 }

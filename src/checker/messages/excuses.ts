@@ -283,8 +283,8 @@ function findSubscriptionFault(miss: Miss, facts: Facts): Fault | undefined {
   if (broken.length === 0) return undefined;
   const deadlineUs = deadlineOf(miss, facts);
   return facts.faults.find(miss, (fault) => {
-    const { scope, node, onlyDelays, startUs = 0 } = fault;
-    if (scope === 'client' && !miss.receivers.some((receiver) => receiver.node === node)) return false;
+    const { scope, onlyDelays, startUs = 0 } = fault;
+    if (scope === 'client' && !miss.receivers.some(({ node }) => facts.faults.hits(fault, node))) return false;
     if (onlyDelays || startUs > deadlineUs) return false;
     return broken.some(({ startSeq }) => overlaps(fault, startSeq, miss.skippedSeq));
   });

@@ -37,28 +37,34 @@ type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
   count = 0;
-  readonly contacts = new Contacts();
+  readonly contacts: Contacts;
   /** Invariant: all lists are in order of the starts. */
   readonly crashes: Fault[] = [];
   /** The faults of servers, and of the links between them. */
   readonly #shared: Fault[] = [];
   /** The faults of each client and of its links. */
   readonly #byClient = new Map<NodeId | undefined, Fault[]>();
+  /** Those that hit all users of a machine. */
+  readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
+  readonly #machineOf: (node: NodeId) => NodeId;
   readonly #options: MessageCheckerOptions;
   readonly #rooms: ReadonlyMap<RoomId, Room>;
 
   constructor(options: MessageCheckerOptions, rooms: ReadonlyMap<RoomId, Room>) {
     this.#rooms = rooms;
     this.#options = options;
+    this.#machineOf = options.machineOf ?? ((node) => node);
+    this.contacts = new Contacts(this.#machineOf);
   }
 
   start(event: EventOf<'fault' | 'recovered'>): void {
-    const { scope, node, peers, onlyDelays, name = scope, seq: startSeq, atUs: startUs } = event;
+    const { scope, node, peers, hitsAllUsers, onlyDelays, name = scope, seq: startSeq, atUs: startUs } = event;
     const isSpontaneous = name === 'exit' && node !== undefined && this.near(node, startUs ?? 0) === undefined;
     const fault = {
       scope,
       node,
       peers,
+      hitsAllUsers,
       onlyDelays,
       name,
       isSpontaneous,
@@ -67,16 +73,16 @@ export class FaultLog {
       endSeq: never,
       endUs: undefined,
     };
-    const faults = scope === 'client' ? getOrCreate(this.#byClient, node, () => []) : this.#shared;
+    const faults = this.#listFor(event);
     assert((faults.at(-1)?.startSeq ?? -1) <= startSeq, 'faults are recorded in order');
     this.count++;
     faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
   }
 
-  end({ scope, node, peers, seq, atUs }: FaultPlace & Moment): void {
-    const faults = scope === 'client' ? this.ofClient(node) : this.#shared;
-    const fault = faults.findLast(
+  end(event: FaultPlace & Moment): void {
+    const { scope, node, peers, seq, atUs } = event;
+    const fault = this.#listFor(event).findLast(
       (each) =>
         each.endSeq === never && each.scope === scope && each.node === node && each.peers?.join() === peers?.join(),
     );
@@ -85,8 +91,19 @@ export class FaultLog {
     fault.endUs = atUs;
   }
 
-  ofClient(node: NodeId | undefined): readonly Fault[] {
-    return this.#byClient.get(node) ?? [];
+  #listFor({ scope, node, hitsAllUsers }: FaultPlace): Fault[] {
+    if (scope !== 'client') return this.#shared;
+    return getOrCreate(hitsAllUsers ? this.#byMachine : this.#byClient, node, () => []);
+  }
+
+  /** Includes the faults of its machine. */
+  ofClient(node: NodeId): readonly Fault[] {
+    return this.#listsOf([node]).slice(1).flat();
+  }
+
+  /** Whether the fault hit this node itself, or the machine of this user. */
+  hits(fault: Fault, node: NodeId | undefined): boolean {
+    return fault.node === (fault.hitsAllUsers && node !== undefined ? this.#machineOf(node) : node);
   }
 
   /**
@@ -99,10 +116,10 @@ export class FaultLog {
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
       return !isSpontaneous && !onlyDelays && startUs <= atUs && atUs < endUs + recoveryUs;
     };
-    const clients = [...this.#byClient.keys()].filter(
-      (client) => client === node || (client !== undefined && this.contacts.arePeers(client, node)),
-    );
-    return [...this.#shared, ...clients.flatMap((client) => this.ofClient(client))].findLast(
+    const isNear = (fault: Fault) =>
+      this.hits(fault, node) || (fault.node !== undefined && this.contacts.arePeers(fault.node, node));
+    const ofClients = [...this.#byClient.values(), ...this.#byMachine.values()].flat().filter(isNear);
+    return [...this.#shared, ...ofClients].findLast(
       (fault) => fault.endSeq > recoveredSeq && isRecent(fault) && this.#isReached(fault, [node]),
     );
   }
@@ -151,11 +168,12 @@ export class FaultLog {
    *
    * Messages may take different paths through the servers, so a fault of servers counts for the latency limit at least.
    */
-  hasRecovered({ message, receivers }: Path, { scope, node, peers, endSeq, endUs = never }: Fault): boolean {
+  hasRecovered({ message, receivers }: Path, fault: Fault): boolean {
+    const { scope, peers, endSeq, endUs = never } = fault;
     const { sender, sentSeq, sentUs = 0 } = message;
     const isOfClientAlone = scope === 'client' && peers === undefined;
     if (endSeq > sentSeq || (!isOfClientAlone && sentUs - endUs < this.#options.latencyLimitUs)) return false;
-    const isOfReceiver = scope === 'client' && node !== sender;
+    const isOfReceiver = scope === 'client' && !this.hits(fault, sender);
     const previousOf = ({ room, index, previousOfSender }: MessageRecord) =>
       isOfReceiver ? room.messages[index - 1] : previousOfSender;
     const hasGotOne = (receiver: Receiver) => {
@@ -169,7 +187,7 @@ export class FaultLog {
     const needsNoProof = (receiver: Receiver) =>
       (!receiver.hasListened && message.room.senders.has(receiver.node)) ||
       (scope === 'crash' && (receiver.subscriptionBefore(sentSeq)?.startSeq ?? -1) > endSeq);
-    const affected = receivers.filter((receiver) => !isOfReceiver || receiver.node === node);
+    const affected = receivers.filter((receiver) => !isOfReceiver || this.hits(fault, receiver.node));
     return affected.some(hasGotOne) && affected.every((receiver) => needsNoProof(receiver) || hasGotOne(receiver));
   }
 
@@ -242,7 +260,10 @@ export class FaultLog {
   }
 
   #listsOf(clients: readonly NodeId[]): readonly (readonly Fault[])[] {
-    return [this.#shared, ...clients.map((client) => this.ofClient(client))];
+    const lists = [this.#shared, ...clients.map((client) => this.#byClient.get(client) ?? [])];
+    if (this.#byMachine.size === 0) return lists;
+    const machines = new Set(clients.map(this.#machineOf));
+    return lists.concat(Array.from(machines, (machine) => this.#byMachine.get(machine) ?? []));
   }
 
   /** A server that works again is on no path if it has had no traffic since the sending, nor since the fault began. */

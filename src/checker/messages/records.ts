@@ -39,6 +39,8 @@ export interface MessageCheckerOptions {
   readonly lastTrafficUs?: ((node: NodeId) => number | undefined) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
+  /** The client whose process runs this user. Default: each client has its own. */
+  readonly machineOf?: ((node: NodeId) => NodeId) | undefined;
   /** Called for the first delivery of a message to each member, except for probes. */
   readonly onLatency?: ((latencyUs: number) => void) | undefined;
   /** False stores and examines each delivery by itself, which gives the same verdict. Default: true. */

@@ -2,6 +2,7 @@
 
 import { bernoulli } from '../../simulator/random/index.ts';
 import { flag, quantity } from '../../values/fields.ts';
+import type { Target } from '../../values/targets.ts';
 import { fraction } from '../../values/units.ts';
 import type { FaultContext } from '../context.ts';
 import type { FaultTarget } from '../control.ts';
@@ -10,6 +11,8 @@ import { defineFault, durationKey } from '../define.ts';
 
 /** A paused client cannot connect, so the injector retries after this time. */
 const retryDelayUs = 10_000;
+
+const allClients: Target = { kind: 'all', role: 'client' };
 
 export const clientFaults = [
   defineFault({
@@ -31,7 +34,8 @@ export const clientFaults = [
       return { key: 'silent', problem, remedy: 'use partition: { isolate: client }' };
     },
     inject({ target, for: durationUs, silent }, { context, draw }) {
-      const clients = draw.nodes(target, (node) => canDisconnect(node, context));
+      const isEligible = (node: FaultTarget) => canDisconnect(node, context);
+      const clients = silent ? draw.nodes(target, isEligible) : draw.users(target, isEligible);
       for (const client of clients) disconnect(client, silent, context);
       for (const client of clients) {
         reconnectAfter(draw.inRange(perNode('lasts', target, client), durationUs), client, context);
@@ -53,8 +57,10 @@ export const clientFaults = [
     },
     decisions: ['joins NODE', 'lasts', 'connect NODE'],
     inject({ target, fraction: fractionPpm, for: durationUs, jitter }, { context, draw }) {
+      // The name of a program means all its clients.
+      const isMeant = ({ spec }: FaultTarget) => target.kind !== 'copy' || spec.program?.name === target.program;
       const clients = draw
-        .nodes(target, (node) => canDisconnect(node, context))
+        .users(target.kind === 'copy' ? allClients : target, (node) => isMeant(node) && canDisconnect(node, context))
         .filter(({ name }) => draw.value(`joins ${name}`, 0, (word) => (bernoulli(word, fractionPpm) ? 1 : 0)) === 1);
       if (clients.length === 0) return false;
       context.simulator.counters.count('storm');
@@ -68,29 +74,30 @@ export const clientFaults = [
   }),
 ];
 
-function isDisconnected({ id, incarnation }: FaultTarget, context: FaultContext): boolean {
-  return context.affectedBy('disconnect').get(id) === incarnation;
+function isDisconnected({ id, runsOn }: FaultTarget, context: FaultContext): boolean {
+  return context.affectedBy('disconnect').get(id) === runsOn.incarnation;
 }
 
-function isActiveClient({ spec, state }: FaultTarget): boolean {
-  return spec.role === 'client' && state === 'up';
+function isActiveClient({ spec, runsOn }: FaultTarget): boolean {
+  return spec.role === 'client' && runsOn.state === 'up';
 }
 
 function canDisconnect(node: FaultTarget, context: FaultContext): boolean {
   return isActiveClient(node) && !isDisconnected(node, context);
 }
 
-function disconnect({ id, incarnation }: FaultTarget, isSilent: boolean, context: FaultContext): void {
-  context.affectedBy('disconnect').set(id, incarnation);
+function disconnect({ id, runsOn }: FaultTarget, isSilent: boolean, context: FaultContext): void {
+  context.affectedBy('disconnect').set(id, runsOn.incarnation);
   context.simulator.counters.count('disconnect');
   context.simulator.perform(id, isSilent ? { kind: 'disconnect', isSilent } : { kind: 'disconnect' });
 }
 
 function reconnectAfter(delayUs: number, client: FaultTarget, context: FaultContext): void {
-  const { id, incarnation } = client;
+  const { id, runsOn } = client;
+  const { incarnation } = runsOn;
   context.runAfter(delayUs, () => {
-    if (client.incarnation !== incarnation) return;
+    if (runsOn.incarnation !== incarnation) return;
     if (context.simulator.perform(id, { kind: 'connect' })) context.affectedBy('disconnect').delete(id);
-    else if (client.state === 'paused') reconnectAfter(retryDelayUs, client, context);
+    else if (runsOn.state === 'paused') reconnectAfter(retryDelayUs, client, context);
   });
 }

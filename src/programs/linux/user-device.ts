@@ -15,7 +15,7 @@ const maxQuotedCharacters = 80;
 const text = z.string();
 /** Most languages write a missing value as null. */
 const optional = <Value>(value: z.ZodType<Value>) => value.nullish().transform((given) => given ?? undefined);
-const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command', 'hold'];
+const requestKinds = ['broadcast', 'read', 'join', 'leave', 'connect', 'disconnect', 'command', 'hold', 'login'];
 
 const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
@@ -33,6 +33,8 @@ const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('sometimes'), name: text }),
   z.strictObject({ type: z.enum(['unreachable', 'misused']), description: text }),
 ]);
+
+const envelopeSchema = z.looseObject({ device: optional(text) });
 
 export class UserDevice implements Subsystem {
   readonly descriptions = new Set<OpenDescription>();
@@ -72,9 +74,10 @@ export class UserDevice implements Subsystem {
 }
 
 /** The report, or an error message. */
-function parseReport(line: string): z.output<typeof reportSchema> | string {
+function parseReport(line: string): (z.output<typeof reportSchema> & { device: string | undefined }) | string {
   try {
-    return reportSchema.parse(JSON.parse(line));
+    const { device, ...report } = envelopeSchema.parse(JSON.parse(line));
+    return { ...reportSchema.parse(report), device };
   } catch (error) {
     if (!(error instanceof z.ZodError)) return 'expected one line of JSON';
     return error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');

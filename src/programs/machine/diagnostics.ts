@@ -72,7 +72,9 @@ export class Diagnostics implements ProgramStatus {
   /** Its latest process has ended with exit code 0, and no supervisor starts it again. */
   hasSucceeded = false;
   isRunning = false;
-  hasLoggedIn = false;
+  /** How many users its process runs, and how many of them have ever logged in. */
+  userCount = 1;
+  loginCount = 0;
   isReceiver = false;
   hasConfirmation = false;
   /** By step of a client library: how often it has failed, and the latest reason. */
@@ -103,6 +105,10 @@ export class Diagnostics implements ProgramStatus {
     const check = this.readyCheck;
     if (this.hasSucceeded || this.hasPassedCheck) return true;
     return (check === undefined || check.kind === 'port') && this.#isListening(check?.port);
+  }
+
+  get hasLoggedIn(): boolean {
+    return this.loginCount >= this.userCount;
   }
 
   get whyUnready(): string {
@@ -157,7 +163,7 @@ export class Diagnostics implements ProgramStatus {
 
   hasEverSucceededIn(step: string): boolean {
     if (step === 'send') return this.hasConfirmation;
-    return step === 'receive' ? this.deliveredIds.size > 0 : this.hasLoggedIn;
+    return step === 'receive' ? this.deliveredIds.size > 0 : this.loginCount > 0;
   }
 
   timerSet(durationUs: number): void {

@@ -27,17 +27,18 @@ import { GuestProcess } from './guest-process.ts';
 import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
-import { RequestQueue } from './request-queue.ts';
 import { commandEvent, execEvent } from './run-command.ts';
 import type { StackFrame } from './stack-frames.ts';
 import type { UserAdapter } from './user-adapter.ts';
+import { Users } from './users.ts';
 
 /** These objects survive a power loss. */
 export interface MachineOptions {
   readonly processSpec: Omit<ProcessSpec, 'seed'>;
   readonly diskImage: DiskImage;
   readonly hosts: Hosts;
-  readonly user: UserAdapter;
+  /** By node id. The machine's own comes first. */
+  readonly users: ReadonlyMap<NodeId, UserAdapter>;
   readonly preemptionBudget: PreemptionBudget;
   readonly diagnostics: Diagnostics;
   /** The delay after which a supervisor restarts the program. Undefined without a supervisor. */
@@ -64,17 +65,17 @@ export class ProgramMachine implements Machine<Packet> {
   #options: MachineOptions;
   readonly #network: NetworkStack;
   readonly #files: FileSystem;
-  readonly #requests: RequestQueue;
+  readonly #users: Users;
   readonly #bootUs: number;
   #process: GuestProcess | undefined;
   #readyChecks: ReadyChecks | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
   /**
-   * Undefined while the client's user is connected. `logged-out`: the program got a `disconnect` request. `offline`:
-   * the machine lost its network.
+   * The users that are not connected. `logged-out`: the program got a `disconnect` request. `offline`: the machine lost
+   * its network.
    */
-  #disconnection: 'logged-out' | 'offline' | undefined;
+  readonly #disconnections = new Map<NodeId, 'logged-out' | 'offline'>();
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
@@ -84,7 +85,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#host = host;
     this.#options = options;
     this.#bootUs = host.nowUs();
-    this.#requests = new RequestQueue(host, diagnostics, (request) => notify({ type: 'request', request }));
+    this.#users = new Users(host, options.users, diagnostics, (request) => notify({ type: 'request', request }));
     this.#files = new FileSystem({
       ...options.diskImage,
       disk: host.device,
@@ -113,10 +114,10 @@ export class ProgramMachine implements Machine<Packet> {
       bootUs: this.#bootUs,
       process: this.#processCalls(),
     };
-    const env = { ...processSpec.env, ...this.#options.user.environment() };
+    const env = { ...processSpec.env, ...this.#users.environment() };
     const guest = createGuest({ ...processSpec, env, seed }, calls);
-    if (this.#disconnection === 'offline') this.#network.setLink('up');
-    this.#disconnection = undefined;
+    if (this.#disconnections.get(host.id) === 'offline') this.#network.setLink('up');
+    this.#disconnections.clear();
     this.#signals.clear();
     diagnostics.started();
     this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
@@ -144,7 +145,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   killProcess(): void {
-    this.#requests.processEnded();
+    this.#users.processEnded();
     this.#endProcess();
   }
 
@@ -164,7 +165,7 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   holdMessages(isOn: boolean): void {
-    this.#requests.add({ kind: 'hold', isOn });
+    this.#users.holdMessages(isOn);
   }
 
   /**
@@ -197,16 +198,16 @@ export class ProgramMachine implements Machine<Packet> {
     this.#network.flush();
   }
 
-  perform(operation: Operation): void {
+  perform(operation: Operation, user = this.#host.id): void {
     this.#options.preemptionBudget.onOperation(this.#host.nowUs());
-    if (operation.kind === 'disconnect') this.#disconnect(operation.isSilent === true);
-    else if (operation.kind === 'connect') this.#connect();
-    else if (operation.kind === 'command') this.#command(operation);
-    else this.#request(operation);
+    if (operation.kind === 'disconnect') this.#disconnect(user, operation.isSilent === true);
+    else if (operation.kind === 'connect') this.#connect(user);
+    else if (operation.kind === 'command') this.#command(user, operation);
+    else this.#users.request(user, operation);
   }
 
   /** A command may fail because of a fault, so its failure is no finding. */
-  #command(operation: Extract<Operation, { kind: 'command' }>): void {
+  #command(user: NodeId, operation: Extract<Operation, { kind: 'command' }>): void {
     const { commands = [], diagnostics } = this.#options;
     const declared = commands.find(({ name }) => name === operation.name);
     const onEnd = (failure: string | undefined) => {
@@ -220,31 +221,27 @@ export class ProgramMachine implements Machine<Packet> {
       this.#process?.notify(commandEvent({ words: declared.words, env }, onEnd, onOutput));
     } else if (declared !== undefined && !diagnostics.handledRequests.has('command')) {
       onEnd("has no listener; give defineClient a `command`, or call user.on('command', …)");
-    } else this.#request(operation);
+    } else this.#users.request(user, operation);
   }
 
   /**
    * A client that does not handle `disconnect` loses its network. If `isSilent`, every client does, and its packets
    * vanish without a reset.
    */
-  #disconnect(isSilent: boolean): void {
-    if (this.#disconnection !== undefined) return;
-    this.#requests.onDisconnect();
-    this.#disconnection =
-      !isSilent && this.#options.diagnostics.handledRequests.has('disconnect') ? 'logged-out' : 'offline';
-    if (this.#disconnection === 'offline') this.#network.setLink(isSilent ? 'silent' : 'down');
-    else this.#request({ kind: 'disconnect' });
+  #disconnect(user: NodeId, isSilent: boolean): void {
+    if (this.#disconnections.has(user)) return;
+    this.#users.onDisconnect(user);
+    const logsOut = !isSilent && (this.#users.isShared || this.#options.diagnostics.handledRequests.has('disconnect'));
+    this.#disconnections.set(user, logsOut ? 'logged-out' : 'offline');
+    if (logsOut) this.#users.request(user, { kind: 'disconnect' });
+    else this.#network.setLink(isSilent ? 'silent' : 'down');
   }
 
-  #connect(): void {
-    if (this.#disconnection === 'offline') this.#network.setLink('up');
-    if (this.#disconnection === 'logged-out') this.#request({ kind: 'connect' });
-    this.#disconnection = undefined;
-  }
-
-  #request(operation: Operation): void {
-    const request = this.#options.user.request(operation, this.#host.observe);
-    if (request !== undefined) this.#requests.add(request);
+  #connect(user: NodeId): void {
+    const disconnection = this.#disconnections.get(user);
+    if (disconnection === 'offline') this.#network.setLink('up');
+    if (disconnection === 'logged-out') this.#users.request(user, { kind: 'connect' });
+    this.#disconnections.delete(user);
   }
 
   #preemptionCalls(): PreemptionCalls {
@@ -256,7 +253,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   #processCalls(): ProcessCalls {
     const { random, observe } = this.#host;
-    const { user, diagnostics } = this.#options;
+    const { diagnostics } = this.#options;
     return {
       random,
       print: (text) => {
@@ -266,8 +263,7 @@ export class ProgramMachine implements Machine<Packet> {
       traceOutput: (text) => this.#host.traceOutput?.(text),
       report: (report) => {
         if (report.type === 'held') this.#host.countHeldMessage();
-        else user.report(report, observe);
-        if (report.type === 'listens') this.#requests.onListener(report.kind);
+        else this.#users.report(report);
         if (report.type === 'failed') this.#onStepFailed(report.step, report.reason);
       },
       recordTimeoutDuration: (durationUs) => diagnostics.timerSet(durationUs),

@@ -8,21 +8,12 @@ import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import type { Diagnostics } from './diagnostics.ts';
-import type { UserReport, UserRequest } from './user-messages.ts';
+import type { ClientAssignment, UserReport, UserRequest } from './user-messages.ts';
 
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
-/** A client's process gets this as JSON in the variable `TUTTI_CLIENT`. */
-export interface ClientAssignment {
-  readonly name: string;
-  readonly rooms: readonly RoomId[];
-  /** Subscriptions outlive their connections. */
-  readonly durable: boolean;
-}
-
 export class UserAdapter {
-  /** Follows joins and leaves. Undefined for a server. */
   #assignment: ClientAssignment | undefined;
   readonly #diagnostics: Diagnostics;
   readonly #roomOf = new Map<MessageId, RoomId>();
@@ -32,6 +23,7 @@ export class UserAdapter {
   readonly #pageStarts = new Map<RoomId, string | undefined>();
   /** Set only for a final reader: its deliveries are the result of the final read. */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
+  #hasLoggedIn = false;
 
   constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment) {
     this.#assignment = assignment;
@@ -39,9 +31,9 @@ export class UserAdapter {
     this.#finalDeliveries = isFinalReader ? new Map() : undefined;
   }
 
-  /** The variables for a process that starts now. */
-  environment(): Readonly<Record<string, string>> {
-    return this.#assignment === undefined ? {} : { TUTTI_CLIENT: JSON.stringify(this.#assignment) };
+  /** With the rooms that the user has now. Undefined for a server. */
+  get assignment(): ClientAssignment | undefined {
+    return this.#assignment;
   }
 
   /** Returns the request for the program, unless the operation is already answered. */
@@ -74,7 +66,10 @@ export class UserAdapter {
   }
 
   report(report: Exclude<UserReport, { type: 'held' }>, observe: Observer): void {
-    if (report.type === 'listens' || report.type === 'subscribed') this.#diagnostics.hasLoggedIn = true;
+    if (!this.#hasLoggedIn && (report.type === 'listens' || report.type === 'subscribed')) {
+      this.#hasLoggedIn = true;
+      this.#diagnostics.loginCount++;
+    }
     if (report.type === 'accepted') this.#diagnostics.hasConfirmation = true;
     switch (report.type) {
       case 'listens':

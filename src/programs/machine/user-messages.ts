@@ -1,7 +1,24 @@
 /** The requests and reports of `tutti/user`, as plain data. */
 
+/** A client's process gets this as JSON in the variable `TUTTI_CLIENT`, and one `login` for each further user. */
+export interface ClientAssignment {
+  /** The user's name, which all its devices share. */
+  readonly name: string;
+  /** The name of the client in the scenario and in the ledger. */
+  readonly device: string;
+  readonly rooms: readonly string[];
+  /** Subscriptions outlive their connections. */
+  readonly durable: boolean;
+  /** The process may run further users. Each request and report then has the field `device`. */
+  readonly shared: boolean;
+}
+
+export type UserRequest = Action & { readonly device?: string };
+export type UserReport = Report & { readonly device?: string | undefined };
+
 /** An action of the simulated user, which the client program must perform. */
-export type UserRequest =
+type Action =
+  | ({ readonly kind: 'login' } & ClientAssignment)
   | { readonly kind: 'broadcast'; readonly room: string; readonly text: string }
   | { readonly kind: 'join' | 'leave'; readonly room: string }
   | { readonly kind: 'connect' | 'disconnect' }
@@ -18,7 +35,7 @@ export type UserRequest =
   | { readonly kind: 'command'; readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
-export type UserReport =
+type Report =
   | { readonly type: 'listens'; readonly kind: string }
   /** The client keeps trying to subscribe to each of its rooms. */
   | { readonly type: 'receives' }

@@ -110,7 +110,7 @@ function loneMachine({ program, node: name, id, processSpec, diskImage, createGu
     diagnostics,
     hosts,
     // Every machine needs one.
-    user: new UserAdapter(diagnostics, true),
+    users: new Map([[id, new UserAdapter(diagnostics, true)]]),
     preemptionBudget: new PreemptionBudget(false),
     restartUs: undefined,
     // The caller checks the exit code.

@@ -84,7 +84,9 @@ export class Nemesis {
     this.#context = new FaultContext(options);
     this.#chaosEndUs = options.chaosEndUs;
     this.#faultCounts = options.rules.map(() => 0);
-    this.#triggers = new Triggers(options.rules, (target, node) => this.#context.targets.matchesTarget(target, node));
+    this.#triggers = new Triggers(options.rules, (target, node) =>
+      this.#context.userTargets.matchesTarget(target, node),
+    );
     this.#scheduled = options.scheduledFaults && new ScheduledFaults(options.scheduledFaults, this.labels);
     this.#eventNames = options.eventNames;
     this.#translate = options.translate;
@@ -246,7 +248,7 @@ export class Nemesis {
     const onBegin = () => {
       this.#faultCounts[rule] = (this.#faultCounts[rule] as number) + 1;
     };
-    this.#context.targets.eventNode = eventNode;
+    this.#context.setEventNode(eventNode);
     if (!kind.inject(faultRule, { context: this.#context, draw: this.#decisionsOf(rule, nth), onBegin })) return;
     if (!kind.beginsLater) onBegin();
     this.#injectedFaults.push({

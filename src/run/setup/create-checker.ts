@@ -1,5 +1,6 @@
 /** Sets up the checker of a run, and protects the run from errors in the protocol's properties and disk readers. */
 
+import { getOrCreate } from '../../base/maps.ts';
 import { Checker, type CheckerOptions, ClusterStatus } from '../../checker/index.ts';
 import type {
   ContractViolation,
@@ -15,7 +16,7 @@ import type { SystemUnderTest } from '../../simulator/index.ts';
 import { callSite, describeThrown } from '../../simulator/index.ts';
 import { FaultBudgetTracker } from '../nemesis/fault-budget.ts';
 import { SafeDiskReader } from './disk-readers.ts';
-import { callUserCodeOrThrow, SetupError, UserCodeError } from './layout.ts';
+import { callUserCodeOrThrow, type Layout, SetupError, UserCodeError } from './layout.ts';
 import type { RunSetup } from './run-setup.ts';
 
 const requiredObservations: readonly ObservationName[] = ['broadcast', 'outcome', 'delivered'];
@@ -75,6 +76,7 @@ export function createChecker(
     ...hooks,
     facts: {
       nodes: [undefined, ...nodes],
+      otherUsers: otherUsersOf(layout),
       rooms: topology.rooms,
       retention: topology.retention,
       deadlines: scenario.deadlines,
@@ -98,6 +100,13 @@ export function createChecker(
   checker.isBeyondBudget = (finding) => budget.excuses(finding);
   checker.addObserver(budget);
   return { checker, replicas: { status, budget }, diskReaders };
+}
+
+function otherUsersOf({ nodes }: Layout): ReadonlyMap<NodeId, readonly NodeId[]> {
+  const users = new Map<NodeId, NodeId[]>();
+  for (const [index, { runsOn }] of nodes.entries())
+    if (runsOn !== undefined) getOrCreate(users, runsOn, () => []).push(index + 1);
+  return users;
 }
 
 /** Milliseconds of processor time for making a property. */

@@ -67,10 +67,15 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
  *
  * @throws SetupError when the system rejects the topology, or the layout is invalid.
  */
-export function buildNodeLayout(system: SystemUnderTest, topology: Topology, timeLimitMs = 10_000): Layout {
+export function buildNodeLayout(
+  system: SystemUnderTest,
+  topology: Topology,
+  timeLimitMs = 10_000,
+  needMachines?: ReadonlySet<string>,
+): Layout {
   const { violationsAtLoad = [] } = system;
   if (violationsAtLoad.length > 0) return { ...emptyLayout, contractViolations: violationsAtLoad };
-  const { value, contractViolations } = callLayout(system, topology, timeLimitMs);
+  const { value, contractViolations } = callLayout(system, topology, timeLimitMs, needMachines);
   if (contractViolations.length > 0) return { ...emptyLayout, contractViolations };
   const layout = { ...emptyLayout, ...value, contractViolations };
   const ids = new Map<string, NodeId>();
@@ -84,6 +89,19 @@ export function buildNodeLayout(system: SystemUnderTest, topology: Topology, tim
     throw new SetupError(`${system.name} lays out ${clients.length} clients instead of ${topology.clients}`);
   }
   return { ...layout, clients, nodeId: (name) => ids.get(name) };
+}
+
+/**
+ * The names that faults and regions use for machines. So `stop-reading: c500` hits one user, although a fault of a
+ * machine hits all its users. Only a disconnect works within a process.
+ */
+export function namedMachinesOf({ faults, network }: Scenario): ReadonlySet<string> {
+  const ofFaults = faults.flatMap((rule) => {
+    const hitsUsers = rule.verb === 'storm' || (rule.verb === 'disconnect' && !rule.silent);
+    return targetsOf(rule).flatMap(([target, [key]]) => (hitsUsers && key === rule.verb ? [] : target));
+  });
+  const targets = [...ofFaults, ...network.regions.flatMap(({ members }) => members)];
+  return new Set(targets.flatMap((target) => (target.kind === 'named' ? target.names : [])));
 }
 
 /**
@@ -130,10 +148,15 @@ function requireNode(layout: Layout, name: string, path: readonly (string | numb
 }
 
 /** Asks the system for its nodes, their initial files and their disk readers. */
-function callLayout(system: SystemUnderTest, topology: Topology, timeLimitMs: number) {
+function callLayout(
+  system: SystemUnderTest,
+  topology: Topology,
+  timeLimitMs: number,
+  needMachines?: ReadonlySet<string>,
+) {
   try {
     return callUserCode(() => {
-      const layout = system.layout(topology);
+      const layout = system.layout(topology, needMachines);
       const initialFiles = layout.nodes.map((node) => node.initialFiles?.());
       return { ...layout, initialFiles, readers: layout.nodes.map((_, index) => layout.newDiskReader?.(index + 1)) };
     }, timeLimitMs);
@@ -217,10 +240,10 @@ export function nodesByRegionOf(
   for (const { name: region, members } of regions) {
     for (const [index, member] of members.entries()) {
       if (member.kind !== 'all') continue;
-      for (const [nodeIndex, { role }] of layout.nodes.entries()) {
+      for (const [nodeIndex, { role, runsOn }] of layout.nodes.entries()) {
         const isMember =
           member.role === 'node' || (member.role === 'server' ? role !== 'client' : role === member.role);
-        if (isMember && !namedNodes.has(nodeIndex + 1))
+        if (isMember && runsOn === undefined && !namedNodes.has(nodeIndex + 1))
           assign(nodeIndex + 1, region, ['network', 'regions', region, 'nodes', index]);
       }
     }

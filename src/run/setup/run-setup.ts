@@ -13,6 +13,7 @@ import {
   checkNodeNames,
   checkScheduledFaults,
   type Layout,
+  namedMachinesOf,
   nodesByRegionOf,
   resolveOperations,
   SetupError,
@@ -71,7 +72,7 @@ export function setUpRun(
   }
   const system = options.system.instantiate(options);
   const topology = topologyOf(scenario, system);
-  const layout = buildNodeLayout(system, topology, scenario.limits.handlerMs);
+  const layout = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
   const nameOf = (id: NodeId) => layout.nodes[id - 1]?.name ?? `node-${id}`;
   const translate = translateAt && ((id: string, series: string) => translateAt(id, series, nowUs()));
   const decisions = new Decisions(schedule, { nameOf, idOf: layout.nodeId, record, nowUs, translate });

@@ -1,4 +1,4 @@
-import type { NodeId, NodeSpec } from '../../contract/index.ts';
+import type { NodeId, NodeSpec, Observer } from '../../contract/index.ts';
 import { hashString } from '../digest/value-hash.ts';
 import type { FileSystemModel } from '../disk/context.ts';
 import type { EventLog } from '../engine/event-log.ts';
@@ -113,6 +113,7 @@ export class NodeControl {
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'kernel', name, connection), 0, draw),
       decidePreemption: (tid: number, draw: (word: number) => number) =>
         this.#services.decisions.decide(ProcessHost.nextDraw(base, 'preemption', `${tid}`), 0, draw),
+      observerOf: (id: NodeId) => this.#observerOf(this.#node(id)),
       schedule: (task: ProcessTask) => runQueue.add(task),
       nowUs: () => this.#services.queue.nowUs,
       event: () => this.#log.event,
@@ -132,6 +133,11 @@ export class NodeControl {
     });
     node.host = host;
     this.#runner.powerOn(node, runQueue, () => spec.powerOn(host));
+  }
+
+  #observerOf(user: SimNode): Observer {
+    user.host ??= new ProcessHost(user, this.#services);
+    return user.host.observe;
   }
 
   #bootProtocol(node: SimNode, spec: NodeSpec): void {

@@ -67,7 +67,12 @@ export class HandlerRunner {
   perform(node: SimNode, operation: Operation): void {
     if (operation.kind === 'disconnect') node.isDisconnected = true;
     if (operation.kind === 'connect') node.isDisconnected = false;
-    this.run(node, 'operation', operation.kind, () => node.process?.perform?.(operation));
+    const { id, runsOn } = node;
+    this.run(runsOn, 'operation', operation.kind, () =>
+      runsOn.machine === undefined
+        ? node.process?.perform?.(operation)
+        : runsOn.machine.kernel.perform?.(operation, id),
+    );
   }
 
   /** Records that the running process has broken the rule `check`, and throws into its handler. */
@@ -131,6 +136,7 @@ export class HandlerRunner {
     node.hasStopped = false;
     node.isTerminating = false;
     node.isDisconnected = false;
+    for (const user of node.otherUsers) user.isDisconnected = false;
     node.holdsMessages = false;
     for (const queue of [node.inbox, node.work]) queue?.requeueAll(this.#queue);
     node.inbox = undefined;

@@ -2,11 +2,13 @@
  * The simulated kernel of a node that runs a program. It gets packets, timers and disk completions whenever the node
  * has power, even while the process is down, paused or slow. Those faults delay only the tasks of the process.
  */
-import type { AnyPacket, Host, NodeId, Process } from '../../contract/index.ts';
+import type { AnyPacket, Host, NodeId, Observer, Operation, Process } from '../../contract/index.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import type { SocketCall } from '../engine/trace.ts';
 
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
+  /** `user` is the machine's own node, or one of the further users of its process. */
+  perform?(operation: Operation, user?: NodeId): void;
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
   /** A deploy gives a program with an image a new container. `isUpgraded`: the process runs the next version. */
@@ -35,6 +37,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   decide(name: string, connection: string, draw: (word: number) => number): number;
   /** Like `decide`, for whether a thread is preempted before its next system call. */
   decidePreemption(tid: number, draw: (word: number) => number): number;
+  /** Like `observe`, for any user of the process. */
+  observerOf(user: NodeId): Observer;
   /** Runs a task of the process when this handler returns, or later if a fault delays the process. */
   schedule(task: ProcessTask): void;
   /** Virtual time. It is only for reports, so the digest ignores it. */

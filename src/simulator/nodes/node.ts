@@ -8,7 +8,12 @@ import type { RunQueue } from './run-queue.ts';
 import type { ServiceQueue } from './service-queue.ts';
 import type { ProcessTimers } from './timers.ts';
 
-/** A simulated computer with its clocks and its disk. It survives crashes; its process does not. */
+const noUsers: readonly SimNode[] = [];
+
+/**
+ * A simulated computer with its clocks and its disk. It survives crashes; its process does not. A user in the process
+ * of another node has a node too, for its id and name, but no state except `host` and `isDisconnected`.
+ */
 export class SimNode {
   // Hot fields come first: with 100,000 nodes, loading a second cache line costs more than the read.
   readonly id: NodeId;
@@ -24,6 +29,10 @@ export class SimNode {
   readonly spec: SimNodeSpec;
   readonly clock: NodeClock;
   readonly disk: SimDisk;
+  /** The node whose process runs this user; otherwise the node itself. */
+  readonly runsOn: SimNode;
+  /** The further users that its process runs. */
+  otherUsers: readonly SimNode[] = noUsers;
   /** Whether a protocol's process has reported a `failure` after a disk error, and waits for a restart. */
   hasStopped = false;
   /** Whether its process is in the grace period of a deploy, and may have stopped serving. */
@@ -39,11 +48,12 @@ export class SimNode {
   /** Events that its process has not handled yet, because it is paused or slow. */
   work: ServiceQueue | undefined;
 
-  constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk) {
+  constructor(id: NodeId, spec: SimNodeSpec, clock: NodeClock, disk: SimDisk, runsOn?: SimNode) {
     this.id = id;
     this.spec = spec;
     this.clock = clock;
     this.disk = disk;
+    this.runsOn = runsOn ?? this;
   }
 
   /** Whether neither a process nor a kernel takes packets. */

@@ -308,7 +308,10 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
 
   #check(call: string): void {
     const { runner } = this.#parts;
-    if (runner.runningHost !== this) runner.reject('misused', `calls host.${call} outside its own handlers`);
+    if (runner.runningHost === this) return;
+    const { runsOn } = this.#node;
+    if (runsOn !== this.#node && runner.runningHost === runsOn.host) return;
+    runner.reject('misused', `calls host.${call} outside its own handlers`);
   }
 }
 

@@ -16,7 +16,7 @@ export interface ProgramStatus {
   readonly isReady: boolean;
   /** For reports, while it is not ready. */
   readonly whyUnready: string;
-  /** One of its processes has added a listener, or has reported a subscription. */
+  /** Each of its users has added a listener, or has reported a subscription. */
   readonly hasLoggedIn: boolean;
   /** It has reported that it keeps trying to subscribe to each of its rooms. */
   readonly isReceiver: boolean;

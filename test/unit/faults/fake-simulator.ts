@@ -11,6 +11,7 @@ interface FakeNode {
   state: 'up' | 'paused' | 'down';
   incarnation: number;
   retired: boolean;
+  readonly runsOn: FakeNode;
 }
 
 /** A simulator that only records what faults do to it, and when. */
@@ -22,6 +23,7 @@ export class FakeSimulator implements SimulatorControl {
   readonly counters = new Counters(() => 0);
   readonly nodes: readonly (FakeNode | undefined)[];
   readonly participants: readonly FakeNode[];
+  readonly participantsAndUsers: readonly FakeNode[];
   readonly log: string[] = [];
   readonly #acts: { readonly atUs: number; readonly act: () => void }[] = [];
 
@@ -38,10 +40,21 @@ export class FakeSimulator implements SimulatorControl {
       undefined,
       ...names.split(' ').map((name, index): FakeNode => {
         const spec = specs.get(name.charAt(0)) ?? { role: 'client' };
-        return { id: index + 1, name, spec, state: 'up', incarnation: 1, retired: false };
+        return {
+          id: index + 1,
+          name,
+          spec,
+          state: 'up',
+          incarnation: 1,
+          retired: false,
+          get runsOn() {
+            return this;
+          },
+        };
       }),
     ];
     this.participants = this.nodes.filter((node) => node !== undefined);
+    this.participantsAndUsers = this.participants;
   }
 
   named(name: string): FakeNode {

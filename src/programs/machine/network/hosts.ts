@@ -38,9 +38,10 @@ export class Hosts {
   readonly #earlyTargets = new Map<NodeId, string>();
   readonly #serials = new Map<string, number>();
 
-  /** `names` are those of all nodes, in the order of their ids. */
-  constructor(names: readonly string[], services: readonly Service[]) {
-    for (const [index, name] of names.entries()) this.#add(name, addressOf(index + 1), [index + 1], true);
+  /** `names` are those of all nodes, in the order of their ids. A user without a machine has none. */
+  constructor(names: readonly (string | undefined)[], services: readonly Service[]) {
+    for (const [index, name] of names.entries())
+      if (name !== undefined) this.#add(name, addressOf(index + 1), [index + 1], true);
     for (const [index, { name, nodes, balance }] of services.entries()) {
       const copies = nodes.map((node) => names.indexOf(node) + 1).filter((id) => id > 0);
       if (copies.length === 0 || this.#addresses.has(name)) continue;

@@ -8,10 +8,9 @@ type Listener = (request: object) => unknown;
 export function installUserApi(): void {
   const listeners = new Map<string, readonly Listener[]>();
   const simulation = {
-    listen(kind: string, listener: Listener) {
+    subscribe(kind: string, listener: Listener) {
       listeners.set(kind, [...(listeners.get(kind) ?? []), listener]);
       keepAlive(listeners, true);
-      simulatorOneWay.process.report({ type: 'listens', kind });
     },
     report: (report: UserReport) => simulatorOneWay.process.report(report),
     assert(condition: unknown, description: string) {

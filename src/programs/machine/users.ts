@@ -1,0 +1,120 @@
+/**
+ * The users of a machine's process: the machine's own client, and any further ones. This file passes operations to the
+ * right user, and reports to that user's observer. A server has one user without an assignment.
+ */
+import { defined } from '../../base/assert.ts';
+import type { NodeId, Observer, Operation } from '../../contract/index.ts';
+import type { MachineHost } from '../../simulator/index.ts';
+import { recordContractViolation } from '../../simulator/sandbox/guard.ts';
+import type { Diagnostics } from './diagnostics.ts';
+import { RequestQueue } from './request-queue.ts';
+import type { UserAdapter } from './user-adapter.ts';
+import type { UserReport, UserRequest } from './user-messages.ts';
+
+/** Logins come at this rate, so that the start of a run is no storm. */
+const logins = { count: 10, everyUs: 1_000 };
+
+/** A process may handle these requests for all its users, with `user.on`. */
+const kindsOfProcess = ['read', 'command'];
+
+const needsDefineClient =
+  'cannot run several users, because it reports through `user` and tutti cannot tell for whom; ' +
+  'report only through defineClient, or replace `users` by `count`';
+
+interface User {
+  readonly adapter: UserAdapter;
+  readonly requests: RequestQueue;
+  readonly observe: Observer;
+}
+
+export class Users {
+  readonly #host: MachineHost;
+  readonly #deliver: (request: UserRequest) => void;
+  readonly #byId = new Map<NodeId, User>();
+  readonly #byDevice = new Map<string | undefined, User>();
+  /** By the number of an unanswered read. */
+  readonly #readers = new Map<number, User>();
+  readonly #own: User;
+
+  /** `adapters` are by node id, and begin with the machine's own. */
+  constructor(
+    host: MachineHost,
+    adapters: ReadonlyMap<NodeId, UserAdapter>,
+    diagnostics: Diagnostics,
+    deliver: (request: UserRequest) => void,
+  ) {
+    this.#host = host;
+    this.#deliver = deliver;
+    for (const [id, adapter] of adapters) {
+      const { device, shared } = adapter.assignment ?? {};
+      const deliverOwn = shared && device ? (request: UserRequest) => deliver({ ...request, device }) : deliver;
+      const user = { adapter, requests: new RequestQueue(host, diagnostics, deliverOwn), observe: host.observerOf(id) };
+      this.#byId.set(id, user);
+      this.#byDevice.set(device, user);
+    }
+    this.#own = defined(this.#byId.get(host.id), "the machine's own user");
+  }
+
+  /** Whether the process may run several users. */
+  get isShared(): boolean {
+    return this.#own.adapter.assignment?.shared === true;
+  }
+
+  /** The variables for a process that starts now. */
+  environment(): Readonly<Record<string, string>> {
+    const { assignment } = this.#own.adapter;
+    return assignment === undefined ? {} : { TUTTI_CLIENT: JSON.stringify(assignment) };
+  }
+
+  request(id: NodeId, operation: Operation): void {
+    const user = defined(this.#byId.get(id), 'the user');
+    if (operation.kind === 'read') this.#readers.set(operation.read, user);
+    const request = user.adapter.request(operation, user.observe);
+    if (request !== undefined) user.requests.add(request);
+  }
+
+  holdMessages(isOn: boolean): void {
+    for (const { requests } of this.#byId.values()) requests.add({ kind: 'hold', isOn });
+  }
+
+  onDisconnect(id: NodeId): void {
+    this.#byId.get(id)?.requests.onDisconnect();
+  }
+
+  report(report: Exclude<UserReport, { type: 'held' }>): void {
+    if (report.type === 'listens' && report.kind === 'login') {
+      this.#logIn([...this.#byId.values()], 1);
+      return;
+    }
+    const users = this.#authorsOf(report);
+    if (users.length === 0) recordContractViolation('misused', needsDefineClient, undefined);
+    for (const { adapter, requests, observe } of users) {
+      adapter.report(report, observe);
+      if (report.type === 'listens') requests.onListener(report.kind);
+    }
+  }
+
+  processEnded(): void {
+    if (this.isShared) this.#host.clearTimer('logins');
+    for (const { requests } of this.#byId.values()) requests.processEnded();
+  }
+
+  /** Empty if the report could be that of any user. */
+  #authorsOf(report: UserReport): readonly User[] {
+    if (!this.isShared || report.type === 'sometimes') return [this.#own];
+    if (report.type === 'returned') return [this.#readers.get(report.read) ?? this.#own];
+    if (report.device === undefined && report.type === 'listens' && kindsOfProcess.includes(report.kind))
+      return [...this.#byId.values()];
+    const user = this.#byDevice.get(report.device);
+    return user === undefined ? [] : [user];
+  }
+
+  #logIn(users: readonly User[], first: number): void {
+    if (first >= users.length) return;
+    this.#host.setTimer('logins', logins.everyUs, () => {
+      for (const { adapter } of users.slice(first, first + logins.count))
+        this.#deliver({ kind: 'login', ...defined(adapter.assignment, 'the assignment of a user') });
+      this.#logIn(users, first + logins.count);
+    });
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * Places the servers and clients of a run on nodes. Each copy of a program is a machine. A client program with `users`
+ * has more clients than copies: the further ones run in the processes of the copies, in turn.
+ */
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import type { Guarantees, NodeId, RoomId, RoomSpec } from '../contract/index.ts';
+import { clientNumber } from '../scenario/index.ts';
+import type { ProgramPlan } from '../scenario/types.ts';
+import type { ClientAssignment } from './machine/user-messages.ts';
+
+export interface Placed<Program extends ProgramPlan> {
+  readonly id: NodeId;
+  readonly name: string;
+  readonly program: Program;
+  readonly isFinalReader: boolean;
+  /** Set for a user in the process of a copy. */
+  readonly runsOn?: NodeId | undefined;
+  /** Set for a client. */
+  readonly assignment?: ClientAssignment | undefined;
+}
+
+export interface PlacementOptions {
+  /** How many clients take part. */
+  readonly clients: number;
+  readonly rooms: readonly RoomSpec[];
+  readonly to: Guarantees['to'];
+  /** These users get a machine of their own. */
+  readonly needMachines?: ReadonlySet<string> | undefined;
+}
+
+/** In the order of their ids: the servers, the clients, and one final reader per client program. */
+export function place<Program extends ProgramPlan>(
+  programs: readonly Program[],
+  options: PlacementOptions,
+): readonly Placed<Program>[] {
+  const servers = programs
+    .filter(({ role }) => role === 'server')
+    .flatMap((program) => program.nodes.map((name) => ({ name, program, isFinalReader: false })));
+  const clients = placeClients(programs, options, servers.length);
+  // A final reader reads every room.
+  const rooms = options.rooms.map(({ name }) => name);
+  const finalReaders = [...new Set(clients.map(({ program }) => program))].map((program) => {
+    const name = defined(program.finalReader, 'the final reader of a client');
+    const assignment = { name, device: name, rooms, durable: options.to === 'subscribed', shared: false };
+    return { name, program, isFinalReader: true, assignment };
+  });
+  return [...servers, ...clients, ...finalReaders].map((node, index) => ({ ...node, id: index + 1 }));
+}
+
+function placeClients<Program extends ProgramPlan>(
+  programs: readonly Program[],
+  { clients: count, rooms, to, needMachines }: PlacementOptions,
+  serverCount: number,
+): readonly Omit<Placed<Program>, 'id'>[] {
+  const roomsByNumber = Array.from({ length: count + 1 }, (): RoomId[] => []);
+  for (const { name, members } of rooms) for (const member of members) roomsByNumber[member]?.push(name);
+  const clients: Omit<Placed<Program>, 'id'>[] = Array.from({ length: count });
+  for (const program of programs) {
+    const { nodes, devices = 1 } = program;
+    const shared = program.clients.length > nodes.length;
+    const copyIds = nodes.map((name) => serverCount + clientNumber(name, programs));
+    for (const [index, device] of program.clients.entries()) {
+      const number = clientNumber(device, programs);
+      if (number > count) break;
+      const name = itemAt(program.clients, index - (index % devices));
+      const assignment = { name, device, rooms: itemAt(roomsByNumber, number), durable: to === 'subscribed', shared };
+      const isMachine = index < nodes.length || needMachines?.has(device) === true;
+      const runsOn = isMachine ? undefined : copyIds[index % nodes.length];
+      clients[number - 1] = { name: device, program, isFinalReader: false, runsOn, assignment };
+    }
+  }
+  return clients;
+}
