@@ -1,5 +1,5 @@
 /** Parses the text of a scenario file into a scenario, or into a list of all its errors. */
-import { isScalar } from 'yaml';
+import { isMap, isScalar } from 'yaml';
 import { z } from 'zod';
 import { faultSchema } from '../faults/index.ts';
 import { checkNames, type KnownNames, type ParseOptions } from './check-names.ts';
@@ -53,7 +53,7 @@ export function parseScenario(
   if (!(source instanceof SourceDocument)) return { errors: sortErrors(source) };
   const overrideErrors = applyOverrides(source, options.set ?? []);
   if (overrideErrors.length > 0) return { errors: overrideErrors };
-  keepSeedText(source);
+  keepTexts(source);
   removeEmptySections(source);
   const composed = applyCompose(source, options.readCompose);
   if ('errors' in composed) return { errors: sortErrors(composed.errors) };
@@ -184,10 +184,17 @@ function readParts(data: unknown) {
   };
 }
 
-/** `seed: 007` is the seed "007": every character matters. */
-function keepSeedText(source: SourceDocument): void {
-  const seed = source.nodeAt(['seed']);
-  if (isScalar(seed) && seed.value !== null && seed.source !== undefined) seed.value = seed.source;
+/** `seed: 007` is the seed "007": every character matters. So it does in an environment variable. */
+function keepTexts(source: SourceDocument): void {
+  const programs = valuesOf(source.nodeAt(['programs'])).filter((program) => isMap(program));
+  const environments = programs.flatMap((program) => [program.get('env'), program.getIn(['upgrade', 'env'])]);
+  for (const node of [source.nodeAt(['seed']), ...environments.flatMap(valuesOf)]) {
+    if (isScalar(node) && node.value !== null && node.source !== undefined) node.value = node.source;
+  }
+}
+
+function valuesOf(node: unknown): readonly unknown[] {
+  return isMap(node) ? node.items.map(({ value }) => value) : [];
 }
 
 /** A section without entries, because all are commented out, counts as missing. */

@@ -43,6 +43,14 @@ describe('--set', () => {
     });
   });
 
+  it('takes the value of an environment variable as text', () => {
+    const text = 'programs: { web: { run: ./web.mjs, role: client, env: { VERSION: 1.10 } } }';
+    const settings = ['programs.web.env.USERS=010', 'programs.web.env.DEBUG=true'];
+    expect(parseScenario(text, 'x.yaml', names, { set: settings })).toMatchObject({
+      scenario: { programs: [{ env: { USERS: '010', DEBUG: 'true', VERSION: '1.10' } }] },
+    });
+  });
+
   it('goes in order: the last one counts', () => {
     expect(set('network.loss=5%', 'network.loss=6%')).toMatchObject({
       scenario: { network: { 'client-server': { lossPpm: 60_000 } } },
