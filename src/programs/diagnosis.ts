@@ -1,5 +1,6 @@
 /** Finds the cause of a stuck run in the exits, host lookups, connections and output of programs. */
 import { defined } from '../base/assert.ts';
+import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type JudgedExits } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
@@ -212,10 +213,12 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 
   #findDeadConnection(suspects: readonly ProgramNode[]): Cause | undefined {
+    const idsByNode = new Map<NodeId, ReadonlySet<string>>();
     for (const { id, name, status } of suspects) {
       for (const connection of status.connections().filter(({ isOutgoing }) => isOutgoing)) {
         const peer = defined(this.#nodes[connection.peer - 1], 'the peer');
-        if (peer.status.connections().some((other) => other.id === connection.id)) continue;
+        const ids = getOrCreate(idsByNode, peer.id, () => new Set(peer.status.connections().map((each) => each.id)));
+        if (ids.has(connection.id)) continue;
         const reason = `${name} waits on a dead connection that ${peer.name} no longer has, and needs a heartbeat to notice`;
         return { cause: 'dead-connection', nodes: [id, peer.id], reason };
       }

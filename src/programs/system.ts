@@ -252,6 +252,7 @@ function processSpecOf(program: Program, node: string, id: NodeId): MachineOptio
     needsRealPath,
     addons: program.addons,
     cpus: program.cpus,
+    memoryMb: program.memory,
     hostName,
     address: addressOf(id),
   };

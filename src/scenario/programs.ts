@@ -22,7 +22,7 @@ import {
   textMatching,
 } from '../values/fields.ts';
 import type { Target } from '../values/targets.ts';
-import { duration, type Issue } from '../values/units.ts';
+import { duration, type Issue, memory } from '../values/units.ts';
 import { quoteValue } from '../values/wording.ts';
 import { command, commandNamePattern, mainCommand } from './command.ts';
 import type { NetworkPlan } from './environment.ts';
@@ -38,6 +38,7 @@ const maxUsers = 1_000_000;
 const maxDevices = 10;
 /** With `users`: enough for a sender, a receiver, and a client that a fault hits. */
 const defaultCopies = 3;
+const minMemoryMb = 64;
 const maxCpus = 64;
 const maxHostNameLength = 64;
 const maxDnsNameLength = 253;
@@ -113,6 +114,10 @@ const programSchema = mapping({
       "With exec or image: the user, as USER or USER:GROUP, by name or number. Default: app (1000), or the image's.",
     ),
   cpus: count(1, maxCpus).prefault(2).describe('Number of processors that the program sees.'),
+  memory: quantity(memory)
+    .refine((megabytes) => megabytes >= minMemoryMb, `a program needs at least ${minMemoryMb}MB`)
+    .optional()
+    .describe('Memory of each copy. More ends the run. Default: 512MB of heap with run, and otherwise 2GB.'),
   count: count(0, maxCopies)
     .optional()
     .describe('Number of copies, each on a node of its own. 0 leaves the program out. Default: 1, and 3 with users.'),

@@ -6,16 +6,18 @@
 import type { EventLog } from './engine/event-log.ts';
 import { type EventQueue, kindOf, nodeOf, QueuedEvent } from './engine/event-queue.ts';
 import type { InFlightPackets } from './network/transport.ts';
-import { nodeWithId, type SimNodes } from './nodes/node.ts';
+import { nodeWithId, type SimNode, type SimNodes } from './nodes/node.ts';
 import type { Timers } from './nodes/timers.ts';
 
 const windowUs = 100_000;
 /**
- * The budget of events per window: a base amount, plus some per pair of nodes (all may connect at once), plus some per
- * observation. A run that exceeds the budget is flooded.
+ * The budget of events per window: a base amount, plus some per pair of nodes and per end of a connection (all may
+ * connect at once), plus some per observation, which may concern a message to every connection. A run that exceeds the
+ * budget is flooded.
  */
 const baseEvents = 50_000;
 const eventsPerPair = 10;
+const eventsPerConnectionEnd = 50;
 const eventsPerReport = 100;
 const eventsBetweenChecks = 10_000;
 const maxListed = 3;
@@ -24,11 +26,13 @@ export class FloodDetector {
   /** The event number at which to call `findFlood` next. */
   nextCheckEvent = eventsBetweenChecks;
   readonly #parts: FloodDetectorParts;
-  /** The counts of events and reports when the current window began. */
-  #window = { event: 0, reports: 0, startUs: 0 };
+  /** The counts of events and reports when the current window began, and the most ends of connections since. */
+  #window = { event: 0, reports: 0, startUs: 0, connectionEnds: 0 };
+  readonly #programNodes: readonly SimNode[];
 
   constructor(parts: FloodDetectorParts) {
     this.#parts = parts;
+    this.#programNodes = parts.nodes.filter((node): node is SimNode => node?.spec.program !== undefined);
   }
 
   /** A description of the flood; undefined if there is none. */
@@ -38,8 +42,16 @@ export class FloodDetector {
     const elapsedUs = queue.nowUs - this.#window.startUs;
     const events = log.event - this.#window.event;
     const reports = log.reports - this.#window.reports;
-    if (elapsedUs > windowUs) this.#window = { event: log.event, reports: log.reports, startUs: queue.nowUs };
-    if (events <= baseEvents + eventsPerPair * nodes.length ** 2 + eventsPerReport * reports) return undefined;
+    const connectionEnds = this.#programNodes.reduce(
+      (sum, node) => sum + (node.machine?.kernel.connectionCount ?? 0),
+      0,
+    );
+    const mostEnds = Math.max(this.#window.connectionEnds, connectionEnds);
+    this.#window.connectionEnds = mostEnds;
+    if (elapsedUs > windowUs)
+      this.#window = { event: log.event, reports: log.reports, startUs: queue.nowUs, connectionEnds };
+    const connectEvents = eventsPerPair * nodes.length ** 2 + eventsPerConnectionEnd * mostEnds;
+    if (events <= baseEvents + connectEvents + (eventsPerReport + mostEnds) * reports) return undefined;
     const pending = this.describePending().join(', ');
     return `events lead to more events without end: ${events} within ${Math.ceil(elapsedUs / 1000)} ms of virtual time, for ${reports} reports of processes; still to come are ${pending}`;
   }

@@ -74,6 +74,18 @@ export const size: QuantityKind = {
   format: formatSize,
 };
 
+/** In megabytes of 2^20 bytes, as in Docker. */
+export const memory: QuantityKind = {
+  noun: 'an amount of memory',
+  units: new Map([
+    ['MB', 1],
+    ['GB', 1_024],
+  ]),
+  examples: 'memory is written 800MB or 2GB',
+  max: 1_024 * 1_024,
+  format: (megabytes) => `${megabytes}MB`,
+};
+
 export const rate: QuantityKind = {
   noun: 'a rate',
   units: new Map([

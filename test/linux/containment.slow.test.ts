@@ -40,6 +40,11 @@ describeLinux('a Linux guest', ['gcc'], () => {
     expect(result).toMatchObject({ verdict: 'cut-short', reason: expect.stringContaining(description) });
   });
 
+  it('has the limit of its key `memory`', () => {
+    const { result } = runAlone(compile('misbehave.c'), 'main allocate', { key: 'exec', program: { memory: '100MB' } });
+    expect(result.reason).toContain('needs more than 100 MB of memory; its key `memory` raises the limit');
+  });
+
   it('may load files for longer than the limit of a handler', () => {
     const files = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`module${index}`, '']));
     const options = { key: 'exec', limits: { handler: '500ms' } } as const;

@@ -11,6 +11,7 @@ export function succeeded<Value>(result: Value | Failure): Value {
 /** The nodes are `web1`, `web2`, `c1` and `c2`. */
 export class TestNetwork {
   nowUs = 0;
+  readonly warnings = new Set<string>();
   readonly sent: Packet[] = [];
   /** The delay of each copy of a packet. */
   fate: (packet: Packet) => readonly number[] = () => [1_000];
@@ -39,7 +40,7 @@ export class TestNetwork {
       },
       hosts: this.#hosts,
       socketFiles: { create: () => ({ errno: 'EROFS' }), find: () => ({ errno: 'ENOENT' }) },
-      diagnostics: { unknownHosts: new Set(), hasUsedNetwork: false },
+      diagnostics: { unknownHosts: new Set(), warnings: this.warnings, hasUsedNetwork: false },
       notify: (event) => this.after(0, () => this.onEvent(id, event)),
     });
     this.#stacks.set(id, stack);

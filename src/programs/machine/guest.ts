@@ -142,6 +142,8 @@ export interface ProcessSpec {
   readonly hostName: string;
   /** The number of the machine's processors. */
   readonly cpus: number;
+  /** Undefined for the guest's default limit. */
+  readonly memoryMb?: number | undefined;
   /** The machine's IP address. */
   readonly address: string;
   /** The user's project on the real machine, which the guest sees at `mountPoint`. It is never written. */

@@ -97,6 +97,10 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.connections = () => this.#network.connections();
   }
 
+  get connectionCount(): number {
+    return this.#network.connectionCount;
+  }
+
   startProcess(isDeploy: boolean, isUpgraded: boolean): void {
     if (isUpgraded) this.#useNextVersion();
     if (isDeploy) this.#files.replaceContainer(this.#options.diskImage);

@@ -3,15 +3,19 @@
  * time: it sends messages, passes the turn, and blocks until the turn comes back.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import type { ClockReadings, GuestState, MachineEvent, SystemCalls } from '../machine/guest.ts';
+import type { ClockReadings, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
 import type { ModuleCalls } from './modules/calls.ts';
 
 // Saved before they are patched: on the simulator's thread to detect nondeterminism, on the worker to simulate time.
 const { load, notify, store, wait } = Atomics;
 const receive = receiveMessageOnPort;
 
+export const defaultMemoryMb = 512;
+
 /** A process may use this much heap, and as much in buffers. */
-export const memoryMb = 512;
+export function memoryMbOf({ memoryMb }: ProcessSpec): number {
+  return memoryMb ?? defaultMemoryMb;
+}
 
 /** The machine's system calls, and the calls of Node's module loader. */
 export interface ThreadCalls extends SystemCalls {

@@ -4,7 +4,7 @@
  */
 import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
-import { type Call, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
+import { type Call, copyOfView, memoryMbOf, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
 import { NoAnswer, Watchdog } from './watchdog.ts';
@@ -17,12 +17,15 @@ const maxStartMs = 60_000;
 
 export class NodeGuest implements Guest {
   readonly #calls: ThreadCalls;
-  readonly #thread: Thread = takeThread();
+  readonly #memoryMb: number;
+  readonly #thread: Thread;
   #waitedForStartMs = 0;
   #watchdog: Watchdog | undefined;
   #callCount = 0;
 
   constructor(processSpec: ProcessSpec, calls: SystemCalls, node: string) {
+    this.#memoryMb = memoryMbOf(processSpec);
+    this.#thread = takeThread(this.#memoryMb);
     this.#calls = { ...calls, modules: new ModuleService(processSpec) };
     this.#thread.channel.send(processSpec);
     const { sourceRoot, mountPoint } = processSpec;
@@ -79,7 +82,7 @@ export class NodeGuest implements Guest {
     }
     // A pause in the debugger renews all limits.
     if (debugHooks?.wasPaused()) this.#watchdog = undefined;
-    this.#watchdog ??= new Watchdog(worker.threadId, channel.threadId);
+    this.#watchdog ??= new Watchdog(worker.threadId, channel.threadId, this.#memoryMb);
     this.#watchdog.check(waitedMs);
   }
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { defined } from '../../base/assert.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { Channel, type ChannelEnd, memoryMb } from './channel.ts';
+import { Channel, type ChannelEnd, defaultMemoryMb } from './channel.ts';
 import type { BundleCode } from './modules/calls.ts';
 
 export interface Thread {
@@ -38,14 +38,15 @@ export function saveBundleCode(saved: BundleCode): void {
 const spareCount = 2;
 const spares: Thread[] = [];
 
-/** A thread that has run no program. */
-export function takeThread(): Thread {
+/** A thread that has run no program. The limit of its heap is fixed when it starts. */
+export function takeThread(memoryMb: number): Thread {
   // The simulator's guard bans real I/O and real clocks during a run.
-  while (spares.length <= spareCount) spares.push(runUnguarded(startThread));
+  if (memoryMb !== defaultMemoryMb) return runUnguarded(() => startThread(memoryMb));
+  while (spares.length <= spareCount) spares.push(runUnguarded(() => startThread(memoryMb)));
   return defined(spares.shift(), 'a spare thread');
 }
 
-function startThread(): Thread {
+function startThread(memoryMb: number): Thread {
   source ??= `(function (require, __dirname) {'use strict';${readFileSync(filename, 'utf8')}\n})`;
   const { port1, port2 } = new MessageChannel();
   const shared = new Int32Array(new SharedArrayBuffer(8));

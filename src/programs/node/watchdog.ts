@@ -6,7 +6,7 @@
 import { type ProcessorClock, processorClock } from '../../simulator/sandbox/processor-time.ts';
 import { callSite } from '../../simulator/sandbox/stack-trace.ts';
 import { handlerLimitMs } from '../../simulator/sandbox/time-limit.ts';
-import { memoryMb } from './channel.ts';
+import { exceedsMemory } from '../machine/memory-limit.ts';
 
 /** A program did not respond. The message is a phrase that follows the program's name. */
 export class NoAnswer extends Error {
@@ -18,8 +18,8 @@ export class NoAnswer extends Error {
   }
 }
 
-/** The process may grow this much during one step. Buffers lie outside the heap. */
-const growthBytes = 2 ** 31;
+/** During one step, the process may grow by this multiple of its memory limit. Buffers lie outside the heap. */
+const growthFactor = 4;
 
 /** A program may wait this long for something outside the simulation. */
 const maxBlockedMs = 20_000;
@@ -45,6 +45,7 @@ interface Report {
 
 export class Watchdog {
   readonly #threadId: number;
+  readonly #memoryMb: number;
   readonly #limitMs = handlerLimitMs();
   readonly #processor: ProcessorClock;
   readonly #startMs: number;
@@ -56,7 +57,8 @@ export class Watchdog {
   #stack = '';
 
   /** Without a valid `linuxThreadId`, the clock counts the whole process; `overcountFactor` scales that down. */
-  constructor(threadId: number, linuxThreadId: number) {
+  constructor(threadId: number, linuxThreadId: number, memoryMb: number) {
+    this.#memoryMb = memoryMb;
     this.#threadId = threadId;
     this.#processor = processorClock({}, `/proc/${process.pid}/task/${linuxThreadId}/schedstat`);
     this.#startMs = this.#readMs();
@@ -79,7 +81,7 @@ export class Watchdog {
     }
     if (usedMs > this.#limitMs)
       this.#end(`does not become idle within ${this.#limitMs / 1_000} s of processor time (limits.handler)`);
-    if (grownBytes > growthBytes) this.#end('takes more and more memory');
+    if (grownBytes > growthFactor * this.#memoryMb * 2 ** 20) this.#end('takes more and more memory');
     if (this.#idleMs > maxBlockedMs) this.#end('waits for something that is not simulated');
   }
 
@@ -92,7 +94,7 @@ export class Watchdog {
     try {
       return this.#processor.read();
     } catch {
-      return this.#end(`needs more than ${memoryMb} MB of memory`);
+      return this.#end(exceedsMemory(this.#memoryMb));
     }
   }
 

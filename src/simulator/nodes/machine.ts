@@ -9,6 +9,8 @@ import type { SocketCall } from '../engine/trace.ts';
 export interface Machine<Packet extends AnyPacket = AnyPacket> extends Process<Packet> {
   /** `user` is the machine's own node, or one of the further users of its process. */
   perform?(operation: Operation, user?: NodeId): void;
+  /** The machine's ends of connections to other machines. */
+  readonly connectionCount?: number;
   /** Called at the end of each event, after the tasks of the process. */
   endEvent(): void;
   /** A deploy gives a program with an image a new container. `isUpgraded`: the process runs the next version. */

@@ -2,7 +2,7 @@
  * The pending tasks of a program's process. They wait while a fault pauses or slows the node. The node's `work` says
  * when any task may run, and its `inbox` when a network read may. A delayed task gets its own simulator event.
  */
-import { defined } from '../../base/assert.ts';
+import { Queue } from '../../base/queue.ts';
 import type { EventLog } from '../engine/event-log.ts';
 import type { EventQueue } from '../engine/event-queue.ts';
 import type { ProcessTask } from './machine.ts';
@@ -16,13 +16,22 @@ interface NodeQueues {
   readonly work: ServiceQueue | undefined;
 }
 
+interface WaitingTask {
+  readonly task: ProcessTask;
+  /** The number of the event that queued the task. */
+  readonly cause: number;
+  readonly serial: number;
+}
+
 export class RunQueue {
   readonly #node: NodeQueues;
   readonly #queue: EventQueue;
   readonly #log: EventLog;
   readonly #runEvent: (cause: number) => void;
-  /** `cause` is the number of the event that queued the task. */
-  #waiting: { readonly task: ProcessTask; readonly cause: number }[] = [];
+  /** The tasks of one queue become ready together, so only its first task matters, however many wait. */
+  #reads = new Queue<WaitingTask>();
+  #others = new Queue<WaitingTask>();
+  #lastSerial = 0;
   #wakeUs = Number.POSITIVE_INFINITY;
 
   /** `runEvent` runs an empty event on the node. Every event that the node handles ends by calling `drain`. */
@@ -34,19 +43,20 @@ export class RunQueue {
   }
 
   add(task: ProcessTask): void {
-    this.#waiting.push({ task, cause: this.#log.event });
+    this.#queueOf(task).push({ task, cause: this.#log.event, serial: ++this.#lastSerial });
   }
 
   clear(): void {
-    this.#waiting = [];
+    this.#reads = new Queue();
+    this.#others = new Queue();
   }
 
   /** Runs the tasks that are ready. */
   drain(): void {
     for (let left = maxTasksPerEvent; left > 0; left--) {
-      const index = this.#firstReady();
-      if (index < 0) break;
-      const { task } = defined(this.#waiting.splice(index, 1)[0], 'the ready task');
+      const task = this.#firstReady()?.task;
+      if (task === undefined) break;
+      this.#queueOf(task).shift();
       // On a slow node each task costs time, which delays the next one.
       this.#node.work?.charge(this.#queue.nowUs);
       if (task.readsNetwork) this.#node.inbox?.charge(this.#queue.nowUs);
@@ -56,25 +66,36 @@ export class RunQueue {
 
   /** Schedules an event for the next task. Called after each event of the node, and when a pause or slowdown ends. */
   scheduleNextTask(): void {
-    const atUs = this.#waiting.reduce((us, { task }) => Math.min(us, this.#readyUs(task)), this.#wakeUs);
+    const atUs = Math.min(this.#wakeUs, this.#readyUs(this.#reads.first), this.#readyUs(this.#others.first));
     if (atUs === this.#wakeUs) return;
     this.#wakeUs = atUs;
     this.#queue.schedule(atUs, () => {
       if (this.#wakeUs !== atUs) return;
       this.#wakeUs = Number.POSITIVE_INFINITY;
-      const next = this.#waiting[this.#firstReady()];
+      const next = this.#firstReady();
       if (next === undefined) this.scheduleNextTask();
       else this.#runEvent(next.cause);
     });
   }
 
-  #firstReady(): number {
-    return this.#waiting.findIndex(({ task }) => this.#readyUs(task) === this.#queue.nowUs);
+  #queueOf({ readsNetwork }: ProcessTask): Queue<WaitingTask> {
+    return readsNetwork ? this.#reads : this.#others;
   }
 
-  #readyUs({ readsNetwork }: ProcessTask): number {
+  #firstReady(): WaitingTask | undefined {
+    const read = this.#ifReady(this.#reads.first);
+    const other = this.#ifReady(this.#others.first);
+    return read === undefined || (other !== undefined && other.serial < read.serial) ? other : read;
+  }
+
+  #ifReady(waiting: WaitingTask | undefined): WaitingTask | undefined {
+    return this.#readyUs(waiting) === this.#queue.nowUs ? waiting : undefined;
+  }
+
+  #readyUs(waiting: WaitingTask | undefined): number {
+    if (waiting === undefined) return Number.POSITIVE_INFINITY;
     const { work, inbox } = this.#node;
-    return Math.max(this.#queue.nowUs, readyUsOf(work), readsNetwork ? readyUsOf(inbox) : 0);
+    return Math.max(this.#queue.nowUs, readyUsOf(work), waiting.task.readsNetwork ? readyUsOf(inbox) : 0);
   }
 }
 

@@ -1,7 +1,8 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulatedProgram } from '../../support/simulated-program.ts';
+import { runAlone } from '../../support/single-program.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** What the program did wrong, each with its line: `12: sentence`. */
@@ -81,8 +82,17 @@ describe('a program that', () => {
     expect(violationsOf(source, 20_000)).toEqual([expect.stringContaining('more than 512 MB of buffers')]);
   });
 
+  it('needs more than its key `memory` is reported', () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'main.cjs'), 'globalThis.all = Array.from({ length: 150 }, () => Array(1e5).fill(0));');
+    const { result } = runAlone(folder, 'main.cjs', { program: { memory: '64MB' } });
+    expect(result.reason).toContain('needs more than 64 MB of memory');
+  });
+
   it('leaks memory is reported with its line', () => {
     const source = `const all = [];\nsetTimeout(() => {\n  for (;;) all.push(new Array(1e5).fill(all.length));\n}, 9);`;
-    expect(violationsOf(source, 20_000)).toEqual(['3: server needs more than 512 MB of memory']);
+    expect(violationsOf(source, 20_000)).toEqual([
+      '3: server needs more than 512 MB of memory; its key `memory` raises the limit',
+    ]);
   });
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { ProgramStatus, SimNodeSpec } from '../../../src/simulator/index.ts';
 import { type Boot, testSimulator } from '../../support/test-simulator.ts';
 
 const limits = { events: 1_000_000, virtualUs: 60_000_000, handlerMs: 2_000 };
@@ -49,4 +50,29 @@ it('one packet that goes to and fro for long is no flood', () => {
   const { simulator, notes } = testSimulator([answering(1), answering(1)], { limits: { ...limits, events: 300_000 } });
   expect(simulator.run()).toBe('events');
   expect(notes.contractViolations).toEqual([]);
+});
+
+it.each([
+  [0, 'violation'],
+  [40_000, 'idle'],
+])('80,000 packets at once, from a machine with %i connections, end as %s', (connectionCount, end) => {
+  const ignore = () => undefined;
+  const server: SimNodeSpec = {
+    name: 'server',
+    role: 'server',
+    after: [],
+    program: {} as ProgramStatus,
+    powerOn: (host) => ({
+      connectionCount,
+      startProcess() {
+        for (let count = 0; count < 80_000; count++) host.send(host.id, { kind: 'ping' });
+      },
+      receive: ignore,
+      killProcess: ignore,
+      signal: ignore,
+      powerOff: ignore,
+      endEvent: ignore,
+    }),
+  };
+  expect(testSimulator([() => ({ receive: ignore })], { layout: [server], limits }).simulator.run()).toBe(end);
 });

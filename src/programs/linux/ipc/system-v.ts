@@ -2,6 +2,7 @@
  * sysvipc(7). The objects live in the real kernel, in the program's own IPC namespace, so they end with the program.
  * The simulator only emulates blocking, and hides real timestamps.
  */
+import { exceedsMemory } from '../../machine/memory-limit.ts';
 import type { Call, CallTable, Handler, Result } from '../kernel/call.ts';
 import { errno, ProgramViolation } from '../kernel/errno.ts';
 import type { Subsystem } from '../kernel/kernel.ts';
@@ -9,7 +10,7 @@ import { array, chars, encode, i16, i32, i64, struct, timespec, u16, type ValueO
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
-import { maxMemoryMb } from '../tracer/watchdog.ts';
+import { maxMemoryMbOf } from '../tracer/watchdog.ts';
 
 const IPC_STAT = 2;
 const GETVAL = 12;
@@ -57,8 +58,9 @@ function shmget(call: Call): Result {
   const id = call.runInRealKernel();
   const info = Buffer.alloc(shmInfo.size);
   call.injectSyscall('shmctl', 0, SHM_INFO, info);
+  const maxMemoryMb = maxMemoryMbOf(call.kernel);
   if (shmInfo.decode(info).residentPages * processor.pageBytes <= maxMemoryMb * 2 ** 20) return id;
-  throw new ProgramViolation('limit-exceeded', `needs more than ${maxMemoryMb} MB of memory`);
+  throw new ProgramViolation('limit-exceeded', exceedsMemory(maxMemoryMb));
 }
 
 /** shmctl(2), semctl(2) and msgctl(2). The buffer follows the command. `times` is the place of its timestamps. */

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { processorClock } from '../../../simulator/sandbox/processor-time.ts';
 import { handlerLimitMs } from '../../../simulator/sandbox/time-limit.ts';
+import { exceedsMemory } from '../../machine/memory-limit.ts';
 import { ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Process } from '../kernel/kernel.ts';
 import { array, chars, encode, i32, i64, struct, timespec } from '../kernel/struct.ts';
@@ -17,7 +18,7 @@ const ticksPerCheck = 10;
 /** An emulated call takes at least this many times as long as a real one. The program is not charged for that. */
 const emulationFactor = 8;
 const processesPerCheck = 16;
-export const maxMemoryMb = 2048;
+const defaultMemoryMb = 2048;
 
 const CLOCK_PROCESS_CPUTIME_ID = 2;
 const sigevent = struct({ value: i64, signal: i32, rest: chars(52) });
@@ -37,7 +38,12 @@ export function startWatchdogTimer(thread: Tracee): void {
   thread.injectSyscall('timer_settime', i32.decode(timer), 0, encode(array(timespec, 2), [period, period]), 0);
 }
 
+export function maxMemoryMbOf({ processSpec }: Kernel): number {
+  return processSpec.memoryMb ?? defaultMemoryMb;
+}
+
 export class Watchdog {
+  readonly #maxMemoryMb: number;
   readonly #processes: ReadonlyMap<number, Process>;
   readonly #openedFiles = new WeakSet<object>();
   /** CPU time since all threads were last waiting, or since the program loaded another file. */
@@ -46,8 +52,9 @@ export class Watchdog {
   /** The tracer's CPU time at the last check within this step. */
   #checkedMs: number | undefined;
 
-  constructor({ processes }: Kernel) {
-    this.#processes = processes;
+  constructor(kernel: Kernel) {
+    this.#processes = kernel.processes;
+    this.#maxMemoryMb = maxMemoryMbOf(kernel);
   }
 
   onTick(): void {
@@ -91,9 +98,9 @@ export class Watchdog {
 
   #checkMemory(): void {
     // RSS counts shared pages once for each process. PSS is exact, but slow to read.
-    if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= maxMemoryMb) return;
-    if (this.memoryMb <= maxMemoryMb) return;
-    throw new ProgramViolation('limit-exceeded', `needs more than ${maxMemoryMb} MB of memory`);
+    if (this.#sumMb('status', /^Rss(?:Anon|Shmem):\s*(\d+)/gm) <= this.#maxMemoryMb) return;
+    if (this.memoryMb <= this.#maxMemoryMb) return;
+    throw new ProgramViolation('limit-exceeded', exceedsMemory(this.#maxMemoryMb));
   }
 
   #sumMb(file: string, kilobytes: RegExp): number {

@@ -1,7 +1,9 @@
 /** The addresses that the sockets of one machine are bound to: ports as in ip(7), and paths as in unix(7). */
+import { getOrCreate } from '../../../base/maps.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { covers, isLoopback, isWildcard, unmapIpv4 } from './addresses.ts';
 import type { InetAddress, SocketAddress } from './calls.ts';
+import { PortIndex } from './port-index.ts';
 import type { Socket } from './socket.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
 
@@ -14,7 +16,11 @@ export interface SocketFiles {
 export class Bindings {
   readonly #ownAddress: string;
   readonly #files: SocketFiles;
-  readonly #ports = new Map<Socket, InetAddress>();
+  readonly #ports = new PortIndex<Socket>();
+  /** By destination: the ephemeral ports that connections to it have. */
+  readonly #sourcePorts = new Map<string, Set<number>>();
+  /** The entry of `#sourcePorts` that has the port of a socket. */
+  readonly #destinations = new Map<Socket, Set<number>>();
   /** An inode number, or an abstract name. */
   readonly #paths = new Map<Socket, number | string>();
   /** Counts 1, 2, 3 and so on, to choose ephemeral ports in turn. */
@@ -28,9 +34,7 @@ export class Bindings {
 
   /** The ports on which other machines reach a listener. */
   get openPorts(): readonly number[] {
-    return [...this.#ports.values()]
-      .map(({ port }) => port)
-      .filter((port) => this.listenerAt({ address: this.#ownAddress, port }) !== undefined);
+    return this.#ports.ports.filter((port) => this.listenerAt({ address: this.#ownAddress, port }) !== undefined);
   }
 
   /** Returns the bound address, which has an ephemeral port if `wanted` has port 0. */
@@ -38,16 +42,19 @@ export class Bindings {
     if ('path' in wanted) return this.#bindPath(socket, wanted.path) ?? wanted;
     const address = unmapIpv4(wanted.address);
     if (!isWildcard(address) && !isLoopback(address) && address !== this.#ownAddress) return { errno: 'EADDRNOTAVAIL' };
-    const bound = { address, port: wanted.port || this.freePort() };
-    if (this.isTaken(socket, bound)) return { errno: 'EADDRINUSE' };
-    this.#ports.set(socket, bound);
-    return bound;
+    const port = wanted.port || this.#freePort((each) => this.#ports.at(each).length > 0);
+    if (port === undefined || this.isTaken(socket, { address, port })) return { errno: 'EADDRINUSE' };
+    this.#ports.add(port, socket);
+    return { address, port };
   }
 
   /** Does not unlink the file of a Unix socket. */
   release(socket: Socket): void {
-    this.#ports.delete(socket);
     this.#paths.delete(socket);
+    if (socket.local === undefined || 'path' in socket.local) return;
+    this.#ports.delete(socket.local.port, socket);
+    this.#destinations.get(socket)?.delete(socket.local.port);
+    this.#destinations.delete(socket);
   }
 
   /** As if every socket had `SO_REUSEADDR`: an address is in use only if a socket listens on it. */
@@ -59,12 +66,13 @@ export class Bindings {
     );
   }
 
-  /** An ephemeral port. If every port has a listener, the result is a port in use. */
-  freePort(): number {
-    for (let attempt = 1; ; attempt++) {
-      const port = ephemeralPorts.first + (this.#nextSerial() % ephemeralPorts.count);
-      if (this.#listenersOn(port).length === 0 || attempt === ephemeralPorts.count) return port;
-    }
+  /** An ephemeral port that no other connection to the destination has. Undefined if none is left. */
+  takeSourcePort(socket: Socket, to: InetAddress): number | undefined {
+    const taken = getOrCreate(this.#sourcePorts, `${to.address} ${to.port}`, () => new Set<number>());
+    if (taken.size === ephemeralPorts.count) return undefined;
+    const port = this.#freePort((each) => taken.has(each) || this.#ports.at(each).length > 0);
+    if (port !== undefined) this.#destinations.set(socket, taken.add(port));
+    return port;
   }
 
   listenerAt({ address, port }: InetAddress): Socket | undefined {
@@ -81,8 +89,20 @@ export class Bindings {
     );
   }
 
+  #freePort(isTaken: (port: number) => boolean): number | undefined {
+    for (let attempt = 0; attempt < ephemeralPorts.count; attempt++) {
+      const port = ephemeralPorts.first + (this.#nextSerial() % ephemeralPorts.count);
+      if (!isTaken(port)) return port;
+    }
+    return undefined;
+  }
+
   #listenersOn(port: number): readonly (readonly [Socket, InetAddress])[] {
-    return [...this.#ports].filter(([socket, bound]) => socket.isListening && bound.port === port);
+    return this.#ports
+      .at(port)
+      .flatMap((socket) =>
+        socket.isListening && socket.local && 'port' in socket.local ? [[socket, socket.local] as const] : [],
+      );
   }
 
   #bindPath(socket: Socket, path: string): Failure | undefined {

@@ -1,8 +1,15 @@
-/** A window of a byte stream: append at the end, drop at the start. Offsets count from the stream's start. */
+/**
+ * A window of a byte stream: append at the end, drop at the start. Offsets count from the stream's start. Stored bytes
+ * never change, so they are handed out without a copy. An empty queue holds no memory.
+ */
+import { newBytes } from '../../../contract/bytes/index.ts';
+
+const noBytes = new Uint8Array(0);
+
 export class ByteQueue {
   start = 0;
   end = 0;
-  #storage = new Uint8Array(0);
+  #storage: Uint8Array = noBytes;
   /** The offset of the first byte of the storage. */
   #base = 0;
 
@@ -12,8 +19,8 @@ export class ByteQueue {
 
   append(bytes: Uint8Array): void {
     if (this.end + bytes.length > this.#base + this.#storage.length) {
-      const storage = new Uint8Array(2 * this.length + bytes.length);
-      storage.set(this.#storage.subarray(this.start - this.#base, this.end - this.#base));
+      const storage = newBytes(2 * this.length + bytes.length);
+      if (this.length > 0) storage.set(this.view(this.start, this.end));
       this.#storage = storage;
       this.#base = this.start;
     }
@@ -21,16 +28,20 @@ export class ByteQueue {
     this.end += bytes.length;
   }
 
-  copy(from: number, to: number): Uint8Array {
-    return this.#storage.slice(from - this.#base, to - this.#base);
+  view(from: number, to: number): Uint8Array {
+    return to - from === this.#storage.length
+      ? this.#storage
+      : this.#storage.subarray(from - this.#base, to - this.#base);
   }
 
   peek(maxBytes: number): Uint8Array {
-    return this.copy(this.start, Math.min(this.end, this.start + maxBytes));
+    return this.view(this.start, Math.min(this.end, this.start + maxBytes));
   }
 
   dropUntil(offset: number): void {
     this.start = Math.min(offset, this.end);
-    if (this.length === 0) this.#base = this.start;
+    if (this.length > 0) return;
+    this.#storage = noBytes;
+    this.#base = this.start;
   }
 }

@@ -27,7 +27,6 @@ export class ConnectionTable {
   readonly #hosts: Hosts;
   readonly #remote = new Map<string, OpenConnection & { readonly connection: TcpConnection }>();
   readonly #localSegments: (readonly [receiver: TcpConnection, TcpPacket])[] = [];
-  readonly #watchers = new WeakMap<TcpConnection, () => void>();
   readonly #unflushed = new Set<TcpConnection>();
   #link: LinkState = 'up';
 
@@ -38,6 +37,10 @@ export class ConnectionTable {
 
   get link(): LinkState {
     return this.#link;
+  }
+
+  get size(): number {
+    return this.#remote.size;
   }
 
   get established(): readonly OpenConnection[] {
@@ -94,11 +97,6 @@ export class ConnectionTable {
     return true;
   }
 
-  /** Calls the watcher after each change of the connection. */
-  watch(connection: TcpConnection, watcher: () => void): void {
-    this.#watchers.set(connection, watcher);
-  }
-
   /** Call this after each use of a connection. Segments within the machine arrive before it returns, as on Linux. */
   changed(connection: TcpConnection): void {
     this.#update(connection);
@@ -111,10 +109,11 @@ export class ConnectionTable {
   }
 
   flush(): void {
+    if (this.#unflushed.size === 0) return;
     for (const connection of this.#unflushed) {
       connection.flush();
-      const isListed = this.#remote.get(connection.id)?.connection === connection;
-      if (isListed && connection.state === 'closed') this.#remote.delete(connection.id);
+      if (connection.state !== 'closed') continue;
+      if (this.#remote.get(connection.id)?.connection === connection) this.#remote.delete(connection.id);
     }
     this.#unflushed.clear();
   }
@@ -122,7 +121,7 @@ export class ConnectionTable {
   #update(connection: TcpConnection): void {
     if (this.#remote.has(connection.id)) this.#unflushed.add(connection);
     else connection.flush();
-    this.#watchers.get(connection)?.();
+    connection.onChange?.();
   }
 
   #addRemote(id: string, peer: NodeId, isOutgoing: boolean): TcpConnection {

@@ -1,6 +1,16 @@
 /** The state of one socket, and the readiness events that follow from it. */
+import { Queue } from '../../../base/queue.ts';
 import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions, SocketStatus } from './calls.ts';
 import type { TcpConnection } from './tcp.ts';
+
+/** The connections of a listener that the process has not accepted yet. */
+export class Backlog {
+  /** The SYN queue. */
+  readonly handshakes = new Set<Socket>();
+  readonly acceptQueue = new Queue<Socket>();
+  /** All connections that have entered the accept queue. */
+  connectionCount = 0;
+}
 
 export class Socket {
   readonly id: SocketId;
@@ -10,15 +20,11 @@ export class Socket {
   local: SocketAddress | undefined;
   peer: SocketAddress | undefined;
   connection: TcpConnection | undefined;
-  isListening = false;
-  /** Only for a listener: its SYN queue and its accept queue. */
-  readonly handshakes = new Set<Socket>();
-  readonly acceptQueue: Socket[] = [];
-  /** All connections that have entered the accept queue. */
-  connectionCount = 0;
+  /** Only a listener has one. */
+  backlog: Backlog | undefined;
   /** Whether the process gets an event when the socket is ready. */
   readonly notifyWhen = { readable: true, writable: false };
-  /** `status.progress` at the last `takeEvents`. It grows with each arrival, so a change is an epoll edge. */
+  /** `status.progress` at the last `emitDueEvents`. It grows with each arrival, so a change is an epoll edge. */
   #progress = 0;
 
   constructor(id: SocketId, family: Family) {
@@ -26,30 +32,37 @@ export class Socket {
     this.family = family;
   }
 
+  get isListening(): boolean {
+    return this.backlog !== undefined;
+  }
+
   get status(): SocketStatus {
     if (this.connection !== undefined) return this.connection.status;
     return {
       state: this.isListening ? 'listening' : 'unconnected',
-      isReadable: this.acceptQueue.length > 0,
+      isReadable: this.backlog?.acceptQueue.first !== undefined,
       isWritable: false,
       isAtEof: false,
-      progress: this.connectionCount,
+      progress: this.backlog?.connectionCount ?? 0,
       hasError: false,
       unreadBytes: 0,
       unacknowledgedBytes: 0,
     };
   }
 
-  takeEvents(): readonly SocketEvent[] {
+  emitDueEvents(notify: (event: SocketEvent) => void): void {
+    const { notifyWhen } = this;
     const { isReadable, isWritable, progress } = this.status;
     if (this.options.reportsEdges) {
-      this.notifyWhen.readable ||= progress !== this.#progress;
-      this.notifyWhen.writable ||= !isWritable;
+      notifyWhen.readable ||= progress !== this.#progress;
+      notifyWhen.writable ||= !isWritable;
       this.#progress = progress;
     }
-    const isReady = { writable: isWritable, readable: isReadable };
-    const due = (['writable', 'readable'] as const).filter((each) => this.notifyWhen[each] && isReady[each]);
-    for (const readiness of due) this.notifyWhen[readiness] = false;
-    return due.map((readiness) => ({ type: 'socket', socket: this.id, readiness }));
+    const isWritableDue = notifyWhen.writable && isWritable;
+    const isReadableDue = notifyWhen.readable && isReadable;
+    notifyWhen.writable &&= !isWritable;
+    notifyWhen.readable &&= !isReadable;
+    if (isWritableDue) notify({ type: 'socket', socket: this.id, readiness: 'writable' });
+    if (isReadableDue) notify({ type: 'socket', socket: this.id, readiness: 'readable' });
   }
 }

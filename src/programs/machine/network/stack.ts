@@ -5,7 +5,7 @@
 
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
-import type { OpenConnection } from '../diagnostics.ts';
+import type { Diagnostics, OpenConnection } from '../diagnostics.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { addressOf, isLoopback, isWildcard, loopbackFor, mapIpv4, unmapIpv4 } from './addresses.ts';
 import { Bindings, type SocketFiles } from './bindings.ts';
@@ -14,15 +14,16 @@ import { ConnectionTable, type LinkState, type NetworkHost } from './connection-
 import type { Hosts } from './hosts.ts';
 import type { InterfaceCounters } from './interface-counters.ts';
 import { type Packet, resetFor, type Syn, type TcpPacket } from './packets.ts';
-import { Socket } from './socket.ts';
+import { Backlog, Socket } from './socket.ts';
 import type { TcpConnection } from './tcp.ts';
+import { ephemeralPorts } from './tcp-defaults.ts';
 import { Udp } from './udp.ts';
 
 interface NetworkOptions {
   readonly host: NetworkHost;
   readonly hosts: Hosts;
   readonly socketFiles: SocketFiles;
-  readonly diagnostics: { readonly unknownHosts: Set<string>; hasUsedNetwork: boolean };
+  readonly diagnostics: Pick<Diagnostics, 'unknownHosts' | 'warnings' | 'hasUsedNetwork'>;
   /** Queues an event for the process. */
   notify(event: SocketEvent): void;
 }
@@ -88,6 +89,10 @@ export class NetworkStack {
     return this.#table.counters;
   }
 
+  get connectionCount(): number {
+    return this.#table.size;
+  }
+
   connections(): readonly OpenConnection[] {
     return this.#table.established;
   }
@@ -145,7 +150,7 @@ export class NetworkStack {
   }
 
   #notify(socket: Socket): void {
-    if (this.#sockets.has(socket.id)) for (const event of socket.takeEvents()) this.#options.notify(event);
+    if (this.#sockets.has(socket.id)) socket.emitDueEvents(this.#options.notify);
   }
 
   #open(socket: Socket): SocketId {
@@ -173,16 +178,16 @@ export class NetworkStack {
     if (connection !== undefined || (local === undefined && family === 'unix')) return { errno: 'EINVAL' };
     if (local === undefined) return this.#bind(socket, unbound[family]) ?? this.#listen(socket);
     if ('port' in local && this.#bindings.isTaken(socket, local)) return { errno: 'EADDRINUSE' };
-    socket.isListening = true;
+    socket.backlog = new Backlog();
     const { host, hosts } = this.#options;
     hosts.setOpenPorts(host.id, 'tcp', this.#bindings.openPorts);
     return undefined;
   }
 
   #accept(listener: Socket): SocketId | Failure {
-    if (!listener.isListening) return { errno: 'EINVAL' };
+    if (listener.backlog === undefined) return { errno: 'EINVAL' };
     if (!listener.options.reportsEdges) listener.notifyWhen.readable = true;
-    const socket = listener.acceptQueue.shift();
+    const socket = listener.backlog.acceptQueue.shift();
     if (socket === undefined) return { errno: 'EAGAIN' };
     this.#options.diagnostics.hasUsedNetwork = true;
     return this.#open(socket);
@@ -204,17 +209,18 @@ export class NetworkStack {
     socket.peer = peer;
     socket.connection = connection;
     this.#setOptions(socket, listener.options);
-    listener.handshakes.add(socket);
-    this.#table.watch(connection, () => {
+    const backlog = defined(listener.backlog, 'the backlog of a listener');
+    backlog.handshakes.add(socket);
+    connection.onChange = () => {
       if (connection.state === 'syn-received') return;
-      listener.handshakes.delete(socket);
+      backlog.handshakes.delete(socket);
       if (connection.state === 'established') {
-        listener.acceptQueue.push(socket);
-        listener.connectionCount++;
+        backlog.acceptQueue.push(socket);
+        backlog.connectionCount++;
       }
-      this.#table.watch(connection, () => this.#notify(socket));
+      connection.onChange = () => this.#notify(socket);
       this.#notify(listener);
-    });
+    };
   }
 
   #connect(socket: Socket, to: SocketAddress): Failure | undefined {
@@ -226,7 +232,7 @@ export class NetworkStack {
     connection.setOptions(socket.options);
     socket.connection = connection;
     socket.notifyWhen.writable = true;
-    this.#table.watch(connection, () => this.#notify(socket));
+    connection.onChange = () => this.#notify(socket);
     return undefined;
   }
 
@@ -251,7 +257,8 @@ export class NetworkStack {
     const node = isLoopback(address) ? host.id : hosts.route(host.id, address, 'tcp', port);
     if (node === undefined) diagnostics.unknownHosts.add(address);
     if (node === undefined || (node !== host.id && this.#table.link === 'down')) return { errno: 'ENETUNREACH' };
-    const source = this.#sourceOf(socket, address);
+    const source = this.#sourceOf(socket, { address, port });
+    if (isFailure(source)) return source;
     if (node !== host.id && isLoopback(source.address)) return { errno: 'EINVAL' };
     socket.local = source;
     socket.peer = { address, port };
@@ -263,10 +270,18 @@ export class NetworkStack {
     return client;
   }
 
-  #sourceOf({ local }: Socket, destination: string): InetAddress {
-    const address = isLoopback(destination) ? loopbackFor(destination) : this.#address;
-    if (local === undefined || 'path' in local) return { address, port: this.#bindings.freePort() };
-    return isWildcard(local.address) ? { address, port: local.port } : local;
+  #sourceOf(socket: Socket, to: InetAddress): InetAddress | Failure {
+    const { local } = socket;
+    const address = isLoopback(to.address) ? loopbackFor(to.address) : this.#address;
+    if (local !== undefined && 'port' in local)
+      return isWildcard(local.address) ? { address, port: local.port } : local;
+    const port = this.#bindings.takeSourcePort(socket, to);
+    if (port !== undefined) return { address, port };
+    const { hosts, diagnostics } = this.#options;
+    diagnostics.warnings.add(
+      `has used all ${ephemeralPorts.count} ports for connections to ${hosts.reverse(to.address) ?? to.address}:${to.port}; \`count\` spreads them over more machines`,
+    );
+    return { errno: 'EADDRNOTAVAIL' };
   }
 
   #read({ connection, notifyWhen }: Socket, maxBytes: number): Uint8Array | Failure {
@@ -290,9 +305,9 @@ export class NetworkStack {
     this.#sockets.delete(socket.id);
     this.#bindings.release(socket);
     socket.connection?.close();
-    if (!socket.isListening) return;
+    if (socket.backlog === undefined) return;
     this.#options.hosts.setOpenPorts(this.#options.host.id, 'tcp', this.#bindings.openPorts);
-    for (const waiting of [...socket.handshakes, ...socket.acceptQueue]) {
+    for (const waiting of [...socket.backlog.handshakes, ...socket.backlog.acceptQueue.toArray()]) {
       waiting.connection?.abort();
       this.#changed(waiting);
     }

@@ -39,6 +39,10 @@ export class TcpReceiver {
 
   addData(sequence: number, bytes: Uint8Array): void {
     const waiting = this.#outOfOrder;
+    if (waiting.length === 0 && sequence === this.#buffer.end) {
+      this.#buffer.append(bytes);
+      return;
+    }
     waiting.splice(waiting.findLastIndex((each) => each.sequence <= sequence) + 1, 0, { sequence, bytes });
     for (let next = waiting[0]; next !== undefined && next.sequence <= this.#buffer.end; next = waiting[0]) {
       waiting.shift();

@@ -36,6 +36,10 @@ export class TcpSender {
     return 3 * this.#buffer.length <= 2 * this.#capacityBytes;
   }
 
+  get freeBytes(): number {
+    return this.#capacityBytes - this.#buffer.length;
+  }
+
   get bufferedBytes(): number {
     return this.#buffer.length;
   }
@@ -53,7 +57,7 @@ export class TcpSender {
   }
 
   write(bytes: Uint8Array): number {
-    const taken = bytes.subarray(0, this.#capacityBytes - this.#buffer.length);
+    const taken = bytes.length <= this.freeBytes ? bytes : bytes.subarray(0, this.freeBytes);
     this.#buffer.append(taken);
     return taken.length;
   }
@@ -104,7 +108,7 @@ export class TcpSender {
     const segments: StreamSegment[] = [];
     const dataEnd = Math.min(to, this.#buffer.end);
     for (let sequence = from; sequence < dataEnd; sequence += maxPacketBytes) {
-      const bytes = this.#buffer.copy(sequence, Math.min(dataEnd, sequence + maxPacketBytes));
+      const bytes = this.#buffer.view(sequence, Math.min(dataEnd, sequence + maxPacketBytes));
       segments.push({ kind: 'data', sequence, bytes });
     }
     if (from < to && to > dataEnd) segments.push({ kind: 'fin', sequence: dataEnd });

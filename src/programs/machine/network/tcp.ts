@@ -39,6 +39,8 @@ export class TcpConnection {
   state: 'syn-sent' | 'syn-received' | 'established' | 'closed' = 'closed';
   /** The application has closed its socket, and the kernel still sends the remaining data. */
   isOrphan = false;
+  /** The connection table calls this after each use of the connection. */
+  onChange: (() => void) | undefined;
   readonly #environment: TcpEnvironment;
   readonly #sender: TcpSender;
   readonly #receiver = new TcpReceiver();

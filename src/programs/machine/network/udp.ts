@@ -13,6 +13,7 @@ import type { Hosts } from './hosts.ts';
 import type { FrameCounter } from './interface-counters.ts';
 import { answerQuery, dnsPort, type Resolver } from './name-server.ts';
 import type { UdpPacket } from './packets.ts';
+import { PortIndex } from './port-index.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
 import { describeBytes } from './traffic/describe-bytes.ts';
 import { UdpSocket } from './udp-socket.ts';
@@ -43,14 +44,12 @@ export class Udp {
     receive: (id, isPeek) => this.#get(id).receive(isPeek),
     takeError: (id) => this.#get(id).takeError(),
     status: (id) => this.#status(this.#get(id)),
-    close: (id) => {
-      this.#sockets.delete(id);
-      this.#publishPorts();
-    },
+    close: (id) => this.#close(this.#sockets.get(id)),
   };
   readonly #environment: UdpEnvironment;
   readonly #address: string;
   readonly #sockets = new Map<SocketId, UdpSocket>();
+  readonly #ports = new PortIndex<UdpSocket>();
 
   constructor(environment: UdpEnvironment) {
     this.#environment = environment;
@@ -74,8 +73,14 @@ export class Udp {
   }
 
   closeAll(): void {
-    this.#sockets.clear();
-    this.#publishPorts();
+    for (const socket of this.#sockets.values()) this.#close(socket);
+  }
+
+  #close(socket: UdpSocket | undefined): void {
+    if (socket === undefined) return;
+    this.#sockets.delete(socket.id);
+    this.#ports.delete(socket.local.port, socket);
+    if (socket.isServer) this.#publishPorts();
   }
 
   #get(id: SocketId): UdpSocket {
@@ -94,12 +99,13 @@ export class Udp {
     if (!isWildcard(address) && !this.#isOwn(address)) return { errno: 'EADDRNOTAVAIL' };
     const unbound = socket.local;
     socket.local = { address, port: wanted.port || this.#freePort() };
-    if ([...this.#sockets.values()].some((other) => other !== socket && conflicts(socket, other))) {
+    if (this.#ports.at(socket.local.port).some((other) => conflicts(socket, other))) {
       socket.local = unbound;
       return { errno: 'EADDRINUSE' };
     }
+    this.#ports.add(socket.local.port, socket);
     socket.isServer = wanted.port !== 0;
-    this.#publishPorts();
+    if (socket.isServer) this.#publishPorts();
     return undefined;
   }
 
@@ -171,13 +177,13 @@ export class Udp {
 
   /** A reply comes from the address that the request went to, which may be a load balancer's. */
   #sourceOfPacket(node: NodeId, port: number, to: InetAddress): InetAddress {
-    const flows = [...this.#sockets.values()].flatMap((each) => (each.isBoundTo(to) ? [...each.flows.values()] : []));
+    const flows = this.#ports.at(to.port).flatMap((each) => (each.isBoundTo(to) ? [...each.flows.values()] : []));
     return flows.find((flow) => flow.node === node && flow.to.port === port)?.to ?? { address: addressOf(node), port };
   }
 
   /** A connected socket takes datagrams only from its peer. The most specific socket wins, and then the newest. */
   #socketFor(from: InetAddress, to: InetAddress): UdpSocket | undefined {
-    const bound = [...this.#sockets.values()].filter((socket) => socket.isBoundTo(to));
+    const bound = this.#ports.at(to.port).filter((socket) => socket.isBoundTo(to));
     const unconnected = bound.filter(({ peer }) => peer === undefined);
     return (
       bound.findLast((socket) => socket.isConnectedTo(from)) ??
@@ -198,7 +204,10 @@ export class Udp {
     const plain = unmapIpv4(given.address);
     const address = isWildcard(plain) ? loopbackFor(plain) : plain;
     if (isIpv6(address) && !isLoopback(address)) return { errno: 'ENETUNREACH' };
-    if (socket.local.port === 0) socket.local = { ...socket.local, port: this.#freePort() };
+    if (socket.local.port === 0) {
+      socket.local = { ...socket.local, port: this.#freePort() };
+      this.#ports.add(socket.local.port, socket);
+    }
     return { address, port: given.port };
   }
 
@@ -210,10 +219,9 @@ export class Udp {
   /** Ports are used in turn, so that a late reply does not reach the next socket. */
   #freePort(): number {
     const { host, hosts } = this.#environment;
-    const taken = new Set([...this.#sockets.values()].map(({ local }) => local.port));
     for (let attempt = 1; ; attempt++) {
       const port = ephemeralPorts.first + (hosts.nextSerial(`udp port ${host.id}`) % ephemeralPorts.count);
-      if (!taken.has(port) || attempt === ephemeralPorts.count) return port;
+      if (this.#ports.at(port).length === 0 || attempt === ephemeralPorts.count) return port;
     }
   }
 

@@ -6,12 +6,20 @@
 import { AsyncResource } from 'node:async_hooks';
 import { defined } from '../../../base/assert.ts';
 import type { MachineEvent } from '../../machine/guest.ts';
-import { memoryMb } from '../channel.ts';
-import { binding, internal, replace, simulator, simulatorOneWay } from './system.ts';
+import { exceedsMemory } from '../../machine/memory-limit.ts';
+import { memoryMbOf } from '../channel.ts';
+import { binding, internal, processSpec, replace, simulator, simulatorOneWay } from './system.ts';
 import { block, inbox, monotonicUs, spendTime, startUs } from './time.ts';
 import { sampleDueTimer } from './timer-places.ts';
 
 type Task = () => void;
+
+interface PendingTask {
+  readonly dueUs: number;
+  /** Orders tasks that are due at the same time. */
+  readonly serial: number;
+  readonly task: Task;
+}
 
 const timers = binding('timers');
 const realTimers = { ...timers };
@@ -39,8 +47,10 @@ const maxWorkUs = 5_000;
 
 const listeners = new Map<string, (event: never) => void>();
 const referenced = new Set<object>();
-/** Sorted by time, then by order of arrival. */
-const pending: { readonly dueUs: number; readonly task: Task }[] = [];
+const PriorityQueue = internal('internal/priority_queue');
+const pending: { insert(task: PendingTask): void; peek(): PendingTask | undefined; shift(): PendingTask } =
+  new PriorityQueue((one: PendingTask, other: PendingTask) => one.dueUs - other.dueUs || one.serial - other.serial);
+let lastTaskSerial = 0;
 const closing: Task[] = [];
 const reportedTimersMs = new Set<string>();
 const maxReportedTimers = 100;
@@ -82,10 +92,10 @@ export function withAsyncContext<Args extends unknown[]>(
 
 /** Runs a macrotask in the next poll phase after the delay, in the current context. It keeps the process alive. */
 export function queueTask(task: Task, delayUs = 0): void {
-  const dueUs = monotonicUs() + delayUs;
-  const index = pending.findLastIndex((other) => other.dueUs <= dueUs) + 1;
-  pending.splice(index, 0, { dueUs, task: withAsyncContext(task) });
+  pending.insert({ dueUs: monotonicUs() + delayUs, serial: ++lastTaskSerial, task: withAsyncContext(task) });
 }
+
+const nextTaskDueUs = (): number => pending.peek()?.dueUs ?? Infinity;
 
 /** Like `queueTask`, after a random delay (derived from `name`): thread pool work completes in any order. */
 export function queueWork(name: string, task: Task, extraUs = 0): void {
@@ -160,7 +170,7 @@ function runTimers(): void {
 const hasImmediates = (): boolean => timers.immediateInfo[immediateInfoFields.kRefCount] > 0;
 
 function isAlive(): boolean {
-  return referenced.size + pending.length + closing.length + timers.timeoutInfo[0] > 0 || hasImmediates();
+  return referenced.size + closing.length + timers.timeoutInfo[0] > 0 || nextTaskDueUs() < Infinity || hasImmediates();
 }
 
 /** Warns of a loop that spins on the clock. Each read advances virtual time, so the watchdog sees no hang. */
@@ -182,7 +192,7 @@ function reportTimerDurations(): void {
 }
 
 function poll(): void {
-  const dueUs = Math.min(timersDueUs, pending[0]?.dueUs ?? Infinity);
+  const dueUs = Math.min(timersDueUs, nextTaskDueUs());
   const isBusy = inbox.length + closing.length > 0 || hasImmediates() || dueUs <= monotonicUs();
   busyTurnCount = isBusy ? busyTurnCount + 1 : 0;
   clockReadCount = 0;
@@ -196,8 +206,9 @@ function poll(): void {
     reportTimerDurations();
     block(dueUs);
   }
-  const dueCount = pending.findLastIndex((each) => each.dueUs <= monotonicUs()) + 1;
-  for (const { task } of pending.splice(0, dueCount)) runTask(task);
+  const due: Task[] = [];
+  while (nextTaskDueUs() <= monotonicUs()) due.push(pending.shift().task);
+  for (const task of due) runTask(task);
   // A synchronous call within a listener may take events from the inbox, or add some.
   for (let left = inbox.length; left > 0 && inbox.length > 0; left--) {
     const event = defined(inbox.shift(), 'the next event');
@@ -211,10 +222,10 @@ function runImmediates(): void {
   drainTicks();
 }
 
-/** `memoryMb` limits the heap. Buffers lie outside the heap, and get the same limit. */
+/** `memory` limits the heap. Buffers lie outside the heap, and get the same limit. */
 function checkBuffers(): void {
-  if (memoryUsage().arrayBuffers <= memoryMb * 2 ** 20) return;
-  simulator.process.endAtLimit(`needs more than ${memoryMb} MB of buffers`);
+  const memoryMb = memoryMbOf(processSpec);
+  if (memoryUsage().arrayBuffers > memoryMb * 2 ** 20) simulator.process.endAtLimit(exceedsMemory(memoryMb, 'buffers'));
 }
 
 function turn(): void {

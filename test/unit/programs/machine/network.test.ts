@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { isFailure } from '../../../../src/programs/machine/failure.ts';
 import type { SocketOptions } from '../../../../src/programs/machine/network/calls.ts';
 import type { NetworkStack } from '../../../../src/programs/machine/network/index.ts';
+import { ephemeralPorts } from '../../../../src/programs/machine/network/tcp-defaults.ts';
 import { connect, listen, succeeded, TestNetwork } from '../../../support/test-network.ts';
 
 const secondUs = 1_000_000;
@@ -61,6 +62,19 @@ describe('connecting', () => {
     const socket = connect(c1);
     network.run();
     expect([c1.calls.takeError(socket), network.nowUs]).toEqual([{ errno: 'ETIMEDOUT' }, 127 * secondUs]);
+  });
+
+  it('takes a port that no open connection to the destination has, and names the remedy if none is left', () => {
+    const network = new TestNetwork();
+    network.fate = () => [];
+    const c1 = network.boot(3);
+    const sockets = Array.from({ length: ephemeralPorts.count }, () => connect(c1));
+    expect(() => connect(c1)).toThrow('EADDRNOTAVAIL');
+    expect([...network.warnings]).toEqual([expect.stringMatching(/all 28232 ports .* to web1:80; `count`/)]);
+    connect(c1, 'web2');
+    const released = c1.calls.localAddress(sockets[100]!);
+    c1.calls.close(sockets[100]!);
+    expect(c1.calls.localAddress(connect(c1))).toEqual(released);
   });
 
   it('ends with a reset if the listener closes before it accepts', () => {
