@@ -1,10 +1,21 @@
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { TcpSocket } from '../../src/programs/linux/sockets/tcp.ts';
 import { runAlone } from '../support/single-program.ts';
 import { compile, describeLinux, expectSameOutput } from './compare.ts';
 
 describeLinux('descriptors and sockets behave as on the real kernel', ['gcc'], () => {
   it.each(['descriptors.c', 'unix-sockets.c', 'inet-sockets.c'])('%s', (file) => void expectSameOutput(file));
+});
+
+describeLinux('epoll', ['gcc'], () => {
+  it('polls no idle socket', () => {
+    const poll = vi.spyOn(TcpSocket.prototype, 'poll');
+    onTestFinished(() => poll.mockRestore());
+    expectSameOutput('idle-sockets.c');
+    // The program waits once for each of its 300 connections.
+    expect(poll.mock.calls.length).toBeLessThan(300 * 20);
+  });
 });
 
 // Not compared with the real kernel, where port 53 needs privileges.

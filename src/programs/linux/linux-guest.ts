@@ -24,6 +24,7 @@ import { MachineKernel } from './processes/machine-kernel.ts';
 import { Preemptions } from './processes/preemptions.ts';
 import { ProcessTable } from './processes/process-table.ts';
 import { Scheduler } from './processes/scheduler.ts';
+import { TcpSockets } from './sockets/tcp.ts';
 import { callTables, subsystems } from './subsystems.ts';
 import { unpinTracer } from './tracer/affinity.ts';
 import { sandboxMounts } from './tracer/mounts.ts';
@@ -96,6 +97,10 @@ export class LinuxGuest implements Guest {
       // During a step, this thread (the tracer) is pinned to one CPU.
       unpinTracer();
     }
+  }
+
+  onEventQueued(event: MachineEvent): void {
+    this.#kernel.get(TcpSockets).onEventQueued(event);
   }
 
   kill(): void {

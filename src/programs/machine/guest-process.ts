@@ -29,6 +29,7 @@ export class GuestProcess {
 
   notify(event: MachineEvent): void {
     const readsNetwork = event.type === 'socket' && event.readiness === 'readable';
+    this.#guest.onEventQueued?.(event);
     this.#host.schedule({ readsNetwork, run: () => this.#step(event) });
   }
 

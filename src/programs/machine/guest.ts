@@ -115,6 +115,8 @@ export type Exit = Extract<GuestState, { type: 'exited' }>;
 export interface Guest {
   /** Never called during a system call. A guest that waits for the disk queues other events itself. */
   step(event: MachineEvent, clocks: ClockReadings): GuestState;
+  /** A later `step` gets this event. May be called during a system call, and must run no code of the guest. */
+  onEventQueued?(event: MachineEvent): void;
   /** SIGKILL: no more code of the guest runs. Also called after an exit. */
   kill(): void;
 }

@@ -32,6 +32,8 @@ export abstract class OpenDescription {
   flags: number;
   /** Woken by `notify`, and by the last close. */
   readonly changes = new WaitQueue();
+  /** Woken when `poll` may already see a change whose `notify` comes later. */
+  readonly silentChanges = new WaitQueue();
   /** The argument of the latest `notify`. */
   changedEvents = 0;
   /** `SO_RCVTIMEO` and `SO_SNDTIMEO`. 0 is no limit. A negative timeout expires at once. */

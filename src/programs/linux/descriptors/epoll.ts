@@ -1,5 +1,9 @@
-/** epoll(7). Each wait scans the whole interest list. `EPOLLEXCLUSIVE` wakes all waiters, as the manual allows. */
+/**
+ * epoll(7). As in Linux, a wait polls only the ready list, so an idle descriptor costs nothing. `EPOLLEXCLUSIVE` wakes
+ * all waiters, as the manual allows.
+ */
 
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { array, type ValueOf } from '../kernel/struct.ts';
@@ -71,7 +75,8 @@ function epollOf(call: Call): Epoll {
 interface Interest {
   readonly descriptor: number;
   readonly target: OpenDescription;
-  readonly listener: () => void;
+  readonly onChange: () => void;
+  readonly onSilentChange: () => void;
   wanted: EpollEvent;
   /** After a report, `EPOLLET` awaits the next edge, and `EPOLLONESHOT` is disabled. */
   state: 'armed' | 'awaits-edge' | 'disabled';
@@ -79,19 +84,28 @@ interface Interest {
 
 class Epoll extends OpenDescription {
   readonly kind = 'anonymous';
-  /** A reported interest moves to the end, so that none starves. */
-  readonly #interests = new Set<Interest>();
+  readonly #interests = new Map<OpenDescription, Interest[]>();
+  /** The interests that may be ready, oldest first. Invariant: no other interest has events to report. */
+  readonly #readyList = new Set<Interest>();
 
   find(descriptor: number, target: OpenDescription): Interest | undefined {
-    return [...this.#interests].find((each) => each.descriptor === descriptor && each.target === target);
+    return this.#interests.get(target)?.find((each) => each.descriptor === descriptor);
   }
 
   add(descriptor: number, target: OpenDescription, wanted: EpollEvent): void {
     if (this.#isWatchedBy(target)) fail('ELOOP');
-    const interest: Interest = { descriptor, target, wanted, state: 'armed', listener: () => this.#onChange(interest) };
-    this.#interests.add(interest);
-    target.changes.add(interest.listener);
-    this.notify(POLLIN);
+    const interest: Interest = {
+      descriptor,
+      target,
+      wanted,
+      state: 'armed',
+      onChange: () => this.#onChange(interest),
+      onSilentChange: () => this.#enlist(interest),
+    };
+    getOrCreate(this.#interests, target, () => []).push(interest);
+    target.changes.add(interest.onChange);
+    target.silentChanges.add(interest.onSilentChange);
+    this.#arm(interest);
   }
 
   modify(interest: Interest, wanted: EpollEvent): void {
@@ -100,46 +114,67 @@ class Epoll extends OpenDescription {
   }
 
   remove(interest: Interest): void {
-    this.#interests.delete(interest);
-    interest.target.changes.remove(interest.listener);
+    const { target } = interest;
+    const others = this.#interests.get(target)?.filter((each) => each !== interest) ?? [];
+    if (others.length > 0) this.#interests.set(target, others);
+    else this.#interests.delete(target);
+    this.#readyList.delete(interest);
+    target.changes.remove(interest.onChange);
+    target.silentChanges.remove(interest.onSilentChange);
   }
 
   take(call: Call, maxEvents: number): readonly EpollEvent[] {
     const taken: EpollEvent[] = [];
-    for (const interest of [...this.#interests]) {
+    const levelTriggered: Interest[] = [];
+    for (const interest of this.#readyList) {
       const events = readyEvents(call, interest);
+      this.#readyList.delete(interest);
       if (events === 0) continue;
       if (interest.wanted.events & EPOLLONESHOT) interest.state = 'disabled';
       else if (interest.wanted.events & EPOLLET) interest.state = 'awaits-edge';
-      this.#interests.delete(interest);
-      this.#interests.add(interest);
+      else levelTriggered.push(interest);
       if (taken.push({ events, data: interest.wanted.data }) === maxEvents) break;
     }
+    // They go to the end, so that no other interest starves.
+    for (const interest of levelTriggered) this.#readyList.add(interest);
     return taken;
   }
 
   override poll(call: Call): number {
-    return [...this.#interests].some((interest) => readyEvents(call, interest) !== 0) ? POLLIN : 0;
+    for (const interest of this.#readyList) {
+      if (readyEvents(call, interest) !== 0) return POLLIN;
+      this.#readyList.delete(interest);
+    }
+    return 0;
   }
 
   protected override onClose(): void {
-    for (const interest of this.#interests) this.remove(interest);
+    for (const interest of [...this.#interests.values()].flat()) this.remove(interest);
   }
 
   #onChange(interest: Interest): void {
     const { target, state, wanted } = interest;
     if (!target.isOpen) this.remove(interest);
     else if (state !== 'disabled' && reportedEvents(target.changedEvents, wanted.events) !== 0) this.#arm(interest);
+    else if (state === 'armed') this.#enlist(interest);
   }
 
   #arm(interest: Interest): void {
     interest.state = 'armed';
+    this.#readyList.add(interest);
     this.notify(POLLIN);
+  }
+
+  /** The next wait polls the target, but no waiter wakes. */
+  #enlist(interest: Interest): void {
+    this.#readyList.add(interest);
+    this.silentChanges.wake();
   }
 
   #isWatchedBy(other: OpenDescription): boolean {
     return (
-      other instanceof Epoll && [...other.#interests].some(({ target }) => target === this || this.#isWatchedBy(target))
+      other instanceof Epoll &&
+      [...other.#interests.keys()].some((target) => target === this || this.#isWatchedBy(target))
     );
   }
 }

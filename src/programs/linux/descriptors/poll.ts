@@ -68,7 +68,7 @@ function* selectUntil(call: Call, deadlineNs: number | undefined): Blocking<Resu
   const descriptors = descriptorsOf(call.process);
   if (call.int(0) < 0) fail('EINVAL');
   // Programs pass their limit of descriptors with smaller sets. Linux reads no more bits than its table has entries.
-  const bitCount = Math.min(call.int(0), Math.max(FD_SETSIZE, (descriptors.numbers.at(-1) ?? 0) + 1));
+  const bitCount = Math.min(call.int(0), Math.max(FD_SETSIZE, descriptors.size));
   const sets = eventsOfSets.flatMap((events, index) => {
     const address = call.pointer(index + 1);
     return address === 0 ? [] : [{ address, events, members: call.memory.get(address, descriptorSet(bitCount)) }];

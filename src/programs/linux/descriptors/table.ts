@@ -9,10 +9,16 @@ interface Entry {
   closesOnExec: boolean;
 }
 
-/** The soft `RLIMIT_NOFILE` of the first process. It is low, because some programs close each possible descriptor. */
-export const defaultDescriptorLimit = 16_384;
+/**
+ * The soft `RLIMIT_NOFILE` of the first process. It suits a server with 50,000 connections. It is no higher, because
+ * some programs close each possible descriptor.
+ */
+export const defaultDescriptorLimit = 65_536;
 /** The hard limit, as under systemd. */
 export const maxDescriptors = 524_288;
+
+/** The search for a free descriptor skips each full block of this many. */
+const blockSize = 256;
 
 const tables = new WeakMap<Process, DescriptorTable>();
 
@@ -26,13 +32,20 @@ class DescriptorTable {
   limit = defaultDescriptorLimit;
   readonly #owner: Process;
   readonly #entries: (Entry | undefined)[] = [];
+  readonly #openByBlock: number[] = [];
 
   /** `inherited` is the parent's table at fork(2). */
   constructor(owner: Process, inherited: DescriptorTable | undefined) {
     this.#owner = owner;
     if (inherited === undefined) return;
     this.limit = inherited.limit;
+    this.#openByBlock = [...inherited.#openByBlock];
     this.#entries = inherited.#entries.map((entry) => entry && { ...entry, description: entry.description.retain() });
+  }
+
+  /** No descriptor from this one on has ever been open. */
+  get size(): number {
+    return this.#entries.length;
   }
 
   /** The open descriptors, in ascending order. */
@@ -58,9 +71,16 @@ class DescriptorTable {
    */
   add(description: OpenDescription, flags = 0, lowest = 0): number {
     let descriptor = lowest;
-    while (this.#entries[descriptor] !== undefined) descriptor++;
+    while (this.#entries[descriptor] !== undefined) {
+      const block = Math.floor(descriptor / blockSize);
+      descriptor = this.#openByBlock[block] === blockSize ? (block + 1) * blockSize : descriptor + 1;
+    }
     if (descriptor < this.limit) return this.set(descriptor, description, flags);
     description.retain().release();
+    if (this.limit === defaultDescriptorLimit)
+      this.#owner.kernel.machine.process.warn(
+        `has used all its ${this.limit} descriptors. Raise the limit in its exec, as in sh -c 'ulimit -n ${maxDescriptors}; exec ...'`,
+      );
     return fail('EMFILE');
   }
 
@@ -69,13 +89,20 @@ class DescriptorTable {
     description.retain();
     if (this.#entries[descriptor] !== undefined) this.close(descriptor);
     this.#entries[descriptor] = { description, closesOnExec: (flags & O_CLOEXEC) !== 0 };
+    this.#count(descriptor, 1);
     return descriptor;
   }
 
   close(descriptor: number): void {
     const description = this.get(descriptor);
     this.#entries[descriptor] = undefined;
+    this.#count(descriptor, -1);
     description.onDescriptorClosed?.(this.#owner);
     description.release();
+  }
+
+  #count(descriptor: number, change: number): void {
+    const block = Math.floor(descriptor / blockSize);
+    this.#openByBlock[block] = (this.#openByBlock[block] ?? 0) + change;
   }
 }

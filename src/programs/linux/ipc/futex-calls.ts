@@ -95,19 +95,19 @@ function waitIfUnchanged(call: Call, bitset: number, deadline: Deadline): Result
 }
 
 function* wait(call: Call, bitset: number, deadline: Deadline, interruption: Wait['interruption']): Blocking<Result> {
-  const { waiters } = call.kernel.get(Futexes);
+  const futexes = call.kernel.get(Futexes);
   const waiter = { thread: call.thread, futex: futexAt(call, 0), bitset, queue: new WaitQueue() };
   const queues = [waiter.queue, call.kernel.get(ClockJumps).queue];
-  waiters.add(waiter);
+  futexes.add(waiter);
   try {
     for (;;) {
       const wakeup = yield { queues, deadlineNs: deadline(), interruption };
       // The waker has counted this thread, even if a timeout or a signal came first.
-      if (!waiters.has(waiter)) return 0;
+      if (!futexes.has(waiter)) return 0;
       if (wakeup !== 'woken') return wakeup === 'timeout' ? -errno.ETIMEDOUT : -errno.EINTR;
     }
   } finally {
-    waiters.delete(waiter);
+    futexes.remove(waiter);
   }
 }
 
@@ -120,7 +120,12 @@ function requeue(call: Call): Result {
   const futexes = call.kernel.get(Futexes);
   const woken = futexes.wake(futexAt(call, 0), call.int(2));
   const moved = futexes.waitersOf(futexAt(call, 0), call.int(3));
-  for (const waiter of moved) waiter.futex = futexAt(call, 4);
+  const target = futexAt(call, 4);
+  for (const waiter of moved) {
+    futexes.remove(waiter);
+    waiter.futex = target;
+    futexes.add(waiter);
+  }
   return woken + moved.length;
 }
 

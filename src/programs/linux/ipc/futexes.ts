@@ -1,4 +1,5 @@
 /** The waiters of all futexes, and the futexes that the kernel releases at exit and execve(2). See futex(2). */
+import { getOrCreate } from '../../../base/maps.ts';
 import type { Result } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
@@ -38,11 +39,19 @@ export class Futex {
     this.#thread.memory.set(this.#address, i32, value);
   }
 
+  /**
+   * Equal futexes have the same bucket. Processes may map a shared futex at different addresses. As in Linux, a private
+   * futex never equals a shared one.
+   */
+  get bucket(): number {
+    return this.#isPrivate ? this.#address : -1 - (this.#address % processor.pageBytes);
+  }
+
+  /** `other` has the same bucket. */
   equals(other: Futex): boolean {
     if (this.#address === other.#address && this.#thread.process.addressSpace === other.#thread.process.addressSpace)
       return true;
-    if (this.#isPrivate || other.#isPrivate || (this.#address - other.#address) % processor.pageBytes !== 0)
-      return false;
+    if (this.#isPrivate) return false;
     return other.#locate() !== '' && other.#locate() === this.#locate();
   }
 
@@ -70,15 +79,34 @@ interface RobustEntry {
 }
 
 export class Futexes implements Subsystem {
-  /** Oldest first. A wakeup removes the waiter. */
-  readonly waiters = new Set<Waiter>();
+  /** By bucket, oldest first. A wakeup removes the waiter. */
+  readonly #waiters = new Map<number, Waiter[]>();
   /** The addresses of set_robust_list(2). */
   readonly robustLists = new WeakMap<Thread, number>();
 
+  add(waiter: Waiter): void {
+    getOrCreate(this.#waiters, waiter.futex.bucket, () => []).push(waiter);
+  }
+
+  has(waiter: Waiter): boolean {
+    return this.#waiters.get(waiter.futex.bucket)?.includes(waiter) ?? false;
+  }
+
+  remove(waiter: Waiter): void {
+    const { bucket } = waiter.futex;
+    const waiters = this.#waiters.get(bucket) ?? [];
+    const index = waiters.indexOf(waiter);
+    if (index < 0) return;
+    if (waiters.length === 1) this.#waiters.delete(bucket);
+    else waiters.splice(index, 1);
+  }
+
   waitersOf(futex: Futex, limit: number, bitset = FUTEX_BITSET_MATCH_ANY): Waiter[] {
     const found: Waiter[] = [];
-    for (const waiter of this.waiters)
-      if (found.length < limit && waiter.bitset & bitset && futex.equals(waiter.futex)) found.push(waiter);
+    for (const waiter of this.#waiters.get(futex.bucket) ?? []) {
+      if (found.length >= limit) break;
+      if (waiter.bitset & bitset && futex.equals(waiter.futex)) found.push(waiter);
+    }
     return found;
   }
 
@@ -122,7 +150,7 @@ export class Futexes implements Subsystem {
   }
 
   #wakeWaiter(waiter: Waiter): void {
-    this.waiters.delete(waiter);
+    this.remove(waiter);
     waiter.queue.wake();
   }
 

@@ -4,6 +4,8 @@ import type { ClockReadings } from '../../machine/guest.ts';
 
 export interface Timer {
   readonly dueNs: number;
+  /** Orders the timers of one time. */
+  readonly serial: number;
   readonly fire: () => void;
 }
 
@@ -18,6 +20,7 @@ export class Clock {
   readonly #words: BigInt64Array;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];
+  #timerCount = 0;
 
   constructor(words: BigInt64Array) {
     this.#words = words;
@@ -39,14 +42,15 @@ export class Clock {
   }
 
   setTimer(dueNs: number, fire: () => void): Timer {
-    const timer = { dueNs, fire };
-    this.#timers.splice(this.#timers.findLastIndex((other) => other.dueNs <= dueNs) + 1, 0, timer);
+    const timer = { dueNs, serial: this.#timerCount++, fire };
+    this.#timers.splice(this.#placeOf(timer), 0, timer);
     return timer;
   }
 
   cancel(timer: Timer | undefined): void {
-    const index = timer === undefined ? -1 : this.#timers.indexOf(timer);
-    if (index >= 0) this.#timers.splice(index, 1);
+    if (timer === undefined) return;
+    const index = this.#placeOf(timer);
+    if (this.#timers[index] === timer) this.#timers.splice(index, 1);
   }
 
   syncWith({ monotonicUs, wallUs }: ClockReadings): void {
@@ -60,6 +64,18 @@ export class Clock {
 
   get nextDueNs(): number {
     return this.#timers[0]?.dueNs ?? Infinity;
+  }
+
+  /** The number of timers that fire before this one. */
+  #placeOf({ dueNs, serial }: Timer): number {
+    let low = 0;
+    for (let high = this.#timers.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      const other = defined(this.#timers[middle], 'a timer');
+      if (other.dueNs < dueNs || (other.dueNs === dueNs && other.serial < serial)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }
 

@@ -166,8 +166,9 @@ export class ProcessSignals {
 
   /** Linux prefers the main thread, and Python relies on that. */
   #recipient({ signal, thread }: Pending): Thread | undefined {
-    const candidates = thread === undefined ? [...this.#masks.keys()] : [thread];
-    return candidates.find((candidate) => !maskHas(this.mask(candidate), signal));
+    for (const candidate of thread === undefined ? this.#masks.keys() : [thread])
+      if (!maskHas(this.mask(candidate), signal)) return candidate;
+    return undefined;
   }
 
   /** Acts on each signal that is not blocked. Runs after every change of masks, actions or pending signals. */

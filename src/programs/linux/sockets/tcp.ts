@@ -20,6 +20,11 @@ export class TcpSockets implements Subsystem {
   onEvent(event: MachineEvent): void {
     if (event.type === 'socket') this.byId.get(event.socket)?.onReady(event.readiness);
   }
+
+  /** A write on loopback reaches the other socket within the call, long before the event of that socket. */
+  onEventQueued(event: MachineEvent): void {
+    if (event.type === 'socket') this.byId.get(event.socket)?.silentChanges.wake();
+  }
 }
 
 export class TcpSocket extends Socket {
