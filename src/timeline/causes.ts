@@ -3,7 +3,8 @@ import type { NodeId, Violation } from '../contract/index.ts';
 import type { Execution, RunOptions } from '../run/execution.ts';
 import type { RunResult, TimelineStep } from '../run/result.ts';
 import { copiesBeforeLossOf } from '../run/verdict/copies-before-loss.ts';
-import type { TraceEntry, Tracer } from '../simulator/index.ts';
+import type { SimNode, TraceEntry, Tracer } from '../simulator/index.ts';
+import { attributeToUsers, processOf } from './shared-processes.ts';
 import type { TimelineFinding } from './story.ts';
 import { sliceOf } from './timeline.ts';
 
@@ -13,7 +14,14 @@ export interface Trace {
   /** The entries of later events were not kept. */
   readonly lastEvent: number;
   /** By node id. */
-  readonly nodes: readonly ({ readonly name: string; readonly isClient: boolean } | undefined)[];
+  readonly nodes: readonly (TracedNode | undefined)[];
+}
+
+interface TracedNode {
+  readonly name: string;
+  readonly isClient: boolean;
+  /** Set if its process runs several users. */
+  readonly machine?: NodeId | undefined;
 }
 
 /** Keeping a longer trace takes more time than the run itself. */
@@ -36,7 +44,12 @@ export class TraceRecorder implements Tracer {
   }
 
   traceOf({ simulator }: Pick<Execution, 'simulator'>): Trace {
-    const nodes = simulator.nodes.map((node) => node && { name: node.name, isClient: node.spec.role === 'client' });
+    const describe = ({ name, spec, runsOn }: SimNode): TracedNode => ({
+      name,
+      isClient: spec.role === 'client',
+      machine: runsOn.otherUsers.length > 0 ? runsOn.id : undefined,
+    });
+    const nodes = simulator.nodes.map((node) => node && describe(node));
     return { entries: this.#entries, lastEvent: this.lastEvent, nodes };
   }
 }
@@ -51,9 +64,10 @@ export function timelineOf(
   violation: Violation | undefined = result.violations[0],
 ): readonly TimelineStep[] {
   const { nodes } = trace;
+  const ids = new Map(result.stuck ? nodes.map((node, id) => [node?.name, id]) : []);
   const finding: TimelineFinding = violation ?? {
     kind: 'stuck',
-    nodes: result.stuck?.nodes.map((name) => nodes.findIndex((node) => node?.name === name)) ?? [],
+    nodes: result.stuck?.nodes.map((name) => ids.get(name) ?? 0) ?? [],
     event: result.events,
     atUs: result.virtualUs,
     // A stranded message stalls until a later one is sent. The timeline follows it until the run stops waiting for it.
@@ -64,9 +78,19 @@ export function timelineOf(
     const text = `no timeline: the trace ends at event ${trace.lastEvent}. \`tutti shrink\` looks for a shorter run`;
     return [{ atUs: finding.atUs, event: finding.event, text, mark: 'violation' }];
   }
-  const nameOf = (id: NodeId) => nodes[id]?.name ?? 'the environment';
-  const isClient = (id: NodeId) => nodes[id]?.isClient === true;
-  return sliceOf({ finding, entries: trace.entries, nameOf, isClient }, result.events <= trace.lastEvent);
+  const machineOf = (id: NodeId) => nodes[id]?.machine;
+  const isShared = nodes.some((node) => node?.machine !== undefined);
+  const entries = isShared ? attributeToUsers(trace.entries, machineOf) : trace.entries;
+  const processOfUser = (id: NodeId) => {
+    const machine = machineOf(id);
+    return machine === undefined ? id : processOf(machine);
+  };
+  const nameOf = (id: NodeId): string => {
+    if (id >= 0) return nodes[id]?.name ?? 'the environment';
+    return `the process of ${nameOf(finding.nodes.find((node) => processOfUser(node) === id) ?? processOf(id))}`;
+  };
+  const isClient = (id: NodeId) => nodes[Math.abs(id)]?.isClient === true;
+  return sliceOf({ finding, entries, nameOf, isClient, processOf: processOfUser }, result.events <= trace.lastEvent);
 }
 
 type Causes = Pick<RunResult, 'timeline' | 'copiesBeforeLoss'>;

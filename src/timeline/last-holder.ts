@@ -16,6 +16,8 @@ export function describeLastHolder(story: Story, path: Path): string | undefined
     return undefined;
   const dropped = droppingRead(story, path);
   if (dropped !== undefined) return describeDrop(story, path, dropped);
+  // A connection without a known user may be the victim's.
+  if (carriers.some(({ to }) => to !== victim && to === story.processOf(victim))) return undefined;
 
   const route = usualRoute(story);
   const arrival = lastArrival(story, path, route);
@@ -51,7 +53,7 @@ export function droppingRead({ entries, victim, isClient }: Story, path: Path): 
     if (isObservation(entry, 'readReturned') && entry.detail[2].some((each) => each.id === id))
       reporters.add(entry.node);
   const reads = carriers.filter(
-    ({ to, readIndex }) => readIndex !== undefined && isClient(to) && to !== sender && !reporters.has(to),
+    ({ to, readIndex }) => readIndex !== undefined && to > 0 && isClient(to) && to !== sender && !reporters.has(to),
   );
   return reads.find(({ to }) => to === victim) ?? (receivers.size === 0 ? reads[0] : undefined);
 }

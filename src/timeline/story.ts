@@ -24,6 +24,8 @@ export interface Story {
   readonly isMissing: boolean;
   readonly nameOf: NameOf;
   isClient(node: NodeId): boolean;
+  /** The process that a user shares with others; otherwise the node itself. See `shared-processes.ts`. */
+  processOf(node: NodeId): NodeId;
 }
 
 /** A timeline has room for all essential lines, and for fewer of each later rank. */

@@ -23,7 +23,7 @@ import { transfersOf } from './transfers.ts';
 /** By rank: a line is added while the timeline has fewer lines than this. Lines that are always shown do not count. */
 const roomByRank = [22, 17, 13, 10];
 
-type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient'>;
+type Given = Pick<Story, 'finding' | 'entries' | 'nameOf' | 'isClient' | 'processOf'>;
 
 /** `given` has all entries that were kept. `isComplete` says whether they reach the end of the run. */
 export function sliceOf(given: Given, isComplete: boolean): readonly TimelineStep[] {
@@ -94,6 +94,7 @@ function stepsOf(story: Story): readonly TimelineStep[] {
   // In a work queue, any consumer could have got the message.
   if (paths[0]?.receivers.size === 0)
     for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
+  for (const process of Array.from(nodes, story.processOf)) nodes.add(process);
   const faults = faultLines(story, moments, nodes);
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;
@@ -219,7 +220,7 @@ function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLin
         text,
         mark,
         detail: describeEvent(entry, nameOf),
-        nodes: [node, other].filter((id) => id !== 0),
+        nodes: [node, other].filter((id) => id !== 0).map(Math.abs),
       };
     });
   const shown = new Set(lines.map(({ index }) => index));
