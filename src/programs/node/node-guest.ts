@@ -4,7 +4,14 @@
  */
 import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
-import { type Call, copyOfView, memoryMbOf, type ThreadCalls, type ThreadMessage, type TimedEvent } from './channel.ts';
+import {
+  type Call,
+  maxReadBytes,
+  memoryMbOf,
+  type ThreadCalls,
+  type ThreadMessage,
+  type TimedEvent,
+} from './channel.ts';
 import { ModuleService } from './modules/module-service.ts';
 import { type Thread, takeThread } from './threads.ts';
 import { NoAnswer, Watchdog } from './watchdog.ts';
@@ -36,7 +43,9 @@ export class NodeGuest implements Guest {
     this.#watchdog = undefined;
     this.#callCount = 0;
     try {
-      return this.#serve([event, clocks]);
+      const { sockets } = this.#calls;
+      const preview = event.type === 'socket' ? sockets.preview(event.socket, maxReadBytes) : undefined;
+      return this.#serve([event, clocks, sockets.closedCount(), preview]);
     } catch (error) {
       this.kill();
       if (!(error instanceof NoAnswer)) throw error;
@@ -53,23 +62,21 @@ export class NodeGuest implements Guest {
     const { channel } = this.#thread;
     let reply: unknown = step;
     for (;;) {
-      // Sending a typed array itself would copy the whole buffer behind it.
-      channel.send(copyOfView(reply));
+      channel.send(reply);
       channel.passTurn();
       while (!channel.awaitTurn(checkMs)) this.#check(checkMs);
-      for (;;) {
-        const message = channel.receive() as ThreadMessage | undefined;
-        if (message === undefined) break;
+      while (channel.hasMessage) {
+        const message = channel.receive() as ThreadMessage;
         if (!Array.isArray(message)) return message;
         reply = this.#execute(message);
       }
     }
   }
 
-  #execute([group, name, ...parameters]: Call): unknown {
+  #execute(call: Call): unknown {
     if (++this.#callCount % callsPerCheck === 0) this.#check(0);
-    const calls = this.#calls[group];
-    return Reflect.apply(Reflect.get(calls, name), calls, parameters);
+    const calls = this.#calls[call[0]];
+    return Reflect.apply(Reflect.get(calls, call[1]), calls, call.slice(2));
   }
 
   #check(waitedMs: number): void {

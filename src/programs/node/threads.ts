@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { MessageChannel, Worker } from 'node:worker_threads';
+import { Worker } from 'node:worker_threads';
 import { defined } from '../../base/assert.ts';
 import { runUnguarded } from '../../simulator/sandbox/guard.ts';
-import { Channel, type ChannelEnd, defaultMemoryMb } from './channel.ts';
+import { Channel, type ChannelEnd, createChannelEnds, defaultMemoryMb } from './channel.ts';
 import type { BundleCode } from './modules/calls.ts';
 
 export interface Thread {
@@ -48,11 +48,10 @@ export function takeThread(memoryMb: number): Thread {
 
 function startThread(memoryMb: number): Thread {
   source ??= `(function (require, __dirname) {'use strict';${readFileSync(filename, 'utf8')}\n})`;
-  const { port1, port2 } = new MessageChannel();
-  const shared = new Int32Array(new SharedArrayBuffer(8));
+  const ends = createChannelEnds();
   const worker = new Worker(new URL('./thread/start.cjs', import.meta.url), {
-    workerData: { port: port2, shared, filename, source, code } satisfies ThreadData,
-    transferList: [port2],
+    workerData: { ...ends.thread, filename, source, code } satisfies ThreadData,
+    transferList: [ends.thread.port],
     env: {},
     execArgv: ['--expose-internals'],
     // The program's output goes through system calls. Nothing reads these streams.
@@ -63,5 +62,5 @@ function startThread(memoryMb: number): Thread {
   worker.unref();
   // A run blocks the event loop, so `error` fires only afterwards. By then the watchdog has reported the dead thread.
   worker.on('error', () => undefined);
-  return { worker, channel: new Channel({ port: port1, shared }, 'simulator') };
+  return { worker, channel: new Channel(ends.simulator, 'simulator') };
 }

@@ -57,6 +57,15 @@ export interface SocketStatus {
   readonly unacknowledgedBytes: number;
 }
 
+/** The results of the next calls on a connection to another machine. With them a guest need not wait for these calls. */
+export interface SocketPreview {
+  readonly socket: SocketId;
+  /** The result of `read`. Undefined if that has no bytes. */
+  readonly bytes: Uint8Array | undefined;
+  /** Writes take at least this much, until `closedCount` grows or `shutdown` is called. 0 unless it is established. */
+  readonly writableBytes: number;
+}
+
 export interface SocketCalls {
   socket(family: Family): SocketId;
   setOptions(socket: SocketId, options: SocketOptions): void;
@@ -72,6 +81,10 @@ export interface SocketCalls {
   /** `MSG_PEEK` */
   peek(socket: SocketId, maxBytes: number): Uint8Array | Failure;
   status(socket: SocketId): SocketStatus | Failure;
+  /** Has no effect. Undefined for any socket but a connection to another machine. */
+  preview(socket: SocketId, maxBytes: number): SocketPreview | undefined;
+  /** Grows when a reset or a timeout ends a connection to another machine, which happens only between steps. */
+  closedCount(): number;
   /** The number of bytes that fit into the send buffer, or `EAGAIN`. */
   write(socket: SocketId, bytes: Uint8Array): number | Failure;
   /** `SHUT_WR` */

@@ -23,6 +23,8 @@ export type LinkState = 'up' | 'down' | 'silent';
 
 export class ConnectionTable {
   readonly counters = new InterfaceCounters();
+  /** Grows after a connection to another machine has closed while a process holds it. */
+  closedCount = 0;
   readonly #host: NetworkHost;
   readonly #hosts: Hosts;
   readonly #remote = new Map<string, OpenConnection & { readonly connection: TcpConnection }>();
@@ -119,8 +121,10 @@ export class ConnectionTable {
   }
 
   #update(connection: TcpConnection): void {
-    if (this.#remote.has(connection.id)) this.#unflushed.add(connection);
+    const isRemote = this.#remote.has(connection.id);
+    if (isRemote) this.#unflushed.add(connection);
     else connection.flush();
+    if (isRemote && connection.state === 'closed' && !connection.isOrphan) this.closedCount++;
     connection.onChange?.();
   }
 

@@ -9,7 +9,16 @@ import type { Diagnostics, OpenConnection } from '../diagnostics.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { addressOf, isLoopback, isWildcard, loopbackFor, mapIpv4, unmapIpv4 } from './addresses.ts';
 import { Bindings, type SocketFiles } from './bindings.ts';
-import type { Family, InetAddress, SocketAddress, SocketCalls, SocketEvent, SocketId, SocketOptions } from './calls.ts';
+import type {
+  Family,
+  InetAddress,
+  SocketAddress,
+  SocketCalls,
+  SocketEvent,
+  SocketId,
+  SocketOptions,
+  SocketPreview,
+} from './calls.ts';
 import { ConnectionTable, type LinkState, type NetworkHost } from './connection-table.ts';
 import type { Hosts } from './hosts.ts';
 import type { InterfaceCounters } from './interface-counters.ts';
@@ -46,6 +55,8 @@ export class NetworkStack {
     read: (id, maxBytes) => this.#use(id, (socket) => this.#read(socket, maxBytes)),
     peek: (id, maxBytes) => this.#use(id, ({ connection }) => connection?.peek(maxBytes) ?? { errno: 'ENOTCONN' }),
     status: (id) => this.#sockets.get(id)?.status ?? { errno: 'EBADF' },
+    preview: (id, maxBytes) => this.#preview(id, maxBytes),
+    closedCount: () => this.#table.closedCount,
     write: (id, bytes) => this.#use(id, (socket) => this.#write(socket, bytes)),
     shutdown: (id) => this.#use(id, ({ connection }) => (connection ? connection.shutdown() : { errno: 'ENOTCONN' })),
     close: (id) => void this.#use(id, (socket) => this.#close(socket)),
@@ -289,6 +300,12 @@ export class NetworkStack {
     const result = connection.read(maxBytes);
     notifyWhen.readable = isFailure(result) ? result.errno === 'EAGAIN' : result.length > 0 || maxBytes === 0;
     return result;
+  }
+
+  #preview(socket: SocketId, maxBytes: number): SocketPreview | undefined {
+    const connection = this.#sockets.get(socket)?.connection;
+    if (connection?.medium !== 'ethernet') return undefined;
+    return { socket, bytes: connection.previewRead(maxBytes), writableBytes: connection.writableBytes };
   }
 
   #write({ connection, notifyWhen, family }: Socket, bytes: Uint8Array): number | Failure {

@@ -68,6 +68,14 @@ export class TcpConnection {
     this.#roundTrip = new RoundTripTime(environment.nowUs);
   }
 
+  get medium(): Medium {
+    return this.#environment.medium;
+  }
+
+  get writableBytes(): number {
+    return this.state === 'established' && !this.#sender.isShutDown ? this.#sender.freeBytes : 0;
+  }
+
   get isReadable(): boolean {
     return this.#receiver.unreadBytes > 0 || this.#receiver.isAtEof || this.state === 'closed';
   }
@@ -128,6 +136,11 @@ export class TcpConnection {
       this.#environment.trace?.({ what: 'socket', name: 'read', detail: { connection: this.id, length } });
     else if (maxBytes > 0 && this.#receiver.isAtEof) this.#trace('eof');
     return length > 0 || this.#receiver.isAtEof ? bytes : (this.takeError() ?? bytes);
+  }
+
+  previewRead(maxBytes: number): Uint8Array | undefined {
+    const count = Math.min(maxBytes, this.#readLimitBytes, this.#receiver.unreadBytes);
+    return count > 0 ? this.#receiver.peek(count) : undefined;
   }
 
   peek(maxBytes: number): Uint8Array | Failure {

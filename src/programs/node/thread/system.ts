@@ -5,7 +5,8 @@
 import { readlinkSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
 import type { GuestState, ProcessSpec, ThrownError } from '../../machine/guest.ts';
-import { Channel, copyOfView, type ThreadCalls, type ThreadMessage, type TimedEvent } from '../channel.ts';
+import type { SocketId, SocketPreview } from '../../machine/network/calls.ts';
+import { Channel, type ThreadCalls, type ThreadMessage, type TimedEvent } from '../channel.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Node's internals have no types, and differ between versions.
 export type NodeInternal = any;
@@ -117,7 +118,18 @@ export function receiveProcessSpec(): TimedEvent {
 const maxQueuedCalls = 1_000;
 let queuedCallCount = 0;
 
+/** `sockets.closedCount()`, which changes only between events. */
+export let closedCount = 0;
+/** The preview that came with the latest event. Any call may make it wrong. */
+let preview: SocketPreview | undefined;
+
+/** The current result of `sockets.preview`, if it is known without a call. */
+export function knownPreview(socket: SocketId | undefined): SocketPreview | undefined {
+  return preview?.socket === socket ? preview : undefined;
+}
+
 function exchange(message: ThreadMessage): unknown {
+  preview = undefined;
   queuedCallCount = 0;
   channel.send(message);
   channel.passTurn();
@@ -126,16 +138,23 @@ function exchange(message: ThreadMessage): unknown {
 }
 
 function enqueue(message: ThreadMessage): void {
+  preview = undefined;
   if (++queuedCallCount > maxQueuedCalls) exchange(message);
   else channel.send(message);
 }
 
 function stubs(send: (message: ThreadMessage) => unknown): unknown {
+  // The proxy is the prototype, so only the first use of a call goes through it.
   const stubsOf = (group: keyof ThreadCalls) =>
-    new Proxy({} as Record<string, unknown>, {
-      get: (known, name: string) =>
-        (known[name] ??= (...parameters: unknown[]) => send([group, name, ...parameters.map(copyOfView)])),
-    });
+    Object.create(
+      new Proxy(Object.create(null), {
+        get(_target, name: string, known: object) {
+          const value = (...parameters: unknown[]) => send([group, name, ...parameters]);
+          Object.defineProperty(known, name, { value });
+          return value;
+        },
+      }),
+    );
   return {
     sockets: stubsOf('sockets'),
     udp: stubsOf('udp'),
@@ -168,7 +187,10 @@ export function beforeEachWaitForEvent(listener: () => void): void {
 /** Lets the simulator continue, and blocks until the next event. */
 export function waitForNextEvent(deadlineUs: number | undefined): TimedEvent {
   for (const listener of waitListeners) listener();
-  return exchange({ type: 'waiting', deadlineUs }) as TimedEvent;
+  const next = exchange({ type: 'waiting', deadlineUs }) as TimedEvent;
+  closedCount = next[2];
+  preview = next[3];
+  return next;
 }
 
 /** Ends the process. The thread blocks until the simulator terminates it, so not even a `finally` runs. */

@@ -1,12 +1,19 @@
 /** libuv's `uv_stream_t` (src/unix/stream.c) on a socket of the simulated machine. */
 import { defined } from '../../../../base/assert.ts';
-import { isFailure } from '../../../machine/failure.ts';
-import type { Family, SocketAddress, SocketEvent, SocketId, SocketOptions } from '../../../machine/network/calls.ts';
+import { type Failure, isFailure } from '../../../machine/failure.ts';
+import type {
+  Family,
+  SocketAddress,
+  SocketEvent,
+  SocketId,
+  SocketOptions,
+  SocketPreview,
+} from '../../../machine/network/calls.ts';
+import { maxReadBytes } from '../../channel.ts';
 import { keepAlive, queueClose, queueTask, runTask, withAsyncContext } from '../event-loop.ts';
-import { simulator, simulatorOneWay } from '../system.ts';
+import { closedCount, knownPreview, simulator, simulatorOneWay } from '../system.ts';
 import { type Request, StreamHandle, statusOf, uvError } from './stream-handle.ts';
 
-const maxReadBytes = 65_536;
 /** Each attempt copies its bytes to the simulator's thread, so a large buffer goes in parts. */
 const maxWriteBytes = 1_048_576;
 /** Above the descriptors of files. */
@@ -31,6 +38,9 @@ export abstract class SocketHandle extends StreamHandle {
   #isReadable = false;
   #isWritable = false;
   #isClosed = false;
+  /** Writes of this size succeed while `closedCount` is the same. Undefined if the socket has no previews. */
+  #writableBytes: number | undefined = 0;
+  #closedCount = 0;
   #connecting: Completion | undefined;
   #shuttingDown: Completion | undefined;
   readonly #writes: { rest: Uint8Array; readonly complete: Completion }[] = [];
@@ -120,14 +130,20 @@ export abstract class SocketHandle extends StreamHandle {
   }
 
   becameReady(readiness: SocketEvent['readiness']): void {
+    const preview = knownPreview(this.socket);
+    if (preview !== undefined) this.#notePreview(preview);
     if (readiness === 'readable') {
       this.#isReadable = true;
       if (this.#isListening) this.#accept();
       else this.#read();
       return;
     }
-    if (this.#connecting !== undefined)
-      this.#connected(statusOf(simulator.sockets.takeError(defined(this.socket, 'the socket'))));
+    if (this.#connecting !== undefined) {
+      const socket = defined(this.socket, 'the socket');
+      const isEstablished = preview !== undefined && preview.writableBytes > 0;
+      if (isEstablished) simulatorOneWay.sockets.takeError(socket);
+      this.#connected(isEstablished ? 0 : statusOf(simulator.sockets.takeError(socket)));
+    }
     this.#continueWrites();
   }
 
@@ -171,12 +187,31 @@ export abstract class SocketHandle extends StreamHandle {
   #tryWrite(bytes: Uint8Array): Uint8Array | number {
     for (let offset = 0; offset < bytes.length; offset += maxWriteBytes) {
       if (this.socket === undefined) return uvError('EBADF');
-      const part = bytes.subarray(offset, offset + maxWriteBytes);
-      const count = simulator.sockets.write(this.socket, part);
+      const part = bytes.length > maxWriteBytes ? bytes.subarray(offset, offset + maxWriteBytes) : bytes;
+      const count = this.#writeToSocket(this.socket, part);
       if (isFailure(count)) return count.errno === 'EAGAIN' ? bytes.subarray(offset) : statusOf(count);
       if (count < part.length) return bytes.subarray(offset + count);
     }
     return 0;
+  }
+
+  /** A write that is certain to fit needs no round trip. */
+  #writeToSocket(socket: SocketId, bytes: Uint8Array): number | Failure {
+    if (this.#writableBytes === undefined) return simulator.sockets.write(socket, bytes);
+    if (this.#writableBytes < bytes.length || this.#closedCount !== closedCount)
+      this.#notePreview(simulator.sockets.preview(socket, 0));
+    if (this.#writableBytes === undefined || this.#writableBytes < bytes.length) {
+      this.#writableBytes &&= 0;
+      return simulator.sockets.write(socket, bytes);
+    }
+    this.#writableBytes -= bytes.length;
+    simulatorOneWay.sockets.write(socket, bytes);
+    return bytes.length;
+  }
+
+  #notePreview(preview: SocketPreview | undefined): void {
+    this.#writableBytes = preview?.writableBytes;
+    this.#closedCount = closedCount;
   }
 
   #continueWrites(): void {
@@ -226,7 +261,7 @@ export abstract class SocketHandle extends StreamHandle {
   #read(): void {
     if (!this.#isReading || !this.#isReadable) return;
     this.#isReadable = false;
-    const result = simulator.sockets.read(defined(this.socket, 'the socket'), this.userBuffer?.length ?? maxReadBytes);
+    const result = this.#readFromSocket(defined(this.socket, 'the socket'));
     if (!isFailure(result) && result.length > 0) this.emitBytes(result);
     else {
       this.readStop();
@@ -234,6 +269,14 @@ export abstract class SocketHandle extends StreamHandle {
       this.#isReadable = true;
       this.emitStatus(uvError(isFailure(result) ? result.errno : 'EOF'));
     }
+  }
+
+  #readFromSocket(socket: SocketId): Uint8Array | Failure {
+    const maxBytes = this.userBuffer?.length ?? maxReadBytes;
+    const bytes = maxBytes === maxReadBytes ? knownPreview(socket)?.bytes : undefined;
+    if (bytes === undefined) return simulator.sockets.read(socket, maxBytes);
+    simulatorOneWay.sockets.read(socket, maxBytes);
+    return bytes;
   }
 
   #adopt(socket: SocketId): SocketId {

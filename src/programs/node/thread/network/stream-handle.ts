@@ -130,7 +130,8 @@ export abstract class StreamHandle {
   protected emitBytes(bytes: Uint8Array): void {
     for (let offset = 0; offset < bytes.length; ) {
       const { userBuffer } = this;
-      const part = bytes.subarray(offset, offset + (userBuffer?.length || bytes.length));
+      const isWhole = userBuffer === undefined && offset === 0;
+      const part = isWhole ? bytes : bytes.subarray(offset, offset + (userBuffer?.length || bytes.length));
       offset += part.length;
       this.bytesRead += part.length;
       userBuffer?.set(part);
