@@ -18,6 +18,8 @@ export interface PlanEntry {
   /** Its column in the table. Null for a situation of the whole system. */
   readonly program: string | null;
   readonly hasFaults: boolean;
+  /** All `users` take part. */
+  readonly hasCrowd: boolean;
   /** The number of its group, from 0. */
   readonly group: number;
   /** An estimate, in events. */
@@ -52,6 +54,7 @@ export class Plan {
           kind: kind.name,
           program,
           hasFaults: script.faults.length > 0,
+          hasCrowd: kind.hasCrowd === true,
           group,
           cost: generator.costOf(script),
         };

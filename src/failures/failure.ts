@@ -192,9 +192,9 @@ export function struckFaultsOf({ nemesis, scenario }: Execution): readonly strin
   );
 }
 
-function nodeCountsOf({ participants }: Simulator): NodeCounts {
+function nodeCountsOf({ participantsAndUsers }: Simulator): NodeCounts {
   const counts: Partial<Record<Role, number>> = {};
-  for (const { spec } of participants) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
+  for (const { spec } of participantsAndUsers) counts[spec.role] = (counts[spec.role] ?? 0) + 1;
   return counts;
 }
 

@@ -21,7 +21,10 @@ export function triedLines(runs: readonly RunResult[]): string[] {
   const has = (key: keyof Bounds, what: string) => `${runs.some(({ bounds }) => bounds[key]) ? '' : 'no '}${what}`;
   const messages = most(({ broadcasts }) => broadcasts);
   const texts = [
-    `up to ${pluralize(messages, 'message')}`,
+    `up to ${pluralize(
+      most(({ bounds }) => bounds.clients),
+      'client',
+    )} and ${pluralize(messages, 'message')}`,
     bound('messageBytes', sizeUnits, (size) => `the largest ${size}`),
     `with ${has('hasQuotes', 'quotes')} and ${has('hasLineBreaks', 'line breaks')}`,
   ];

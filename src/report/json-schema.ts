@@ -269,6 +269,7 @@ const runSchema = z.strictObject({
   faults: countsSchema,
   bounds: z
     .strictObject({
+      clients: countSchema,
       messageBytes: countSchema,
       hasQuotes: z.boolean(),
       hasLineBreaks: z.boolean(),

@@ -211,6 +211,7 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
   const claims = Object.entries(weakerGuarantees ?? {}).map(([key, value]) => `\`${key}: ${value}\``);
   const slowness = slownessLines(runs);
   const isGreen = runs.every(({ verdict, asExpected }) => asExpected || verdict === 'held' || verdict === 'vacuous');
+  const isComplete = situations.length - countIn(situations, 'not run') === size;
   const advice = [
     calm !== undefined &&
       failed.some(({ hasFaults }) => hasFaults) && {
@@ -227,8 +228,14 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
     slowness.length > 0 && { text: `Slow: ${slowness.join('; ')}.` },
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
+      isComplete &&
+      runs.every(({ protocol }) => protocol === 'programs') &&
+      situations.every(({ hasCrowd }) => !hasCrowd) && {
+        text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
+      },
+    isGreen &&
+      isComplete &&
       randomRuns.length === 0 &&
-      situations.length - countIn(situations, 'not run') === size &&
       withCommand('Random runs overlap these situations, and find rarer bugs:', 'explore', { for: '10m' }),
   ];
   return advice.filter((each) => each !== false);

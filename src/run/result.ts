@@ -291,6 +291,8 @@ export function nameOfRun(run: RunIdentity): string {
 
 /** The largest values in a run. */
 export interface Bounds {
+  /** Without final readers. */
+  readonly clients: number;
   readonly messageBytes: number;
   readonly hasQuotes: boolean;
   readonly hasLineBreaks: boolean;

@@ -31,6 +31,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     violations: [],
     failedChecks: [],
     bounds: {
+      clients: 3,
       messageBytes: 200,
       hasQuotes: false,
       hasLineBreaks: false,

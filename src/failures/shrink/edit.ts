@@ -83,15 +83,19 @@ export function withKeys(data: ScenarioData, section: string, keys: ScenarioData
   return { ...data, [section]: { ...sectionOf(data, section), ...keys } };
 }
 
+/** More members are written as a number, if they are the first clients. */
+const maxListedMembers = 12;
+
 export function withRooms(
   data: ScenarioData,
   rooms: readonly RoomSpec[],
   { scenario }: PreparedScenario,
 ): ScenarioData {
-  const entries = rooms.map(({ name, members }) => [
-    name,
-    { members: members.map((client) => clientName(client, scenario.programs)) },
-  ]);
+  const notationOf = (members: RoomSpec['members']) =>
+    members.length > maxListedMembers && members.every((client, index) => client === index + 1)
+      ? members.length
+      : members.map((client) => clientName(client, scenario.programs));
+  const entries = rooms.map(({ name, members }) => [name, { members: notationOf(members) }]);
   return withKeys(data, 'topology', { rooms: Object.fromEntries(entries) });
 }
 

@@ -24,6 +24,7 @@ import {
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
+import { withFewestUsers } from './fewer-users.ts';
 import { Shrinker } from './shrinker.ts';
 import { smallClusters } from './smaller-scenario.ts';
 import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
@@ -102,8 +103,11 @@ const hugeRunEvents = 200_000;
 
 /** Most failures of a huge cluster need few clients. The search among those may take as long as the failure itself. */
 function firstRun(prepared: PreparedScenario, failure: Failure, trials: Trials): FailingRun | undefined {
+  const withFewerUsers = withFewestUsers(prepared, failure.schedule, trials);
+  if (withFewerUsers !== undefined) return withFewerUsers;
   const events = lastEventOf(failure);
-  for (const candidate of events > hugeRunEvents ? smallClusters(prepared) : []) {
+  const hasUsers = prepared.scenario.programs?.some(({ users }) => users !== undefined) === true;
+  for (const candidate of events > hugeRunEvents && !hasUsers ? smallClusters(prepared) : []) {
     if (trials.events > events) break;
     const run = trials.reproduce(candidate);
     if (run !== undefined) return run;

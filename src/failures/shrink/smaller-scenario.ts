@@ -15,6 +15,9 @@ import type { Candidate, FailingRun } from './trials.ts';
 const partPrior = 0.3;
 const linePrior = 0.05;
 
+/** Only the smallest numbers of clients are tried. */
+const maxClientCounts = 100;
+
 export const reduceScenario: Pass = (run) => [
   ...fewerClientsAndRooms(run),
   ...fewerServers(run),
@@ -38,14 +41,16 @@ function fewerClientsAndRooms({ prepared, schedule: { operations = [] }, violati
   });
   const withMembers = (draft: Draft, isKept: (client: number) => boolean) =>
     changeRooms(draft, ({ name, members }) => ({ name, members: members.filter(isKept) }));
-  const names = execution.simulator.participants.flatMap(({ name, spec }) => (spec.role === 'client' ? name : []));
+  const names = execution.simulator.participantsAndUsers.flatMap(({ name, spec }) =>
+    spec.role === 'client' ? name : [],
+  );
   const active = new Set(operations.map(({ node }) => names.indexOf(node) + 1));
   const usedRooms = new Set([
     violation.room,
     ...operations.map(({ operation }) => 'room' in operation && operation.room),
   ]);
   const fewest = Math.max(1, ...active);
-  const counts = Array.from({ length: clients - fewest }, (_, more) => fewest + more);
+  const counts = Array.from({ length: Math.min(clients - fewest, maxClientCounts) }, (_, more) => fewest + more);
   return [
     ...rooms
       .filter(({ name }) => !usedRooms.has(name))

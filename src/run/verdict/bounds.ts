@@ -36,5 +36,6 @@ export function boundsOf({ simulator, scenario, nemesis, phases, statistics, cha
     const { us = 0 } = lengthOfFault(defined(rules.get(ruleName(fault)), 'the rule of a fault')) ?? {};
     bounds.faultUs = Math.max(bounds.faultUs, Math.min(us, healUs - atUs));
   }
-  return { ...bounds, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };
+  const { clients } = scenario.topology;
+  return { ...bounds, clients, offlineUs: statistics.offlineUs, clockStepUs: simulator.clocks.largestStepUs };
 }

@@ -1,0 +1,38 @@
+/**
+ * The first step for a failure with a crowd, because each later trial costs as much as the crowd is large. It doubles
+ * the number of users until the run fails, and then bisects. The result often names the cause: 101 users, for a batch
+ * of 100.
+ */
+import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import type { Schedule } from '../../simulator/random/index.ts';
+import { withKeys, withRooms } from './edit.ts';
+import type { FailingRun, Trials } from './trials.ts';
+
+/** The bisection ends within this part of the number. */
+const precision = 1 / 200;
+
+/** Undefined if the scenario has no crowd, or no smaller one fails. */
+export function withFewestUsers(crowd: PreparedScenario, schedule: Schedule, trials: Trials): FailingRun | undefined {
+  const { programs, topology } = crowd.scenario;
+  const copies = programs?.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
+  if (copies === undefined || topology.clients <= copies) return undefined;
+  const runWith = (clients: number) => {
+    const rooms = topology.rooms.map(({ name, members }) => ({
+      name,
+      members: members.filter((client) => client <= clients),
+    }));
+    const prepared = prepareWith(crowd, withKeys(withRooms(crowd.data, rooms, crowd), 'topology', { clients }));
+    return prepared && trials.reproduce({ prepared, schedule });
+  };
+  let best: FailingRun | undefined;
+  let holds = copies - 1;
+  let fails = topology.clients;
+  while (fails - holds > Math.max(1, fails * precision) && !trials.isOver) {
+    const clients = holds < copies ? copies : Math.min(2 * holds, Math.floor((holds + fails) / 2));
+    const run = runWith(clients);
+    if (run === undefined) holds = clients;
+    else fails = clients;
+    best = run ?? best;
+  }
+  return best;
+}
