@@ -1,4 +1,4 @@
-/** Checked access to items that must exist. */
+/** Checked access to items that must exist, and excerpts of lists. */
 
 import { defined } from './assert.ts';
 
@@ -8,4 +8,17 @@ export function itemAt<Item>(items: ArrayLike<Item | undefined>, index: number):
 
 export function lastOf<Item>(items: readonly Item[]): Item {
   return itemAt(items, items.length - 1);
+}
+
+const maxMarks = 3;
+
+/** The names at the first few indices, with their neighbors: `[…, c, d, e, …]`. */
+export function excerptOf(names: readonly string[], indices: readonly number[]): string {
+  const marks = indices.slice(0, maxMarks);
+  const isShown = (index: number) => marks.some((mark) => Math.abs(mark - index) <= 1);
+  const parts = names.flatMap((name, index) => {
+    if (isShown(index)) return name;
+    return index === 0 || isShown(index - 1) ? '…' : [];
+  });
+  return `[${parts.join(', ')}]`;
 }

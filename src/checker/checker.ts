@@ -157,6 +157,7 @@ export class Checker implements Events {
 
   readonly broadcast = this.#forward('broadcast');
   readonly outcome = this.#forward('outcome');
+  readonly listed = this.#forward('listed');
   readonly resumed = this.#forward('resumed');
   readonly truncated = this.#forward('truncated');
   readonly connected = this.#forward('connected');

@@ -4,7 +4,16 @@
  */
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
-import type { Message, MessageId, NodeId, Operation, Outcome, Property, RoomId } from '../contract/index.ts';
+import type {
+  ListChange,
+  Message,
+  MessageId,
+  NodeId,
+  Operation,
+  Outcome,
+  Property,
+  RoomId,
+} from '../contract/index.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
@@ -177,6 +186,12 @@ export class RunHistory implements Property {
       seq,
       atUs: this.#facts.nowUs(),
     });
+  }
+
+  listed(node: NodeId, room: RoomId, change: ListChange): void {
+    const entries = change.entries.map(({ message, isPending }) => ({ ...this.#bytes.identify(message), isPending }));
+    const { keptAbove, keptBelow, isFromStart } = change;
+    this.add({ type: 'listed', node, room, keptAbove, entries, keptBelow, isFromStart });
   }
 
   /** A client may crash between storing a message and reporting it. Its claim counts for the messages on its disk. */

@@ -17,6 +17,8 @@ export {
 } from './guarantees.ts';
 export {
   type ArgumentKind,
+  type ListChange,
+  type ListEntry,
   type ObservationName,
   type ObservationSpec,
   type Observer,

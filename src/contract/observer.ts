@@ -5,6 +5,21 @@ import type { Message, MessageId, NodeId, Role, RoomId } from './values.ts';
 /** `refused`: the message can never be committed. `unknown`: the client cannot know. */
 export type Outcome = 'accepted' | 'refused' | 'unknown';
 
+export interface ListEntry {
+  readonly message: Message;
+  /** The entry is not settled yet, like a local echo. Its place is not checked, and it is no delivery. */
+  readonly isPending: boolean;
+}
+
+/** The new list has the first `keptAbove` entries of the old one, then `entries`, then the last `keptBelow`. */
+export interface ListChange {
+  readonly keptAbove: number;
+  readonly entries: readonly ListEntry[];
+  readonly keptBelow: number;
+  /** The list reaches back to the start of the room: no older page is left to load. */
+  readonly isFromStart: boolean;
+}
+
 /**
  * The reports of a process to the checker, made as things happen. They cost the protocol nothing and change nothing in
  * the run. The table `observations` says which role may make each report. A report by another role, a report that the
@@ -18,6 +33,11 @@ export interface Observer {
   outcome(room: RoomId, messageId: MessageId, outcome: Outcome, reason?: string): void;
   /** The application receives the message. Positions count from 1. */
   delivered(room: RoomId, position: number, message: Message): void;
+  /**
+   * The application's list of the room changes. It is oldest first, and empty after each boot. The list then decides
+   * about duplicates, order and gaps, and `delivered` does not.
+   */
+  listed(room: RoomId, change: ListChange): void;
   /**
    * Everything up to the position `cursor` was delivered before the restart. For clients that store their cursor, at
    * boot and before the first delivery in the room.
@@ -78,6 +98,7 @@ export type ArgumentKind =
   | 'integer'
   | 'message'
   | 'messages'
+  | 'list change'
   | 'outcome'
   | 'client'
   | 'server'
@@ -110,6 +131,7 @@ export const observations: Readonly<Record<ObservationName, ObservationSpec>> = 
     arguments: [room, messageId, ['outcome', 'outcome'], ['reason', 'optional text']],
   },
   delivered: { role: 'client', tag: 34, arguments: [room, position, message] },
+  listed: { role: 'client', tag: 54, arguments: [room, ['change', 'list change']] },
   resumed: { role: 'client', tag: 35, arguments: [room, ['cursor', 'position or 0']] },
   truncated: { role: 'client', tag: 36, arguments: [room, ['from', 'position'], ['to', 'position']] },
   connected: { role: 'client', tag: 37, arguments: [['gateway', 'server']] },

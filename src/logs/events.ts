@@ -20,6 +20,7 @@ const outcomeKinds: readonly EventKind[] = ['accepted', 'refused', 'unknown'];
 const senderKinds: readonly EventKind[] = ['broadcast', ...outcomeKinds];
 const memberKinds: readonly EventKind[] = [
   'delivered',
+  'listed',
   'joined',
   'joining',
   'left',
@@ -128,11 +129,22 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
     case 'exempt': // The node need not get the message.
     case 'stored': // The node's disk has the message at the end.
       return { type, node, message: message(), seq, atUs };
+    case 'listed':
+      return { type, node, room: room(), ...listChangeOf(recording, seq), seq, atUs };
     case 'read':
       return { type, node, room: room(), ...readOf(recording, seq), seq, atUs };
     default:
       return { type, node, room: room(), seq, atUs };
   }
+}
+
+function listChangeOf(recording: Recording, seq: number) {
+  const { messages, keptAbove, keptBelow, fromStart } = recording.detailsOf<'listed'>(seq);
+  const entries = messages.map((item) => {
+    const { message, body, pending = false } = typeof item === 'object' ? item : { message: item };
+    return { message: String(message), content: body, isPending: pending };
+  });
+  return { entries, keptAbove, keptBelow, isFromStart: fromStart };
 }
 
 /** `extent` says which part of the room's history was read: `final` is all of it, after the test. */

@@ -69,6 +69,8 @@ function describeEvent(recording: Recording, seq: number): string {
       return `${message} is confirmed`;
     case 'unknown':
       return `the outcome of ${message} is unknown`;
+    case 'listed':
+      return `the list of ${node} changes`;
     case 'read':
       return `${node} reads the history`;
     case 'fault': {

@@ -61,6 +61,16 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         ...idAndBodyOf(event),
         position: event.position,
       };
+    case 'listed':
+      return {
+        event: event.type,
+        node: nameOf(event.node),
+        room: event.room,
+        messages: event.entries.map((entry) => ({ ...idAndBodyOf(entry), pending: entry.isPending })),
+        keptAbove: event.keptAbove,
+        keptBelow: event.keptBelow,
+        fromStart: event.isFromStart,
+      };
     case 'outcome':
       return { event: event.outcome, message: event.message };
     case 'restarted': // `durable`: the client still knows which messages it has delivered.

@@ -52,6 +52,16 @@ const lineSchema = z.discriminatedUnion('event', [
     body,
   }),
   line('delivered', 'the node gets a message', { node, message, room, body, position }),
+  line('listed', 'the list that the node shows changes; it then decides about duplicates, order and gaps', {
+    node,
+    room,
+    messages: z
+      .array(z.union([message, z.object({ message, body, pending: z.boolean().optional() })]))
+      .describe('oldest first; a pending entry, such as a local echo, is no delivery'),
+    keptAbove: z.int().min(0).default(0).describe('so many entries from the top of the old list precede them'),
+    keptBelow: z.int().min(0).default(0).describe('so many entries from its bottom follow them'),
+    fromStart: z.boolean().default(false).describe('no older page is left to load'),
+  }),
   line('accepted', 'the sender gets the confirmation', { message }),
   line('refused', 'the sender learns that nobody will get the message', { message }),
   line('unknown', 'the sender gives up; the message may still be delivered', { message }),

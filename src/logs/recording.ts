@@ -63,7 +63,7 @@ class Names {
 }
 
 /** These lines have fields that no column holds. */
-const detailedKinds = ['read', 'fault', 'recovered', 'contact', 'restarted'] as const;
+const detailedKinds = ['read', 'listed', 'fault', 'recovered', 'contact', 'restarted'] as const;
 
 export interface RecordedFile {
   readonly name: string;
@@ -169,9 +169,9 @@ export class Recording {
     return this.#details.get(seq) as LineOf<Kind>;
   }
 
-  /** The messages that a read returned. */
+  /** The messages that a read returned, or that a list has gained. */
   messagesReadAt(seq: number): readonly { readonly message: number; readonly body: string | undefined }[] {
-    return this.detailsOf<'read'>(seq).messages.map((item) => {
+    return this.detailsOf<'read' | 'listed'>(seq).messages.map((item) => {
       const { message, body } = typeof item === 'object' ? item : { message: item, body: undefined };
       return { message: this.messages.numberOf(message), body };
     });
@@ -294,7 +294,7 @@ export class Recording {
     if (typeof position === 'bigint') this.#largePositions.set(seq, position);
     else this.#positions.set(seq, position);
     if (detailedKinds.some((kind) => kind === parsed.event)) this.#details.set(seq, parsed);
-    if (parsed.event !== 'read') return;
+    if (parsed.event !== 'read' && parsed.event !== 'listed') return;
     for (const { message } of this.messagesReadAt(seq))
       this.#messageRooms.set(message, this.#messageRooms.find(message) ?? this.roomOf(seq));
   }

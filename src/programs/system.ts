@@ -92,7 +92,7 @@ export function programSystem(
     sometimesInSource: sometimesNamesOf(plans.flatMap(versionsOf), scenarioFolder),
     topologyOptions: [],
     codec,
-    observes: ['readReturned', 'subscribed', 'unsubscribed'],
+    observes: ['listed', 'readReturned', 'subscribed', 'unsubscribed'],
     // Database ids have gaps.
     positions: 'sparse',
     enforcesHandlerLimit: true,

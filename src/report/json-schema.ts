@@ -230,6 +230,7 @@ const runSchema = z.strictObject({
     .strictObject({
       quietUs: countSchema.describe('how long the run waited for late duplicates'),
       isHistoryUnchecked: z.boolean().describe('a history is claimed, and no client could read it'),
+      isHistoryPartial: z.literal(true).optional().describe("a new client's list had only the newest messages"),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
       notRestarted: z.array(z.string()).readonly(),
     })

@@ -173,6 +173,9 @@ function auditLines(runs: readonly RunResult[]): string[] {
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     uncheckedCount > 0 ? `history not checked${inRuns}: a new client got no old message` : '',
+    audits.some(({ isHistoryPartial }) => isHistoryPartial)
+      ? "older messages not checked: a new client's list had only the newest; load all pages and report `fromStart`, or claim `history: N`"
+      : '',
     audits.length > 0 ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates` : '',
   ];
 }

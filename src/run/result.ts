@@ -175,6 +175,8 @@ export interface Audit {
   readonly quietUs: number;
   /** A history is claimed, and no client could read it. */
   readonly isHistoryUnchecked: boolean;
+  /** Set if the final reader's list did not reach back to the start of the claimed history. */
+  readonly isHistoryPartial?: true;
   /** The servers that restarted after the first confirmation or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
   readonly notRestarted: readonly string[];

@@ -2,7 +2,7 @@
  * The timeline of a finding: a slice of the trace. Three rules propose lines, each with a rank, and the best ones are
  * shown in the order of the trace. Faults of the path and deletions of the message are always shown.
  *
- * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`.
+ * 1. The writes and reads that carry the finding's messages: `path-lines.ts`, `disk-lines.ts`, `list-lines.ts`.
  * 2. The faults and preemptions: `fault-lines.ts`.
  * 3. The few commands and reports next to these: `command-lines.ts`, `output-lines.ts`.
  */
@@ -15,6 +15,7 @@ import { Conversation, inputsBeforeExits, pendingRequests, suspectHops } from '.
 import { diskLines } from './disk-lines.ts';
 import { type FaultLine, faultLines, preemptionLines } from './fault-lines.ts';
 import { describeLastHolder, droppingRead } from './last-holder.ts';
+import { listLines } from './list-lines.ts';
 import { causeLines, outputLines, stateLines } from './output-lines.ts';
 import { broadcastOf, type Path, pathLines, pathOf } from './path-lines.ts';
 import { deliveredId, formatTime, groupBy, type Line, Rank, type Story } from './story.ts';
@@ -79,6 +80,7 @@ function stepsOf(story: Story): readonly TimelineStep[] {
   const ofFinding = [
     ...paths.flatMap((path) => pathLines(story, path)),
     ...ofDisks,
+    ...listLines(story),
     ...stateLines(story),
     ...(!isOverdue(story) && (finding.kind === undefined || paths.length === 0) ? causeLines(story) : []),
   ];
@@ -200,9 +202,11 @@ function toSteps(story: Story, lines: readonly Line[], faults: readonly FaultLin
   const exposingId = story.isMissing ? finding.related : finding.messageId;
   const candidates = lines.filter(isViolating);
   const exposing =
+    candidates.findLast(({ index }) => itemAt(entries, index).name === 'listed') ??
     candidates.findLast(
       ({ index }) => exposingId !== undefined && deliveredId(itemAt(entries, index)) === exposingId,
-    ) ?? candidates.at(-1);
+    ) ??
+    candidates.at(-1);
   const violating = lines.findLast(({ index }) => itemAt(entries, index).event > finding.event) ?? exposing;
   const tags = connectionTags(story, lines);
   const steps = lines

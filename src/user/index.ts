@@ -21,6 +21,14 @@ export interface UserRequests {
   readonly command: { readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 }
 
+/** A message in the list that the user sees. `pending`: it is not settled yet, like a local echo. */
+export type ListEntry = string | { readonly text: string; readonly pending?: boolean | undefined };
+
+export interface ListOptions {
+  /** The list reaches back to the start of the room: no older page is left to load. Default: false. */
+  readonly fromStart?: boolean | undefined;
+}
+
 export type UserListener<Kind extends keyof UserRequests> = (request: UserRequests[Kind]) => unknown;
 
 type Listener = (request: never) => unknown;
@@ -105,6 +113,18 @@ export const user = {
    */
   delivered(room: string, text: string, position?: number | bigint | string): void {
     simulation()?.report({ type: 'delivered', room, text, position });
+  },
+
+  /**
+   * The application shows this list of the room, oldest first. Call it after each change, instead of `delivered`. The
+   * list may begin anywhere, and fill its gaps in any order.
+   *
+   * @example
+   * store.subscribe(({ room, messages }) => user.shows(room, messages.map(({ text, id }) => ({ text, pending: !id }))));
+   */
+  shows(room: string, list: readonly ListEntry[], options?: ListOptions): void {
+    const report = simulation() && reportOfList(room, { ...options, list });
+    if (report !== undefined) simulation()?.report(report);
   },
 
   /**
@@ -243,6 +263,15 @@ export interface IncomingMessage<Cursor> {
   readonly position?: number | bigint | string | undefined;
 }
 
+/** The whole list that the user sees now, as in `user.shows`. */
+export interface IncomingList<Cursor> extends ListOptions {
+  readonly list: readonly ListEntry[];
+  /** The next connection gets the latest cursor as `after`. */
+  readonly cursor?: Cursor | undefined;
+}
+
+export type Incoming<Cursor> = IncomingMessage<Cursor> | IncomingList<Cursor>;
+
 export interface Subscription<Cursor> {
   readonly room: string;
   /** The cursor of the latest delivery. If undefined, begin with the room's oldest message. */
@@ -257,7 +286,7 @@ export interface Subscription<Cursor> {
    * `yield` for callbacks. Await it before you acknowledge: it waits during the fault `slow-handler`, and never
    * resolves if the connection is abandoned.
    */
-  deliver(message: IncomingMessage<Cursor>): Promise<void>;
+  deliver(message: Incoming<Cursor>): Promise<void>;
 }
 
 export interface ClientDefinition<Connection, Cursor> {
@@ -270,7 +299,7 @@ export interface ClientDefinition<Connection, Cursor> {
     | ((
         connection: Connection,
         subscription: Subscription<Cursor>,
-      ) => AsyncIterable<IncomingMessage<Cursor>> | PromiseLike<unknown>)
+      ) => AsyncIterable<Incoming<Cursor>> | PromiseLike<unknown>)
     | undefined;
   /** Performs an operator's command, between two sends. After an error it is not tried again. */
   command?: ((connection: Connection, command: OperatorCommand) => PromiseLike<unknown>) | undefined;
@@ -371,6 +400,29 @@ function mistakeIn<Connection, Cursor>(definition: ClientDefinition<Connection, 
 
 function misused(description: string): void {
   simulation()?.misused(description);
+}
+
+function isList<Cursor>(incoming: Incoming<Cursor>): incoming is IncomingList<Cursor> {
+  return 'list' in Object(incoming);
+}
+
+/** Undefined after a misuse. */
+function reportOfMessage(room: string, message: IncomingMessage<unknown>) {
+  if (typeof message?.text === 'string')
+    return { type: 'delivered', room, text: message.text, position: message.position };
+  misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
+  return undefined;
+}
+
+/** A copy, because the application changes its list. Undefined after a misuse. */
+function reportOfList(room: string, { list, fromStart }: IncomingList<unknown>) {
+  const texts = Array.isArray(list) && Array.from(list, (entry) => (typeof entry === 'string' ? entry : entry?.text));
+  if (!texts || texts.some((text) => typeof text !== 'string')) {
+    misused('shows a list that is no array of texts; each entry is a string, or `{ text, pending }`');
+    return undefined;
+  }
+  const pending = list.flatMap((entry, index) => (typeof entry !== 'string' && entry.pending ? index : []));
+  return { type: 'shows', room, texts, pending, fromStart: Boolean(fromStart) };
 }
 
 function hasMethod<Name extends PropertyKey>(value: unknown, name: Name): value is Record<Name, () => unknown> {
@@ -634,7 +686,7 @@ class Client<Connection, Cursor> {
         },
       });
       if (hasMethod(receiving, Symbol.asyncIterator)) {
-        for await (const message of receiving as AsyncIterable<IncomingMessage<Cursor>>)
+        for await (const message of receiving as AsyncIterable<Incoming<Cursor>>)
           if (!(await this.#deliver(session, room, message))) return;
       } else if (hasMethod(receiving, 'then')) await receiving;
       else misused('has a `receive` that is not async; write `async *receive`, and yield each message');
@@ -645,18 +697,16 @@ class Client<Connection, Cursor> {
   }
 
   /** Returns whether the message was reported, and so may be acknowledged. */
-  async #deliver(session: Session, room: string, message: IncomingMessage<Cursor>): Promise<boolean> {
+  async #deliver(session: Session, room: string, message: Incoming<Cursor>): Promise<boolean> {
     if (session.state === 'abandoned') return false;
-    if (typeof message?.text !== 'string') {
-      misused('receives a message without a string as `text`; yield or deliver `{ text: String(body), cursor }`');
-      return false;
-    }
-    const { text, cursor, position } = message;
+    const delivery = isList(message) ? reportOfList(room, message) : reportOfMessage(room, message);
+    if (delivery === undefined) return false;
+    const { cursor } = message;
     return new Promise((resolve) => {
       const report = () => {
         if (cursor !== undefined) this.#cursors.set(room, cursor);
         this.#delayMs = minDelayMs;
-        this.#channel.report({ type: 'delivered', room, text, position });
+        this.#channel.report(delivery);
         resolve(true);
       };
       if (this.#held === undefined) return report();

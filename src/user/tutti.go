@@ -84,6 +84,20 @@ type Subscription struct {
 	// Deliver reports a message. Call it before you acknowledge. It blocks during the fault slow-handler. The cursor may
 	// be empty.
 	Deliver func(text, cursor string) error
+	// Show reports the whole list that the user sees now. Call it after each change, instead of Deliver.
+	Show func(list List, cursor string) error
+}
+
+// List is the argument of Show.
+type List struct {
+	Entries   []Entry // Oldest first.
+	FromStart bool    // No older page is left to load.
+}
+
+// Entry is a message in a List.
+type Entry struct {
+	Text    string
+	Pending bool // It is not settled yet, like a local echo.
 }
 
 // Run sends messages in order, and reports outcomes and deliveries. After an error or a timeout it closes the
@@ -205,7 +219,10 @@ type send struct {
 	wait func() error
 }
 
-type delivery struct{ room, text, cursor string }
+type delivery struct {
+	room, cursor string
+	report       report
+}
 
 // A hold lasts as long as the fault slow-handler.
 type hold struct{ deliveries []delivery }
@@ -218,7 +235,7 @@ type request struct {
 	assignment       // Name is also that of a command.
 }
 
-type report map[string]string
+type report map[string]any
 
 type runner[C any] struct {
 	Client[C]
@@ -522,7 +539,7 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 			r.report(report{"type": "subscribed", "room": room})
 		}
 	}
-	deliver := func(text, cursor string) error {
+	submit := func(message delivery) error {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
 		if s.state == abandoned {
@@ -530,23 +547,28 @@ func (r *runner[C]) receive(ctx context.Context, s *session, connection C, room 
 		}
 		held := r.hold
 		if held == nil {
-			r.reportDelivery(delivery{room, text, cursor})
+			r.reportDelivery(message)
 			return nil
 		}
-		held.deliveries = append(held.deliveries, delivery{room, text, cursor})
+		held.deliveries = append(held.deliveries, message)
 		r.report(report{"type": "held"})
 		for r.hold == held {
 			r.changed.Wait()
 		}
 		return nil
 	}
+	deliver := func(text, cursor string) error {
+		return submit(delivery{room, cursor, report{"type": "delivered", "room": room, "text": text}})
+	}
+	show := func(list List, cursor string) error { return submit(delivery{room, cursor, list.report(room)}) }
 	r.mutex.Lock()
 	after, state := r.cursors[room], s.state
 	r.mutex.Unlock()
 	if state != open {
 		return
 	}
-	err := r.Receive(ctx, connection, Subscription{Room: room, After: after, Subscribed: subscribed, Deliver: deliver})
+	subscription := Subscription{Room: room, After: after, Subscribed: subscribed, Deliver: deliver, Show: show}
+	err := r.Receive(ctx, connection, subscription)
 	if err == nil {
 		err = errors.New("it has returned before the connection was closed")
 	}
@@ -570,7 +592,19 @@ func (r *runner[C]) reportDelivery(message delivery) {
 		r.cursors[message.room] = message.cursor
 	}
 	r.delay = minDelay
-	r.report(report{"type": "delivered", "room": message.room, "text": message.text})
+	r.report(message.report)
+}
+
+func (list List) report(room string) report {
+	texts := []string{}
+	pending := []int{}
+	for index, entry := range list.Entries {
+		texts = append(texts, entry.Text)
+		if entry.Pending {
+			pending = append(pending, index)
+		}
+	}
+	return report{"type": "shows", "room": room, "texts": texts, "pending": pending, "fromStart": list.FromStart}
 }
 
 func (r *runner[C]) fail(s *session, step string, reason error) {

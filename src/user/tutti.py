@@ -2,7 +2,7 @@
 
     def connect(login): ...                     # logs in, and returns the connection
     def send(connection, message): ...          # returning confirms; `Refused` refuses; any other error is unknown
-    def receive(connection, subscription): ...  # yields text, or (text, cursor)
+    def receive(connection, subscription): ...  # yields text, or (text, cursor); a `Shown` may replace the text
 
     tutti.run_client(connect=connect, send=send, receive=receive)
 
@@ -16,7 +16,7 @@ import socket
 import threading
 import time
 
-__all__ = ["Abandoned", "Refused", "run_client"]
+__all__ = ["Abandoned", "Pending", "Refused", "Shown", "run_client"]
 
 _DEVICE = "/dev/tutti"
 # The delay between connections doubles until one works: the service answers, or it lasts for the longest delay.
@@ -35,6 +35,15 @@ Message = collections.namedtuple("Message", "room id text")
 Message.__doc__ = "`id` is the first word of `text`. It is unique, and the same in each retry."
 
 Command = collections.namedtuple("Command", "name arguments")
+
+Shown = collections.namedtuple("Shown", "entries from_start", defaults=[False])
+Shown.__doc__ = """The whole list that the user sees now, oldest first. Yield or deliver it after each change, instead of texts.
+
+Each entry is a text or a `Pending`. With `from_start`, no older page is left to load.
+"""
+
+Pending = collections.namedtuple("Pending", "text")
+Pending.__doc__ = "An entry of a list that is not settled yet, like a local echo."
 
 Subscription = collections.namedtuple("Subscription", "room after subscribed deliver closed")
 Subscription.__doc__ = """`after` is the cursor of the latest delivery. If it is None, begin with the room's oldest message.
@@ -392,28 +401,40 @@ class _Client:
             with self._changed:
                 if session.state == "abandoned":
                     raise Abandoned()
-                if not isinstance(text, str):
-                    self._process.misused(f"receives {type(text).__name__} as the `text` of a message; decode it to str")
+                report = self._report_of(text, position)
                 held = self._held
                 if held is None:
-                    return self._report_delivery(room, text, cursor, position)
-                held.append((room, text, cursor, position))
+                    return self._report_delivery(room, cursor, report)
+                held.append((room, cursor, report))
                 self._report(type="held")
                 self._changed.wait_for(lambda: self._held is not held)
 
         try:
             subscription = Subscription(room, after, subscribed, deliver, session.closed)
             for message in self._receive(connection, subscription) or ():
-                deliver(*(message if isinstance(message, (tuple, list)) else [message]))
+                has_cursor = isinstance(message, (tuple, list)) and not isinstance(message, Shown)
+                deliver(*(message if has_cursor else [message]))
             self._fail(session, "receive", "it has returned before the connection was closed")
         except Exception as error:
             self._fail(session, "receive", error)
 
-    def _report_delivery(self, room, text, cursor, position):
+    def _report_of(self, content, position):
+        """Copies a list, because the application changes it."""
+        entries = list(content.entries) if isinstance(content, Shown) else [content]
+        texts = [entry.text if isinstance(entry, Pending) else entry for entry in entries]
+        for text in texts:
+            if not isinstance(text, str):
+                self._process.misused(f"receives {type(text).__name__} as the `text` of a message; decode it to str")
+        if not isinstance(content, Shown):
+            return dict(type="delivered", text=content, position=position)
+        pending = [index for index, entry in enumerate(entries) if isinstance(entry, Pending)]
+        return dict(type="shows", texts=texts, pending=pending, fromStart=bool(content.from_start))
+
+    def _report_delivery(self, room, cursor, report):
         if cursor is not None:
             self._cursors[room] = cursor
         self._delay = _MIN_DELAY
-        self._report(type="delivered", room=room, text=text, position=position)
+        self._report(room=room, **report)
 
     def _close_late(self, connecting):
         with contextlib.suppress(Exception):

@@ -14,6 +14,7 @@ export function silentWitness(): RunObserver {
     connected: nothing,
     disconnected: nothing,
     subscribed: nothing,
+    listed: nothing,
     unsubscribed: nothing,
     readStarted: nothing,
     readReturned: nothing,

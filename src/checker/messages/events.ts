@@ -1,6 +1,6 @@
 /** The input of the message checker. Simulated runs and recorded logs both translate to these events. */
 
-import type { MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
+import type { ListChange, MessageId, NodeId, Outcome, RoomId } from '../../contract/index.ts';
 
 export interface Moment {
   /** Orders the events of a history; unique. */
@@ -33,6 +33,16 @@ export type HistoryFact =
       readonly room: RoomId;
       readonly position?: number | bigint | undefined;
     } & MessageCopy)
+  /**
+   * The list that the client shows changes. A message is delivered when it first has a settled entry. A list of a client
+   * that has never joined the room belongs to a final read.
+   */
+  | ({
+      readonly type: 'listed';
+      readonly node: NodeId;
+      readonly room: RoomId;
+      readonly entries: readonly (MessageCopy & { readonly isPending: boolean })[];
+    } & Omit<ListChange, 'entries'>)
   /**
    * `joined`: a new membership begins now; earlier deliveries no longer count. `joining`: the same, but only requested;
    * it is in effect from `subscribed`, or once deliveries prove it. `leaving`: nothing more is owed. `left`: no later

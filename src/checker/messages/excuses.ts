@@ -20,6 +20,8 @@ export interface Miss extends Path {
   /** The delivery of `laterMessage`, if the order guarantee forbids the message to come after it; else `never`. */
   readonly skippedSeq: number;
   readonly isExempt: boolean;
+  /** The receiver reports lists, and the message may be older than its oldest entry. */
+  readonly isBeforeList?: boolean;
   readonly stage: Stage;
 }
 
@@ -41,6 +43,12 @@ const rows = {
     state: 'not owed',
     text: 'removed by retention, or stored by the client before a crash',
     applies: ({ isExempt }) => isExempt,
+  },
+  // 1. c2 is offline. 2. c1 sends m1 to m9. 3. c2 loads the newest page, and its list begins with m5.
+  'before-list': {
+    state: 'not owed',
+    text: 'older than the oldest entry of the list',
+    applies: ({ isBeforeList }) => isBeforeList,
   },
   // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.
   'no-common-clock': {

@@ -12,6 +12,7 @@ import { type Excuse, excuseOf, type Facts, isUnconfirmed, leaveOf, type Miss, t
 import { type Gap, GapFinder } from './gaps.ts';
 import { LatencyCheck } from './latency.ts';
 import type { LedgerBuilder, LedgerState } from './ledger.ts';
+import type { ListAccount, ListCheck } from './lists.ts';
 import {
   type MessageCheckerOptions,
   type MessageRecord,
@@ -42,11 +43,13 @@ export class LossCheck {
   readonly stored = new Map<MessageRecord, NodeId | undefined>();
   readonly #facts: Facts;
   readonly #latency: LatencyCheck;
+  readonly #lists: ListCheck;
   readonly #exempt = new Map<MessageRecord, Set<NodeId>>();
   /** By room, the index of the receiver at which something was last pending. The next search starts there. */
   readonly #lastPending = new Map<Room, number>();
 
-  constructor(facts: Facts) {
+  constructor(facts: Facts, lists: ListCheck) {
+    this.#lists = lists;
     this.#facts = facts;
     this.#latency = new LatencyCheck(facts);
   }
@@ -79,11 +82,17 @@ export class LossCheck {
     if (this.#facts.guarantees.to === 'one') return undefined;
     for (let index = receiver.deliveries.cursor + 1; index < order.length; index++) {
       const message = itemAt(order, index);
-      const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
-      if (!isAfterJoin || isVoid(message)) continue;
-      if (excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined) return message;
+      if (this.isAwaited(message, receiver)) return message;
     }
     return undefined;
+  }
+
+  /** Whether the receiver lacks the message, and nothing excuses that. */
+  isAwaited(message: MessageRecord, receiver: Receiver): boolean {
+    const isAfterJoin = receiver.joinedSeq < (receiver.isPlacedByLog(message) ? message.appliedSeq : message.sentSeq);
+    if (!isAfterJoin || isVoid(message) || receiver.deliveries.has(message)) return false;
+    if (this.#facts.guarantees.to === 'one') return false;
+    return excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
   #checkReceivers(room: Room, accounts: Accounts): void {
@@ -93,7 +102,8 @@ export class LossCheck {
     for (const receiver of room.receivers) {
       const isCounting = gapCount < maxCountedGaps;
       anomalies.isLowerBound ||= !isCounting;
-      ledger.addMany('delivered', receiver.deliveredCount);
+      const list = this.#lists.accountOf(room, receiver);
+      ledger.addMany('delivered', receiver.deliveredCount - this.#checkVanished(receiver, list, accounts));
       if (!isCounting && anomalies.hasViolation) {
         ledger.addMany('undecided', room.sentCount - receiver.deliveredCount);
         continue;
@@ -102,8 +112,18 @@ export class LossCheck {
       const { gaps, outsideCount } = finder.of(receiver, candidates);
       gapCount += gaps.length;
       ledger.addMany(this.#stateOutside(receiver, candidates !== undefined), outsideCount);
-      for (const gap of gaps) this.#checkMissing(this.#missOf(receiver, gap, stage), accounts);
+      for (const gap of gaps) this.#checkMissing(this.#missOf(receiver, gap, stage, list), accounts);
     }
+  }
+
+  /** Returns how many deliveries of the ledger have become findings. In an unfinished history, a reload may follow. */
+  #checkVanished({ node }: Receiver, list: ListAccount | undefined, { stage, anomalies, ledger }: Accounts): number {
+    if (list === undefined || stage === 'unfinished') return 0;
+    for (const message of list.vanished) {
+      anomalies.add(this.#lists.anomalyOfVanished(message, node));
+      ledger.add('findings', message);
+    }
+    return list.vanished.filter(({ isProbe }) => !isProbe).length;
   }
 
   /** Only a common clock shows that a message lies outside a membership or a subscription. */
@@ -122,8 +142,10 @@ export class LossCheck {
     for (let nth = 0; nth < count; nth++) {
       const index = (start + nth) % receivers.length;
       const receiver = itemAt(receivers, index);
+      const list = this.#lists.accountOf(room, receiver);
+      this.#checkVanished(receiver, list, accounts);
       for (const gap of finder.of(receiver).gaps) {
-        if (!this.#checkMissing(this.#missOf(receiver, gap, 'pending'), accounts) || isFound) continue;
+        if (!this.#checkMissing(this.#missOf(receiver, gap, 'pending', list), accounts) || isFound) continue;
         isFound = true;
         count = Math.min(count, nth + maxPendingReceivers);
         this.#lastPending.set(room, index);
@@ -131,12 +153,16 @@ export class LossCheck {
     }
   }
 
-  #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage): Miss {
+  #missOf(receiver: Receiver, [message, laterMessage]: Gap, stage: Stage, list?: ListAccount): Miss {
     const isOrdered = this.#facts.guarantees.order !== 'none';
     const skippedSeq = isOrdered && laterMessage !== undefined ? receiver.deliveries.get(laterMessage) : undefined;
     assert(!receiver.deliveries.has(message), 'a gap is no delivery');
     const isExempt = this.isExempt(message, receiver.node);
-    return { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
+    const miss = { message, receivers: [receiver], laterMessage, skippedSeq: skippedSeq ?? never, isExempt, stage };
+    // A list skips nothing: it may still fill any gap.
+    return list
+      ? { ...miss, laterMessage: undefined, skippedSeq: never, isBeforeList: list.isBeforeList(message) }
+      : miss;
   }
 
   /** The messages whose loss may be a violation; undefined means all. */
@@ -248,7 +274,11 @@ export class LossCheck {
       seq: skippedSeq === never ? undefined : skippedSeq,
       describe: () => {
         const nodes = likelyReceivers(miss).map(({ node }) => node);
-        return isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
+        const found = isLost ? this.#describeLost(message, nodes) : this.#describeUndelivered(message, nodes);
+        const node = itemAt(nodes, 0);
+        const excerpt = this.#lists.find(message.room, node)?.describe(message);
+        if (excerpt === undefined) return found;
+        return { ...found, description: `${found.description}; ${this.#facts.nameOfNode(node)} shows ${excerpt}` };
       },
     });
   }

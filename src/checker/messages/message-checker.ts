@@ -15,6 +15,7 @@ import { type Excuse, excuseByFault } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
 import { LatencyCheck } from './latency.ts';
 import { LedgerBuilder } from './ledger.ts';
+import { ListCheck } from './lists.ts';
 import { type Accounts, describeCommit, LossCheck } from './losses.ts';
 import { changeMembership, receiverOf, restartClient } from './memberships.ts';
 import { OrderCheck } from './order.ts';
@@ -33,7 +34,7 @@ import {
 import type { MessageFinding, MessageVerdict, Persistence } from './verdict.ts';
 
 /** An event that shows a message at a node. */
-type Receipt = EventOf<'applied' | 'delivered' | 'read'>;
+type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;
 
 export class MessageChecker {
   /** All deliveries of the workload's messages. */
@@ -53,6 +54,7 @@ export class MessageChecker {
   readonly #membershipChangesUs = new Map<NodeId, number | undefined>();
   #nowUs = 0;
   readonly #order: OrderCheck;
+  readonly #lists: ListCheck;
   readonly #losses: LossCheck;
   readonly #latency: LatencyCheck;
   readonly #persistence: PersistenceEvidence;
@@ -62,7 +64,8 @@ export class MessageChecker {
     this.faults = new FaultLog(options, this.#rooms);
     this.#order = new OrderCheck(options, this.#anomalies, this.faults);
     const facts = { ...options, faults: this.faults };
-    this.#losses = new LossCheck(facts);
+    this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
+    this.#losses = new LossCheck(facts, this.#lists);
     this.#latency = new LatencyCheck(facts);
     this.#readLedger = new LedgerBuilder(options);
     this.#persistence = new PersistenceEvidence(options.guarantees, this.faults);
@@ -79,6 +82,11 @@ export class MessageChecker {
 
   get persistence(): Persistence {
     return this.#persistence.of(this.#messages.values());
+  }
+
+  /** How much of the history the lists of final readers have left out. */
+  get finalLists(): Pick<PersistenceEvidence, 'isHistoryPartial' | 'isHistoryUnchecked'> {
+    return this.#persistence;
   }
 
   /** The servers that restarted after a message was confirmed or delivered. */
@@ -112,10 +120,14 @@ export class MessageChecker {
       case 'applied':
         this.#applied(event);
         break;
+      case 'listed':
+        this.#listed(event);
+        break;
       case 'read':
         this.#read(event);
         break;
       case 'restarted':
+        this.#lists.restart(event);
         for (const room of this.#rooms.values()) restartClient(room, event, this.#options);
         break;
       case 'disconnected':
@@ -305,9 +317,9 @@ export class MessageChecker {
     const message = this.#checkIntegrity(event, event);
     if (message === undefined) return;
     const { node, seq, atUs = 0, position } = event;
-    if (!message.isProbe) this.deliveryCount++;
     const receiver = receiverOf(node, message);
     if (receiver === undefined) {
+      if (!message.isProbe) this.deliveryCount++;
       this.#reportNonMember(message, event);
       return;
     }
@@ -315,6 +327,9 @@ export class MessageChecker {
     const { incarnation } = receiver;
     const isFirst = !receiver.deliveries.has(message);
     const isRepeat = incarnation === undefined ? !isFirst : incarnation.deliveries.has(message);
+    // A message may leave a list and come back. Only two entries at once are a duplicate.
+    if (isRepeat && receiver.showsList) return;
+    if (!message.isProbe) this.deliveryCount++;
     const consumer = this.#options.guarantees.to === 'one' ? message.firstReceiver : undefined;
     const earlierReceiver = isRepeat ? node : consumer;
     if (earlierReceiver !== undefined) this.#reportDuplicate(message, event, earlierReceiver);
@@ -329,17 +344,39 @@ export class MessageChecker {
     const current = receiver.leftSeq === never ? receiver : defined(message.room.receiverOf(node), 'the receiver');
     current.lastDeliveryUs = atUs;
     if (isRepeat) return;
-    if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
+    if (receiver.showsList) incarnation?.deliveries.add(message, seq);
+    else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
     if (!message.isProbe) {
       receiver.deliveredCount++;
       this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     }
+    if (receiver.showsList) receiver.deliveries.add(message, seq);
     // A new incarnation may replay old messages that were never owed to the earlier ones.
-    if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
+    else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
       this.#order.addUnordered(receiver, message, seq);
     else this.#order.append(receiver, message, seq, position);
+  }
+
+  #listed(event: EventOf<'listed'>): void {
+    const { node, seq, atUs } = event;
+    const room = this.#room(event.room);
+    const receiver = room.receiverOf(node);
+    const before = this.#lists.find(room, node);
+    if (receiver !== undefined) receiver.showsList = true;
+    const added = event.entries.map((entry) => {
+      const { message: id, isPending } = entry;
+      const message = this.#checkIntegrity(entry, event);
+      if (receiver !== undefined && message !== undefined && !isPending && !before?.has(message))
+        this.#delivered({ type: 'delivered', node, room: room.name, message: id, seq, atUs });
+      return { id, message, isPending };
+    });
+    // A hole does not heal by scrolling out of the list.
+    for (const message of this.#lists.change(room, event, added)) {
+      if (receiver !== undefined && this.#losses.isAwaited(message, receiver))
+        this.#latency.check({ message, receiver, seq, atUs: atUs ?? 0 }, this.#anomalies);
+    }
   }
 
   #checkOverdue(event: EventOf<'disconnected'>): void {
@@ -353,6 +390,7 @@ export class MessageChecker {
 
   #checkWait(message: MessageRecord, receiver: Receiver, { seq, atUs = 0 }: Moment): void {
     if (atUs - (message.sentUs ?? never) <= this.#latency.shortestLimitUs) return;
+    if (this.#lists.mayBeScrolledPast(message, receiver)) return;
     this.#latency.check({ message, receiver, seq, atUs }, this.#anomalies);
   }
 
@@ -427,11 +465,14 @@ export class MessageChecker {
     }
     if (guarantees.history === 'none' && (allowsMissedMessages(guarantees) || guarantees.to === 'one')) return;
     const room = this.#room(read.room);
-    const gaps = new ReadGaps(room, read, items, guarantees);
-    if (isFinal) this.#persistence.read([...items, ...gaps.owed]);
+    const list = isFinal && !room.receiverOf(read.node) ? this.#lists.find(room, read.node) : undefined;
+    const isInList = list === undefined || list.isFromStart ? undefined : this.#lists.rangeOf(room, items);
+    const gaps = new ReadGaps(room, read, items, guarantees, isInList);
+    if (isFinal) this.#persistence.read([...items, ...gaps.owed], [...gaps.beforeList]);
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
     for (const message of gaps.missing) {
       if (gaps.owed.has(message)) this.#reportUnread(message, read, advice);
+      else if (gaps.beforeList.has(message)) this.#anomalies.excuse('not-delivered', message, 'before-list');
       else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
     }
     if (!isFinal) return;
@@ -537,6 +578,7 @@ export class MessageChecker {
 }
 
 function verbOf({ type }: Pick<Receipt, 'type'>): string {
+  if (type === 'listed') return 'shows';
   return type === 'applied' ? type : 'got';
 }
 

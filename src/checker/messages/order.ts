@@ -5,6 +5,7 @@
  */
 import { defined } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { FaultLog } from './fault-log.ts';
 import { type MessageCheckerOptions, type MessageRecord, nameOfMessage, type Sequence, unranked } from './records.ts';
@@ -27,6 +28,15 @@ interface Inversion {
   readonly earlier: MessageRecord;
 }
 
+/** The messages before a new one. */
+type Preceding = Pick<Sequence, 'node' | 'last' | 'newest'> & Partial<Pick<Sequence, 'lastPosition'>>;
+
+/** An inversion in a list. `witness` has a list in the opposite order. */
+interface ListEvidence {
+  readonly excerpt: string;
+  readonly witness: NodeId | undefined;
+}
+
 export class OrderCheck {
   readonly #options: MessageCheckerOptions;
   readonly #anomalies: Anomalies;
@@ -45,13 +55,26 @@ export class OrderCheck {
   /** Appends a message that the sequence does not have yet. */
   append(sequence: Sequence, message: MessageRecord, seq: number, position?: number | bigint): void {
     if (message.rank === unranked) assignRank(message, sequence.last);
-    const inversion = this.#findInversion(sequence, message, position);
+    const ofSender = message.wasUnknown || !sequence.last ? undefined : newestOfSameSender(sequence, message);
+    const inversion = this.#findInversion(sequence, message, ofSender, position);
     if (inversion !== undefined) this.#report(sequence, message, inversion, seq);
     sequence.deliveries.add(message, seq);
     sequence.last = message;
     sequence.lastPosition = position;
     if (message.sentSeq > (sequence.newest?.sentSeq ?? -1)) sequence.newest = message;
     if (sequence.newestBySender !== undefined) keepNewest(sequence.newestBySender, message);
+  }
+
+  /** Checks an entry of a list against those above it. `ofSender` is one of them that its sender sent later. */
+  checkEntry(
+    above: Preceding & { readonly ofSender: MessageRecord | undefined },
+    message: MessageRecord,
+    seq: number,
+    evidenceOf: (earlier: MessageRecord) => ListEvidence,
+  ): void {
+    if (message.rank === unranked) assignRank(message, above.last);
+    const inversion = this.#findInversion(above, message, message.wasUnknown ? undefined : above.ofSender, undefined);
+    if (inversion !== undefined) this.#report(above, message, inversion, seq, evidenceOf);
   }
 
   /** Adds a message that may come in any order. It must stay out of the index by sender, so that is built first. */
@@ -61,14 +84,14 @@ export class OrderCheck {
   }
 
   #findInversion(
-    sequence: Sequence,
+    sequence: Preceding,
     message: MessageRecord,
+    ofSender: MessageRecord | undefined,
     position: number | bigint | undefined,
   ): Inversion | undefined {
     const { last, lastPosition, newest } = sequence;
     const { guarantees, happensBefore } = this.#options;
     if (last === undefined) return undefined;
-    const ofSender = message.wasUnknown ? undefined : newestOfSameSender(sequence, message);
     if (ofSender !== undefined && ofSender.sentSeq > message.sentSeq) return { by: 'sender-order', earlier: ofSender };
     if (happensBefore === undefined && newest !== undefined && message.committedSeq < newest.sentSeq) {
       return { by: 'real-time', earlier: newest };
@@ -81,7 +104,13 @@ export class OrderCheck {
     return agrees ? undefined : { by: 'receivers', earlier: last };
   }
 
-  #report(sequence: Sequence, message: MessageRecord, inversion: Inversion, seq: number): void {
+  #report(
+    sequence: Preceding,
+    message: MessageRecord,
+    inversion: Inversion,
+    seq: number,
+    evidenceOf?: (earlier: MessageRecord) => ListEvidence,
+  ): void {
     const { by, earlier } = inversion;
     const { order } = this.#options.guarantees;
     const isViolation = order === 'total' || (order === 'per-sender' && by === 'sender-order');
@@ -95,21 +124,25 @@ export class OrderCheck {
       return;
     }
     message.room.isOrderViolated = true;
+    const list = evidenceOf?.(earlier);
     this.#anomalies.add({
       check,
       message,
       related: earlier,
       room: message.room.name,
       seq,
-      describe: () => this.#describe(sequence, message, inversion),
+      describe: () => {
+        const { description, nodes } = this.#describe(sequence, message, inversion, list);
+        return { description: list === undefined ? description : `${description}: ${list.excerpt}`, nodes };
+      },
     });
   }
 
-  #describe({ node }: Sequence, message: MessageRecord, { by, earlier }: Inversion) {
+  #describe({ node }: Preceding, message: MessageRecord, { by, earlier }: Inversion, list: ListEvidence | undefined) {
     const { nameOfNode } = this.#options;
     const late = nameOfMessage(message.id);
     const early = nameOfMessage(earlier.id);
-    const got = `${nameOfNode(node)} got ${late} after ${early}`;
+    const got = `${nameOfNode(node)} ${list ? `shows ${late} below` : `got ${late} after`} ${early}`;
     if (by === 'sender-order') {
       const sender = nameOfNode(defined(message.sender, 'the sender'));
       return { description: `${got}, but ${sender} sent ${late} first`, nodes: [node] };
@@ -119,10 +152,17 @@ export class OrderCheck {
     }
     if (by === 'positions')
       return { description: `${got}, but ${late} does not have a higher position`, nodes: [node] };
+    if (list?.witness !== undefined)
+      return {
+        description: `${got}, but ${nameOfNode(list.witness)} shows ${late} first`,
+        nodes: [node, list.witness],
+      };
     const witness = message.room.receivers.find(
-      ({ deliveries }) => (deliveries.get(message) ?? Number.NaN) < (deliveries.get(earlier) ?? Number.NaN),
+      ({ deliveries, showsList }) =>
+        !showsList && (deliveries.get(message) ?? Number.NaN) < (deliveries.get(earlier) ?? Number.NaN),
     )?.node;
-    const other = witness === undefined ? 'other deliveries put' : `${nameOfNode(witness)} got`;
+    const others = message.room.receivers.some(({ showsList }) => showsList) ? 'other lists' : 'other deliveries';
+    const other = witness === undefined ? `${others} put` : `${nameOfNode(witness)} got`;
     const conflict = witness === node ? 'it had got them in the opposite order before' : `${other} ${late} first`;
     return { description: `${got}, but ${conflict}`, nodes: [node, witness] };
   }

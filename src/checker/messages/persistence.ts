@@ -7,6 +7,10 @@ import type { Persistence } from './verdict.ts';
 
 export class PersistenceEvidence {
   hasConfirmations = false;
+  /** The final reader's list has ended before the start of some history. */
+  isHistoryPartial = false;
+  /** It has ended even before the messages that the last crash may have wiped. */
+  isHistoryUnchecked = false;
   readonly #guarantees: Guarantees;
   readonly #faults: FaultLog;
   #isTested = false;
@@ -21,6 +25,7 @@ export class PersistenceEvidence {
     const { persisted, history } = this.#guarantees;
     if (!persisted) return 'not-claimed';
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
+    if (this.isHistoryUnchecked) return 'untestable';
     if (this.#isTested) return 'tested';
     // Without a history, a message is kept only until it is delivered, so the crash may have found none.
     // A bounded history may have dropped all messages from before the crash.
@@ -38,10 +43,14 @@ export class PersistenceEvidence {
     }
   }
 
-  /** `checked` are the messages that a final read returned, or had to return. */
-  read(checked: readonly MessageRecord[]): void {
+  /** `checked` are the messages that a final read returned, or had to return. `unchecked` are older than its list. */
+  read(checked: readonly MessageRecord[], unchecked: readonly MessageRecord[]): void {
+    const isBeforeCrash = ({ committedSeq }: MessageRecord) => committedSeq < this.#lastCrashSeq;
+    const isTested = checked.some(isBeforeCrash);
     this.#hasFinalRead = true;
-    this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
+    this.#isTested ||= isTested;
+    this.isHistoryPartial ||= unchecked.length > 0;
+    this.isHistoryUnchecked ||= !isTested && unchecked.some(isBeforeCrash);
   }
 
   get #lastCrashSeq(): number {

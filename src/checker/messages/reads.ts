@@ -15,13 +15,21 @@ export class ReadGaps {
   readonly missing: readonly MessageRecord[];
   /** The missing messages that the read had to return. */
   readonly owed: ReadonlySet<MessageRecord>;
+  /** The missing messages that the history covers, but that may be older than the list of the final reader. */
+  readonly beforeList: ReadonlySet<MessageRecord>;
   readonly #read: EventOf<'read'>;
   readonly #items: readonly MessageRecord[];
   readonly #mayHaveRetries: boolean;
   readonly #isOrdered: boolean;
 
-  /** `items` are the returned messages, with duplicates. */
-  constructor(room: Room, read: EventOf<'read'>, items: readonly MessageRecord[], guarantees: Guarantees) {
+  /** `items` are the returned messages, with duplicates. `isInList` is given if they are only the newest part of a list. */
+  constructor(
+    room: Room,
+    read: EventOf<'read'>,
+    items: readonly MessageRecord[],
+    guarantees: Guarantees,
+    isInList?: (message: MessageRecord) => boolean,
+  ) {
     this.#read = read;
     this.#items = items;
     this.#mayHaveRetries = mayHaveRetries(read, guarantees);
@@ -30,6 +38,8 @@ export class ReadGaps {
     this.missing = room.messages.filter((message) => message.committedSeq < read.startedSeq && !returned.has(message));
     const denied = new Set(read.beyondHead);
     const covered = new Set(read.extent === 'final' ? this.#missingFrom(guarantees.history) : this.#missingInRange());
+    this.beforeList = new Set(isInList ? [...covered].filter((message) => !isInList(message)) : []);
+    for (const message of this.beforeList) covered.delete(message);
     this.owed = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
   }
 

@@ -174,11 +174,14 @@ export class Receiver extends Sequence {
   firstArrivalSeq: number;
   /** Whether the client may show its own messages without the system. Their deliveries then prove nothing. */
   mayEcho = false;
+  /** The client reports lists. The order of its deliveries then means nothing. */
+  showsList: boolean;
   subscriptions: readonly Subscription[] = none;
 
   constructor(node: NodeId, deliveries: Deliveries<MessageRecord>, previous: Receiver | undefined) {
     super(node, deliveries);
     this.previous = previous;
+    this.showsList = previous?.showsList ?? false;
     this.joinedSeq = never;
     this.leavingSeq = never;
     this.leftSeq = never;

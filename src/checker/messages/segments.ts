@@ -50,7 +50,7 @@ export function findHiddenGap(room: Room, isFinished: boolean, options: MessageC
     return range === undefined ? list() : getOrCreate(byRange, range, list);
   };
   const members = room.receivers
-    .filter(({ unconfirmedJoinUs, incarnation }) => unconfirmedJoinUs === undefined && incarnation === undefined)
+    .filter((each) => each.unconfirmedJoinUs === undefined && each.incarnation === undefined && !each.showsList)
     .map((receiver) => ({ receiver, got: committedOf(receiver) }))
     .filter(({ got }) => got.length > 0);
   if (members.every(({ got }) => got.length === committed.length)) return undefined;

@@ -21,6 +21,13 @@ const reportSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('listens'), kind: z.enum(requestKinds) }),
   z.strictObject({ type: z.enum(['receives', 'held']) }),
   z.strictObject({ type: z.literal('delivered'), room: text, text, position: optional(z.number().or(text)) }),
+  z.strictObject({
+    type: z.literal('shows'),
+    room: text,
+    texts: z.array(text),
+    pending: z.array(z.int()).default([]),
+    fromStart: z.boolean().default(false),
+  }),
   z.strictObject({ type: z.enum(['accepted', 'refused', 'unknown']), text, reason: optional(text) }),
   z.strictObject({ type: z.enum(['subscribed', 'unsubscribed']), room: text }),
   z.strictObject({

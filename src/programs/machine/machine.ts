@@ -124,6 +124,7 @@ export class ProgramMachine implements Machine<Packet> {
     this.#disconnections.clear();
     this.#signals.clear();
     diagnostics.started();
+    for (const user of this.#options.users.values()) user.started();
     this.#process = new GuestProcess(host, guest, diagnostics, (exit) => this.#onExit(exit));
     this.#process.notify({ type: 'start' });
     this.#startReadyChecks(this.#process);

@@ -8,7 +8,8 @@ import { getOrCreate } from '../../base/maps.ts';
 import { messageIdOf, messageOf } from '../../contract/bytes/index.ts';
 import type { Message, MessageId, Observer, Operation, RoomId } from '../../contract/index.ts';
 import type { Diagnostics } from './diagnostics.ts';
-import type { ClientAssignment, UserReport, UserRequest } from './user-messages.ts';
+import { changeOf, emptyList, settledMessagesOf } from './list-changes.ts';
+import type { ClientAssignment, ReportedList, UserReport, UserRequest } from './user-messages.ts';
 
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
@@ -24,6 +25,8 @@ export class UserAdapter {
   /** Set only for a final reader: its deliveries are the result of the final read. */
   readonly #finalDeliveries: Map<RoomId, Message[]> | undefined;
   #hasLoggedIn = false;
+  /** The latest list of each room that the current process has reported. */
+  readonly #lists = new Map<RoomId, ReportedList>();
 
   constructor(diagnostics: Diagnostics, isFinalReader: boolean, assignment?: ClientAssignment) {
     this.#assignment = assignment;
@@ -34,6 +37,11 @@ export class UserAdapter {
   /** With the rooms that the user has now. Undefined for a server. */
   get assignment(): ClientAssignment | undefined {
     return this.#assignment;
+  }
+
+  /** A new process shows nothing yet. */
+  started(): void {
+    this.#lists.clear();
   }
 
   /** Returns the request for the program, unless the operation is already answered. */
@@ -47,7 +55,8 @@ export class UserAdapter {
       }
       case 'read':
         if (this.#finalDeliveries !== undefined && !this.#diagnostics.handledRequests.has('read')) {
-          const messages = [...(this.#finalDeliveries.get(operation.room) ?? [])];
+          const list = this.#lists.get(operation.room);
+          const messages = list ? settledMessagesOf(list) : [...(this.#finalDeliveries.get(operation.room) ?? [])];
           observe.readReturned(operation.read, 1, messages, messages.length, 1);
           return undefined;
         }
@@ -81,6 +90,9 @@ export class UserAdapter {
       case 'delivered':
         this.#delivered(report, observe);
         break;
+      case 'shows':
+        this.#shows(report, observe);
+        break;
       case 'accepted':
       case 'refused':
       case 'unknown': {
@@ -108,6 +120,18 @@ export class UserAdapter {
     getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
     if (this.#finalDeliveries === undefined) observe.delivered(room, this.#positionOf(position), message);
     else getOrCreate(this.#finalDeliveries, room, () => []).push(message);
+  }
+
+  /** Each message that settles is also a delivery, for triggers, profiles and timelines. */
+  #shows(list: Extract<UserReport, { type: 'shows' }>, observe: Observer): void {
+    const { room } = list;
+    const { change, settled } = changeOf(this.#lists.get(room) ?? emptyList, list);
+    this.#lists.set(room, list);
+    observe.listed(room, change);
+    for (const message of settled) {
+      getOrCreate(this.#diagnostics.deliveredIds, room, () => new Set()).add(message.id);
+      if (this.#finalDeliveries === undefined) observe.delivered(room, 0, message);
+    }
   }
 
   /**

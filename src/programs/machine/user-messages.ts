@@ -34,6 +34,15 @@ type Action =
     }
   | { readonly kind: 'command'; readonly name: string; readonly arguments: Readonly<Record<string, unknown>> };
 
+/** The list of a room that the application shows, oldest first. */
+export interface ReportedList {
+  readonly texts: readonly string[];
+  /** The indices of the entries that are not settled. */
+  readonly pending: readonly number[];
+  /** No older page is left to load. */
+  readonly fromStart: boolean;
+}
+
 /** A call of `tutti/user`. `listens` subscribes to a kind of request. */
 type Report =
   | { readonly type: 'listens'; readonly kind: string }
@@ -47,6 +56,7 @@ type Report =
       readonly text: string;
       readonly position: number | bigint | string | undefined;
     }
+  | ({ readonly type: 'shows'; readonly room: string } & ReportedList)
   | {
       readonly type: 'accepted' | 'refused' | 'unknown';
       readonly text: string;

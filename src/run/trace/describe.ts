@@ -240,6 +240,12 @@ function describeOperation(operation: Operation): string {
 
 /** The arguments of an observation. */
 function describeReport({ name, detail }: EntryOf<'observe'>, nameOf: NameOf): string {
+  if (name === 'listed') {
+    const [room, { keptAbove, entries, keptBelow }] = detail;
+    const names = entries.map(({ message, isPending }) => `${message.id}${isPending ? ' (pending)' : ''}`);
+    const kept = (count: number) => (count === 0 ? [] : [`${count} kept`]);
+    return ` ${room} [${truncateText([...kept(keptAbove), ...names, ...kept(keptBelow)].join(', '), 90)}]`;
+  }
   const kinds = observations[name].arguments.map(([, kind]) => kind);
   const isNode = (nth: number) => kinds[nth] === 'client' || kinds[nth] === 'server';
   const text = [...detail].flatMap((value, nth) => {

@@ -8,6 +8,7 @@ import {
   type ArgumentKind,
   isPosition,
   isPositionOrZero,
+  type ListChange,
   type Message,
   type NodeId,
   type ObservationName,
@@ -55,6 +56,7 @@ const checks: Readonly<Record<ArgumentKind, ArgumentCheck>> = {
     description: 'a list of messages',
     isValid: (value) => Array.isArray(value) && value.every(isMessage),
   },
+  'list change': { description: '{ keptAbove, entries, keptBelow, isFromStart }', isValid: isListChange },
   outcome: { description: 'accepted, refused or unknown', isValid: (value) => outcomes.has(value) },
   client: { description: 'the id of a client', isValid: (value, validator) => validator.roleOf(value) === 'client' },
   server: {
@@ -150,6 +152,14 @@ function isMessage(value: unknown): value is Message {
   if (typeof value !== 'object' || value === null) return false;
   const { id: messageId, bytes } = value as Partial<Message>;
   return typeof messageId === 'string' && bytes instanceof Uint8Array;
+}
+
+function isListChange(value: unknown): boolean {
+  const { keptAbove, entries, keptBelow, isFromStart }: ListChange = Object(value);
+  const hasEntries =
+    Array.isArray(entries) &&
+    entries.every((entry) => isMessage(entry?.message) && typeof entry.isPending === 'boolean');
+  return hasEntries && isPositionOrZero(keptAbove) && isPositionOrZero(keptBelow) && typeof isFromStart === 'boolean';
 }
 
 function showValue(value: unknown): string {

@@ -6,6 +6,7 @@ import {
   type AnyPacket,
   type Disk,
   type Host,
+  type ListChange,
   type Message,
   type NodeId,
   type ObservationName,
@@ -157,6 +158,20 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#digest.addDetail(observations.delivered.tag, this.id, position, contentHash);
     this.#observer.delivered(this.id, room, position, message);
   };
+
+  listed(room: RoomId, change: ListChange): void {
+    if (!this.#accepts('listed', room, change)) return;
+    const { keptAbove, entries, keptBelow, isFromStart } = change;
+    const numbers = [
+      hashString(room),
+      keptBelow,
+      Number(isFromStart),
+      ...entries.map((each) => Number(each.isPending)),
+    ];
+    const contentHash = hashMessages(entries.map(({ message }) => message));
+    this.#addToDigest('listed', keptAbove, numbers.reduce(hashAppend, contentHash));
+    this.#observer.listed(this.id, room, change);
+  }
 
   resumed(room: RoomId, cursor: number): void {
     if (!this.#accepts('resumed', room, cursor)) return;

@@ -12,6 +12,7 @@ type Action = (host: Host<AnyPacket>) => void;
 type Disks = readonly (ReadonlyMap<string, Uint8Array> | undefined)[];
 
 const hello = makeMessage('t1', 'hello');
+const noChange = { keptAbove: 0, entries: [], keptBelow: 0, isFromStart: false };
 
 /** The digest of a run in which one node does this when it boots, and the number of its events. */
 function runOf(
@@ -80,6 +81,21 @@ const reports: Readonly<Record<ObservationName, readonly Action[]>> = {
     ({ observe }) => observe.truncated('b', 1, 2),
     ({ observe }) => observe.truncated('a', 2, 2),
     ({ observe }) => observe.truncated('a', 1, 3),
+  ],
+  listed: [
+    ...[
+      {},
+      { keptAbove: 1 },
+      { keptBelow: 1 },
+      { isFromStart: true },
+      { entries: [{ message: hello, isPending: false }] },
+      { entries: [{ message: hello, isPending: true }] },
+    ].map(
+      (part): Action =>
+        ({ observe }) =>
+          observe.listed('a', { ...noChange, ...part }),
+    ),
+    ({ observe }) => observe.listed('b', noChange),
   ],
   connected: [({ observe }) => observe.connected(3), ({ observe }) => observe.connected(4)],
   disconnected: [({ observe }) => observe.disconnected()],

@@ -1,0 +1,39 @@
+// POST /ROOM stores a message. GET /ROOM?before=N is the page before position N. GET /ROOM streams the new messages.
+import { appendFileSync, fsyncSync, openSync, readFileSync, truncateSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
+
+const pageSize = 5;
+const file = openSync('log', 'a');
+fsyncSync(openSync('.', 'r'));
+// A power loss may tear the last line.
+const lines = readFileSync('log', 'utf8').match(/^(\{[^\0\n]*\}\n)*/)[0];
+truncateSync('log', Buffer.byteLength(lines));
+fsyncSync(file);
+const log = lines.split('\n').flatMap((line) => (line ? JSON.parse(line) : []));
+const listeners = new Map();
+
+function store(room, messages, text) {
+  const message = { room, position: messages.length + 1, text };
+  const line = `${JSON.stringify(message)}\n`;
+  appendFileSync(file, line);
+  fsyncSync(file);
+  log.push(message);
+  for (const [listener, followed] of listeners) if (followed === room) listener.write(line);
+  return message;
+}
+
+createServer(async (request, response) => {
+  const { pathname: room, searchParams } = new URL(request.url, 'http://server');
+  const text = await readText(request).catch(() => undefined);
+  if (text === undefined) return;
+  const messages = log.filter((message) => message.room === room);
+  if (request.method === 'POST') {
+    response.end(JSON.stringify(messages.find((message) => message.text === text) ?? store(room, messages, text)));
+  } else if (searchParams.has('before')) {
+    response.end(JSON.stringify(messages.slice(0, searchParams.get('before') - 1).slice(-pageSize)));
+  } else {
+    listeners.set(response, room);
+    response.on('close', () => listeners.delete(response)).flushHeaders();
+  }
+}).listen(3000);

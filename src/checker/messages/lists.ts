@@ -1,0 +1,234 @@
+/**
+ * The rules of the lists that users see. Each list is checked for duplicates and order when it changes, from the place
+ * of the change on. It may lack messages for a while, because pages load in any order. After recovery it must have all
+ * owed messages from its oldest entry onward.
+ */
+import { itemAt } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Anomalies, Anomaly } from './anomalies.ts';
+import type { EventOf, Moment } from './events.ts';
+import { type Facts, isUnconfirmed } from './excuses.ts';
+import { descendantsOf, type OrderCheck } from './order.ts';
+import { type MessageRecord, nameOfMessage, never, type Receiver, type Room } from './records.ts';
+import { type Entry, settledOf, VisibleList } from './visible-list.ts';
+
+type Test = (message: MessageRecord) => boolean;
+
+/** The state of a receiver's list, for the ledger. */
+export interface ListAccount {
+  /** Whether a message that the client never showed may be older than its oldest entry. */
+  readonly isBeforeList: Test;
+  /** The messages that it has shown, and must still show, but does not. */
+  readonly vanished: readonly MessageRecord[];
+}
+
+export class ListCheck {
+  readonly #facts: Facts;
+  readonly #anomalies: Anomalies;
+  readonly #order: OrderCheck;
+  readonly #lists = new Map<Room, Map<NodeId, VisibleList>>();
+  /** Whether each message has one place, which is the same in all lists. */
+  readonly #hasFixedPlaces: boolean;
+
+  constructor(facts: Facts, anomalies: Anomalies, order: OrderCheck) {
+    this.#facts = facts;
+    this.#anomalies = anomalies;
+    this.#order = order;
+    this.#hasFixedPlaces = facts.guarantees.order === 'total' && facts.guarantees.delivery !== 'at-least-once';
+  }
+
+  /** Undefined if the client has reported none. */
+  find(room: Room, node: NodeId): VisibleList | undefined {
+    return this.#lists.get(room)?.get(node);
+  }
+
+  /** Returns the messages that were owed to the list until now, and that may be older than its oldest entry now. */
+  change(room: Room, event: EventOf<'listed'>, added: readonly Entry[]): readonly MessageRecord[] {
+    const list = this.#listOf(room, event.node);
+    const wasFromStart = list.isFromStart;
+    this.#checkHoles(room, list, event);
+    const start = list.change(event, added);
+    for (const { message } of added) if (message && list.hasTwice(message)) this.#reportTwice(list, message, event);
+    this.#checkOrder(list, wasFromStart === list.isFromStart ? start : 0, event);
+    const { oldest, scrolledSeq } = list;
+    if (oldest === undefined || this.#isWhole(list)) return [];
+    list.scrolledSeq = Math.max(scrolledSeq, Math.min(this.#placedSeq(oldest), event.seq));
+    return room.sentBetween(scrolledSeq, list.scrolledSeq);
+  }
+
+  restart(event: EventOf<'restarted'>): void {
+    for (const [room, lists] of this.#lists) {
+      const list = lists.get(event.node);
+      if (list === undefined) continue;
+      this.#checkHoles(room, list, event);
+      list.clear(event.seq);
+    }
+  }
+
+  /** A user who scrolls back to a message has not waited for it. */
+  mayBeScrolledPast({ room, sentSeq }: MessageRecord, { node, showsList }: Receiver): boolean {
+    return showsList && sentSeq <= (this.find(room, node)?.scrolledSeq ?? -1);
+  }
+
+  /** Undefined for a receiver that reports deliveries. */
+  accountOf(room: Room, receiver: Receiver): ListAccount | undefined {
+    if (!receiver.showsList) return undefined;
+    const list = this.#listOf(room, receiver.node);
+    const isScrolledPast: Test = (message) => this.mayBeScrolledPast(message, receiver);
+    if (receiver.state !== 'member') return { isBeforeList: isScrolledPast, vanished: [] };
+    const isEmpty = list.oldest === undefined;
+    const isInRange = this.#isWhole(list) ? () => true : this.rangeOf(room, list.messages);
+    const { history } = this.#facts.guarantees;
+    const mustBeInList: Test = (message) => {
+      if (list.holes.has(message) || this.#isWhole(list)) return true;
+      if (!this.#hasFixedPlaces && list.scrolledOut.has(message)) return false;
+      // Without a history, a client cannot load again what it has dropped.
+      if (history === 'none' && (receiver.deliveries.get(message) ?? never) < list.resetSeq) return false;
+      return isEmpty ? history === 'all' || typeof history === 'number' : isInRange(message);
+    };
+    return {
+      isBeforeList: isEmpty && !this.#isWhole(list) ? isScrolledPast : (message) => !isInRange(message),
+      vanished: receiver.deliveries
+        .messages()
+        .filter((message) => !list.has(message) && this.#mustExist(message) && mustBeInList(message)),
+    };
+  }
+
+  /**
+   * Tests whether a message is known to be newer than one of these entries:
+   *
+   * 1. c1 sends m1 while c2 sends m2.
+   * 2. The list of c3 begins with m2. m1 may be older, so c3 may lack it.
+   * 3. The list of c1 has m2 above m1. Now c3 must show m1.
+   */
+  rangeOf(room: Room, entries: readonly MessageRecord[]): Test {
+    const { order, delivery } = this.#facts.guarantees;
+    const placedSeq = entries.reduce((seq, entry) => Math.min(seq, this.#placedSeq(entry)), never);
+    const oldestBySender = new Map<MessageRecord, number>();
+    for (const { firstOfSender, sentSeq, wasUnknown } of order === 'none' || delivery === 'at-least-once'
+      ? []
+      : entries)
+      if (!wasUnknown && !oldestBySender.has(firstOfSender)) oldestBySender.set(firstOfSender, sentSeq);
+    const isSentLater: Test = ({ sentSeq, firstOfSender }) =>
+      sentSeq > Math.min(placedSeq, oldestBySender.get(firstOfSender) ?? never);
+    if (!this.#hasFixedPlaces || room.isOrderViolated) return isSentLater;
+    let later: ReadonlySet<MessageRecord> | undefined;
+    return (message) => {
+      later ??= descendantsOf([...entries, ...room.messages.filter(isSentLater)], never);
+      return later.has(message);
+    };
+  }
+
+  /** `seq` is undefined for the end of the history. */
+  anomalyOfVanished(message: MessageRecord, node: NodeId, seq?: number): Anomaly {
+    const excerpt = () => this.#listOf(message.room, node).describe(message);
+    const earlyExcerpt = seq === undefined ? undefined : excerpt();
+    const subject = `${nameOfMessage(message.id)} has vanished from the list of ${this.#facts.nameOfNode(node)}`;
+    const describe = () => ({ description: `${subject}: ${earlyExcerpt ?? excerpt()}`, nodes: [node] });
+    return { check: 'undelivered', message, room: message.room.name, seq, describe };
+  }
+
+  #listOf(room: Room, node: NodeId): VisibleList {
+    const lists = getOrCreate(this.#lists, room, () => new Map<NodeId, VisibleList>());
+    return getOrCreate(lists, node, () => new VisibleList());
+  }
+
+  /** The start of a bounded history moves. */
+  #isWhole({ isFromStart }: VisibleList): boolean {
+    return isFromStart && this.#facts.guarantees.history === 'all';
+  }
+
+  /**
+   * A message that is sent after this event is newer than the entry. Without a total order, a message may get its place
+   * only when it reaches a client. Under at-least-once the entry may be a retry, until it is confirmed.
+   */
+  #placedSeq(entry: MessageRecord): number {
+    const { room, firstReceiver, committedSeq, confirmedSeq } = entry;
+    if (this.#facts.happensBefore !== undefined) return never;
+    if (this.#hasFixedPlaces) return committedSeq;
+    const arrivedSeq = firstReceiver === undefined ? never : room.receiverOf(firstReceiver)?.deliveries.get(entry);
+    return Math.max(arrivedSeq ?? never, confirmedSeq === never ? -1 : confirmedSeq);
+  }
+
+  /** A local echo may vanish, and so may a message that a server was allowed to forget. */
+  #mustExist(message: MessageRecord): boolean {
+    const { guarantees, faults } = this.#facts;
+    if (message.outcome === 'refused' || isUnconfirmed({ message })) return false;
+    return guarantees.persisted || !faults.mayHaveCrashed(message.sentSeq);
+  }
+
+  /** A later reload may fill a hole, but recovery is due after each fault. */
+  #checkHoles(room: Room, list: VisibleList, { node, seq, atUs }: Moment & { readonly node: NodeId }): void {
+    const { faults, listsAllFaults } = this.#facts;
+    const receiver = room.receiverOf(node);
+    if (receiver?.state !== 'member' || !listsAllFaults) return;
+    for (const [message, { sinceUs }] of list.holes) {
+      if (faults.isRecoveryDue({ message, receivers: [receiver] }, sinceUs, atUs) && this.#mustExist(message))
+        this.#anomalies.add(this.anomalyOfVanished(message, node, seq));
+    }
+  }
+
+  #reportTwice(list: VisibleList, message: MessageRecord, { node, room, seq }: EventOf<'listed'>): void {
+    if (this.#facts.guarantees.delivery === 'at-least-once') {
+      this.#anomalies.excuse('duplicated', message, 'at-least-once');
+      return;
+    }
+    const description = `${this.#facts.nameOfNode(node)} shows ${nameOfMessage(message.id)} twice: ${list.describe(message)}`;
+    const describe = () => ({ description, nodes: [node] });
+    this.#anomalies.add({ check: 'delivered-twice', message, room, seq, describe });
+  }
+
+  #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {
+    const { entries, oldest } = list;
+    let { last, newest }: Partial<Entry> = entries[start - 1] ?? {};
+    for (let index = start; index < entries.length; index++) {
+      const entry = itemAt(entries, index);
+      const message = settledOf(entry);
+      const isCopy = message !== undefined && list.hasTwice(message) && list.indexOf(message) < index;
+      if (message !== undefined && !isCopy && !this.#mayBeLateCopy(message, list.isFromStart ? undefined : oldest)) {
+        const above = { node, last, newest, ofSender: laterOfSameSender(entries, index, message) };
+        this.#order.checkEntry(above, message, seq, (earlier) => ({
+          excerpt: list.describe(message, earlier),
+          witness: this.#findWitness(message, earlier),
+        }));
+        last = message;
+        if (message.sentSeq > (newest?.sentSeq ?? -1)) newest = message;
+      }
+      entry.last = last;
+      entry.newest = newest;
+    }
+  }
+
+  /**
+   * Under at-least-once, the first copy of a message may lie above the oldest entry:
+   *
+   * 1. The room has m1, m2, and a retry of m1.
+   * 2. The newest page has m2, and then m1.
+   */
+  #mayBeLateCopy(message: MessageRecord, oldest: MessageRecord | undefined): boolean {
+    if (this.#facts.guarantees.delivery !== 'at-least-once' || oldest === undefined || oldest === message) return false;
+    const isOfSameSender = oldest.firstOfSender === message.firstOfSender;
+    return message.sentSeq < (isOfSameSender ? oldest.sentSeq : oldest.committedSeq);
+  }
+
+  /** A client whose list has the first message above the second. */
+  #findWitness(first: MessageRecord, second: MessageRecord): NodeId | undefined {
+    for (const [node, list] of this.#lists.get(first.room) ?? [])
+      if (list.has(first) && list.indexOf(first) < list.indexOf(second)) return node;
+    return undefined;
+  }
+}
+
+/** An entry above the index that the message's sender sent later. In a sorted list, the search ends at once. */
+function laterOfSameSender(
+  entries: readonly Entry[],
+  index: number,
+  message: MessageRecord,
+): MessageRecord | undefined {
+  for (let above = index - 1; (entries[above]?.newest?.sentSeq ?? -1) > message.sentSeq; above--) {
+    const { last } = itemAt(entries, above);
+    if (last?.firstOfSender === message.firstOfSender && last.sentSeq > message.sentSeq) return last;
+  }
+  return undefined;
+}

@@ -1,0 +1,119 @@
+/** The list of a room that one client shows now, and the messages that have left it. Nothing is checked here. */
+import { excerptOf } from '../../base/lists.ts';
+import type { MessageId } from '../../contract/index.ts';
+import type { EventOf } from './events.ts';
+import { type MessageRecord, nameOfMessage } from './records.ts';
+
+export interface Entry {
+  readonly id: MessageId;
+  /** Undefined if nobody sent it in this room. */
+  readonly message: MessageRecord | undefined;
+  readonly isPending: boolean;
+  /** Of the entries up to this one whose order counts: the last, and the one that was sent last. */
+  last?: MessageRecord | undefined;
+  newest?: MessageRecord | undefined;
+}
+
+/** A message has vanished from below the entry `above`. */
+interface Hole {
+  readonly above: MessageRecord;
+  readonly sinceUs: number | undefined;
+}
+
+export class VisibleList {
+  /** Oldest first. */
+  readonly entries: Entry[] = [];
+  isFromStart = false;
+  /** The latest event after which no earlier entry was left: a restart, or a reload. */
+  resetSeq = -1;
+  /** A message that was sent up to this event may have been older than the oldest entry, at some time. */
+  scrolledSeq = -1;
+  /** Both hold the messages that have vanished since `resetSeq`. Invariant: each `above` is in the list. */
+  readonly holes = new Map<MessageRecord, Hole>();
+  readonly scrolledOut = new Set<MessageRecord>();
+  readonly #copies = new Map<MessageRecord, { settled: number; pending: number }>();
+
+  /** The settled messages, oldest first. */
+  get messages(): readonly MessageRecord[] {
+    return this.entries.flatMap((entry) => settledOf(entry) ?? []);
+  }
+
+  get oldest(): MessageRecord | undefined {
+    return this.entries.find(settledOf)?.message;
+  }
+
+  /** Whether the message has a settled entry. */
+  has(message: MessageRecord): boolean {
+    return (this.#copies.get(message)?.settled ?? 0) > 0;
+  }
+
+  /** Pending entries count too. */
+  hasTwice(message: MessageRecord): boolean {
+    const { settled = 0, pending = 0 } = this.#copies.get(message) ?? {};
+    return settled + pending > 1;
+  }
+
+  /** The first settled entry; -1 without one. */
+  indexOf(message: MessageRecord): number {
+    return this.entries.findIndex((entry) => settledOf(entry) === message);
+  }
+
+  /** Returns the index of the first added entry. */
+  change({ keptAbove, keptBelow, isFromStart, seq, atUs }: EventOf<'listed'>, added: readonly Entry[]): number {
+    const { entries } = this;
+    const start = Math.min(keptAbove, entries.length);
+    const below = entries.splice(Math.max(start, entries.length - keptBelow));
+    const removed = entries.splice(start);
+    let above = entries.findLast(settledOf)?.message;
+    for (const entry of added) this.#count(entry, 1);
+    for (const entry of removed) this.#count(entry, -1);
+    for (const entry of [...added, ...below]) entries.push(entry);
+    this.isFromStart = isFromStart;
+    for (const message of removed.flatMap((entry) => settledOf(entry) ?? [])) {
+      if (this.has(message)) above = message;
+      else if (above === undefined) this.scrolledOut.add(message);
+      else this.holes.set(message, { above, sinceUs: atUs });
+    }
+    for (const [message, hole] of this.holes) if (!this.has(hole.above)) this.holes.delete(message);
+    if (above === undefined && !below.some(settledOf)) this.#reset(seq);
+    return start;
+  }
+
+  /** The client's process has ended. */
+  clear(seq: number): void {
+    this.entries.length = 0;
+    this.isFromStart = false;
+    this.#copies.clear();
+    this.#reset(seq);
+  }
+
+  /** The entries of these messages with their neighbors, or else the place where the first belongs. */
+  describe(message: MessageRecord, other = message): string {
+    const { entries } = this;
+    const own = entries.flatMap((entry, index) => (entry.message === message || entry.message === other ? index : []));
+    const place = entries.findLastIndex((entry) => (entry.message?.sentSeq ?? -1) < message.sentSeq);
+    const names = entries.map(({ id, isPending }) => `${nameOfMessage(id)}${isPending ? ' (pending)' : ''}`);
+    return excerptOf(names, own.length > 0 ? own : [place, place + 1]);
+  }
+
+  #count({ message, isPending }: Entry, change: 1 | -1): void {
+    if (message === undefined) return;
+    const copies = this.#copies.get(message) ?? { settled: 0, pending: 0 };
+    copies[isPending ? 'pending' : 'settled'] += change;
+    if (copies.settled + copies.pending > 0) this.#copies.set(message, copies);
+    else this.#copies.delete(message);
+    if (copies.settled === 0) return;
+    this.holes.delete(message);
+    this.scrolledOut.delete(message);
+  }
+
+  #reset(seq: number): void {
+    this.resetSeq = seq;
+    this.holes.clear();
+    this.scrolledOut.clear();
+  }
+}
+
+export function settledOf({ message, isPending }: Entry): MessageRecord | undefined {
+  return isPending ? undefined : message;
+}
