@@ -3,7 +3,7 @@ import { defined } from '../base/assert.ts';
 import { buildNodeLayout, SetupError, topologyOf } from '../run/index.ts';
 import { randomFaultRates } from '../scenario/fault-catalogue.ts';
 import type { KnownFinding, Scenario } from '../scenario/index.ts';
-import { classesOf, type GeneratedScenario, Generator, smallTopologyOf } from './generator.ts';
+import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { withoutClasses } from './known.ts';
 import { programOf } from './measure-profile.ts';
@@ -23,7 +23,7 @@ export class Chaos {
 
   constructor(input: ChaosInput) {
     this.#input = input;
-    this.#scenario = input.parse(withDrawn(input.data, { topology: smallTopologyOf(input) })) ?? input.scenario;
+    this.#scenario = input.parse(withSmallTopology(input.data, input.scenario)) ?? input.scenario;
   }
 
   /**
@@ -56,7 +56,7 @@ export class Chaos {
     const { system } = this.#input;
     const layout = buildNodeLayout(system, topologyOf(this.#scenario, system));
     const nodes = layout.nodes
-      .filter((_, index) => !layout.finalReaders.includes(index + 1))
+      .filter(({ runsOn }, index) => runsOn === undefined && !layout.finalReaders.includes(index + 1))
       .map((spec) => ({
         name: spec.name,
         program: programOf(spec),

@@ -1,5 +1,12 @@
 /** Turns situations into scripts, estimates their cost, and writes scripts as the data of a scenario file. */
-import { allowedClasses, clientNumber, type FaultClass, formatDuration, type Scenario } from '../scenario/index.ts';
+import {
+  allowedClasses,
+  clientCopiesOf,
+  clientNumber,
+  type FaultClass,
+  formatDuration,
+  type Scenario,
+} from '../scenario/index.ts';
 import type { ProgramPlan } from '../scenario/types.ts';
 import { formatSize } from '../values/units.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
@@ -44,27 +51,41 @@ export function classesOf({ chaos = 'everything', programs }: Scenario): readonl
   );
 }
 
-/** Unless the scenario states them, one room is enough, and so are three clients of a protocol, or one user per copy. */
-export function smallTopologyOf({ scenario, data }: Pick<ChaosInput, 'scenario' | 'data'>): ScenarioFragment {
+/**
+ * The data with the topology of the plan's runs. Unless the scenario states them, one room is enough, and so are three
+ * clients of a protocol. Of `users`, only a few take part.
+ */
+export function withSmallTopology(
+  data: ScenarioFragment,
+  scenario: Scenario,
+  rooms?: readonly string[],
+): ScenarioFragment {
   const isNamed = scenario.operations.length + scenario.faults.length > 0 || isStated(data, 'workload', 'senders');
   const namesRooms = scenario.operations.some(({ operation }) => 'room' in operation);
   const namesClients = isNamed || isStated(data, 'topology', 'rooms') || isStated(data, 'topology', 'members');
-  const ofProtocol = namesClients ? undefined : 3;
-  const clients = scenario.programs === undefined ? ofProtocol : fewUsersOf(scenario.programs, data);
-  return { ...(!namesRooms && { rooms: 1 }), ...(clients !== undefined && { clients }) };
+  const topology = {
+    ...(!namesRooms && { rooms: 1 }),
+    ...(rooms && { rooms }),
+    ...(scenario.programs === undefined && !namesClients && { clients: 3 }),
+  };
+  const small = withDrawn(data, { topology });
+  if (scenario.programs === undefined) return small;
+  return withClients(small, Math.min(scenario.topology.clients, fewClientsOf(scenario.programs, data)));
 }
 
-/** One client per copy, and all that the scenario names. Undefined if no program has further users. */
-function fewUsersOf(programs: readonly ProgramPlan[], data: ScenarioFragment): number | undefined {
-  if (programs.every(({ clients, nodes }) => clients.length <= nodes.length)) return undefined;
+function withClients(data: ScenarioFragment, clients: number): ScenarioFragment {
+  return { ...data, topology: { ...(data.topology as ScenarioFragment), clients } };
+}
+
+/** One client per copy, and all that the scenario names. */
+function fewClientsOf(programs: readonly ProgramPlan[], data: ScenarioFragment): number {
   const lastClientIn = (value: unknown, key: string): number => {
     if (typeof value === 'number') return key === 'members' ? value : 0;
     if (typeof value === 'string') return [clientNumber(value, programs)].find(Number.isFinite) ?? 0;
     return Object.entries(value ?? {}).reduce((last, [name, part]) => Math.max(last, lastClientIn(part, name)), 0);
   };
-  const copies = programs.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
   const { operations, faults, workload, topology, network } = data;
-  return Math.max(copies, lastClientIn([operations, faults, workload, topology, network], ''));
+  return Math.max(clientCopiesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
 }
 
 export class Generator {
@@ -167,7 +188,6 @@ export class Generator {
       );
     const hasOwnMessages = ['broadcasts', 'every'].some((key) => isStated(data, 'workload', key));
     const rooms = kinds.find((kind) => kind.rooms !== undefined)?.rooms;
-    const crowd = kinds.some(({ hasCrowd }) => hasCrowd) && { clients: stated.clients };
     const within = duration(Math.max(minDeadlineUs, deadlineRestarts * this.usual.restartUs));
     const virtualUs = scripts.reduce(
       (sum, script) => sum + 2 * (endOf(script) + scenario.heal.withinUs),
@@ -175,7 +195,6 @@ export class Generator {
     );
     const generated = {
       summary: scripts.map(({ name }) => name).join(', '),
-      topology: { ...smallTopologyOf({ scenario, data }), ...(rooms && { rooms }), ...crowd },
       ...environment,
       'event-order': 'random',
       // A service may refuse messages during any outage.
@@ -188,7 +207,9 @@ export class Generator {
       faults: entriesOf('faults', { 'at-least': 0 }),
     };
     const triesSizes = !stated.size && kinds.some((kind) => kind.triesSizes);
-    return { data: withDrawn(data, generated), maxOwedBytes: triesSizes ? smallBytes : undefined };
+    const small = withSmallTopology(data, scenario, rooms);
+    const sized = kinds.some(({ hasCrowd }) => hasCrowd) ? withClients(small, stated.clients) : small;
+    return { data: withDrawn(sized, generated), maxOwedBytes: triesSizes ? smallBytes : undefined };
   }
 }
 

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, NodeId } from '../contract/index.ts';
+import { clientCopiesOf } from '../scenario/clients.ts';
 import { withHostName } from '../scenario/command.ts';
 import { nextVersionOf, versionsOf } from '../scenario/programs.ts';
 import { checkOnHost } from '../scenario/readiness.ts';
@@ -78,10 +79,8 @@ export function programSystem(
     ...programOf(plan, scenarioFolder),
     next: nextProgramOf(plan, scenarioFolder),
   }));
-  // The further users of a program share the setup of its copies.
-  const copyCount = programs.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
   const setups = new Map(
-    place(programs, { clients: copyCount, rooms: [], to }).map((copy) => [
+    place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
       copy.name,
       { saved: filesAfterSetup(copy), savedOfNext: filesOfNextContainer(copy) },
     ]),
@@ -128,6 +127,7 @@ function layoutOf(
       const { id, name, program } = copy;
       const check = readyCheckOf(program, name);
       const status = new Diagnostics(program.name, (port) => hosts.isListening(id, port), usages.get(program), check);
+      // A user with a machine of its own gets the disk of the first copy.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
       const users = new Map<NodeId, UserAdapter>();
       return [

@@ -39,6 +39,11 @@ export function clientNumber(name: string, programs: Programs): number {
   return clientPattern.test(name) ? Number(name.slice(1)) : Number.POSITIVE_INFINITY;
 }
 
+/** How many clients there are without the further `users` of programs. */
+export function clientCopiesOf(programs: NonNullable<Programs>): number {
+  return programs.reduce((sum, { nodes, clients }) => sum + Math.min(nodes.length, clients.length), 0);
+}
+
 /** The error for a name that none of the first `clients` clients has. */
 export function unknownClient(name: string, clients: number, programs: Programs) {
   const known = numberingOf(programs ?? []).names.slice(0, clients);

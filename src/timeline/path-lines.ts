@@ -30,8 +30,11 @@ export function pathOf(story: Story, id: MessageId): Path {
   const toVictim = carriers.filter(({ to }) => to === victim);
   const toOthers = carriers.filter(({ to }) => isClient(to) && to !== sender);
   const receivers = new Set(entries.filter((entry) => deliveredId(entry) === id).map(({ node }) => node));
+  const witnesses = toOthers.filter(({ to, readIndex }) => readIndex !== undefined && receivers.has(to));
+  const [firstReceiver] = receivers;
   const farthest =
-    toOthers.find(({ to, readIndex }) => readIndex !== undefined && receivers.has(to)) ??
+    witnesses.find(({ to }) => to === firstReceiver) ??
+    witnesses[0] ??
     toOthers.at(-1) ??
     carriers.findLast(({ to }) => to !== sender);
   // In a work queue, the clients that get a job twice may differ.

@@ -77,6 +77,26 @@ function suite(command: object): void {
     expect(result).toMatchObject({ persistence: 'tested', outcomes: { refused: 1, unknown: 0 } });
   });
 
+  it('runs many users in one process, through a logout of one, a storm, a hold and a crash of the process', () => {
+    const result = run(
+      command,
+      'retry',
+      {
+        workload: { broadcasts: 10, every: '200ms', senders: ['c1', 'c9'] },
+        faults: [
+          { ...logout, disconnect: 'c8' },
+          { at: '300ms', 'slow-handler': 'c1', for: '300ms' },
+          { at: '1s', storm: 'client', for: '100ms' },
+          { at: '1600ms', crash: 'c2', restart: '100ms' },
+        ],
+      },
+      { client: { ...clientOf(command, 'retry'), count: 2, users: 6, devices: 2 } },
+    );
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.faults.get('disconnect')).toBe(13);
+    expect(result.deliveries).toBeGreaterThanOrEqual(12 * 10);
+  });
+
   it('leaves the outcome unknown if only a retry is refused', () => {
     const result = run(command, 'retry refuses-retry callback');
     expect(outcomeOf(result)).toBe('held');

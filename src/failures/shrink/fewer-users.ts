@@ -4,6 +4,7 @@
  * of 100.
  */
 import { type PreparedScenario, prepareWith } from '../../harness/prepare.ts';
+import { clientCopiesOf } from '../../scenario/index.ts';
 import type { Schedule } from '../../simulator/random/index.ts';
 import { withKeys, withRooms } from './edit.ts';
 import type { FailingRun, Trials } from './trials.ts';
@@ -14,7 +15,7 @@ const precision = 1 / 200;
 /** Undefined if the scenario has no crowd, or no smaller one fails. */
 export function withFewestUsers(crowd: PreparedScenario, schedule: Schedule, trials: Trials): FailingRun | undefined {
   const { programs, topology } = crowd.scenario;
-  const copies = programs?.reduce((sum, { role, nodes }) => sum + (role === 'client' ? nodes.length : 0), 0);
+  const copies = programs && clientCopiesOf(programs);
   if (copies === undefined || topology.clients <= copies) return undefined;
   const runWith = (clients: number) => {
     const rooms = topology.rooms.map(({ name, members }) => ({

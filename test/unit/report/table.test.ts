@@ -22,7 +22,15 @@ type States = Readonly<Record<string, Exclude<SituationState, 'failed'> | 'not r
 function planWith(states: States): PlanResults {
   const entries = Object.keys(states).map((name) => {
     const [kind = '', node] = name.split('/');
-    return { name, kind, program: node?.replace(/\d$/, '') ?? null, hasFaults: node !== undefined, group: 0, cost: 1 };
+    return {
+      name,
+      kind,
+      program: node?.replace(/\d$/, '') ?? null,
+      hasFaults: node !== undefined,
+      hasCrowd: false,
+      group: 0,
+      cost: 1,
+    };
   });
   const outcomes = Object.entries(states).flatMap(([name, state], jobIndex) => {
     if (state === 'not run') return [];

@@ -1,0 +1,110 @@
+/** Many users in one process. `test/linux/client-libraries.slow.test.ts` runs them in each language. */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { shrink, simulate } from '../../../src/api/index.ts';
+import { tutti } from '../../support/command.ts';
+import { chatProgram, outcomeOf } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const program = (name: string) => ({ run: resolve(`test/fixtures/crowd/${name}.mjs`) });
+
+function crowd(BUG: string, client: object, keys: object = {}) {
+  return {
+    programs: {
+      server: { ...program('server'), env: { BUG } },
+      client: { ...program('client'), role: 'client', after: ['server'], ...client },
+    },
+    topology: { rooms: ['general'] },
+    heal: { within: '10s' },
+    ...keys,
+  };
+}
+
+const workload = { broadcasts: 4, every: '500ms', senders: ['c1'] };
+
+describe('users', () => {
+  it('are clients in the ledger, share the copies, and repeat their digest', () => {
+    const scenario = crowd('', { users: 30, count: 2 }, { workload });
+    const run = simulate(scenario);
+    expect(outcomeOf(run)).toBe('held');
+    expect(run.deliveries).toBe(30 * 4);
+    // The two copies, and the final reader.
+    expect(run.sometimes.get('process-started')).toBe(3);
+    expect(simulate(scenario).digest).toBe(run.digest);
+  });
+
+  it('log in with one name on all their devices', () => {
+    const { sometimes } = simulate(crowd('', { users: 2, devices: 2, count: 1 }, { workload }));
+    expect([...sometimes.keys()].filter((name) => name.includes('logs-in'))).toEqual([
+      'c2-logs-in-as-c1',
+      'c4-logs-in-as-c3',
+    ]);
+  });
+
+  it('get a machine of their own if a fault of machines names them', () => {
+    const faults = [{ at: '700ms', crash: 'c9', restart: '100ms' }];
+    const run = simulate(crowd('', { users: 10, count: 1 }, { workload, faults }));
+    expect(outcomeOf(run)).toBe('held');
+    // Only c9 gets the first message again.
+    expect(run.deliveries).toBe(10 * 4 + 1);
+  });
+
+  it.each([
+    [{ pause: 'c2' }, 'held'],
+    [{ disconnect: 'c2' }, 'not-delivered'],
+    [{ disconnect: 'c6' }, 'not-delivered'],
+  ])('share only the faults of their machine: if c4 misses a message during %j, the run is %s', (fault, outcome) => {
+    const keys = {
+      workload,
+      guarantees: { delivery: 'at-most-once' },
+      faults: [{ at: '900ms', for: '300ms', ...fault }],
+    };
+    expect(outcomeOf(simulate(crowd('c4-misses-one', { users: 6, count: 2 }, keys)))).toBe(outcome);
+  });
+
+  it('need defineClient', () => {
+    const client = { ...chatProgram('client', ''), role: 'client', users: 10, after: ['server'] };
+    const scenario = { programs: { server: chatProgram('server', ''), client }, workload };
+    expect(() => simulate(scenario)).toThrow(/cannot run several users.*replace `users` by `count`/s);
+  });
+});
+
+describe('the plan', () => {
+  const folderOf = (bug: string, client: object) =>
+    temporaryFolder({ 'tutti.yaml': JSON.stringify(crowd(bug, client, { chaos: 'everything' })) });
+  const situations = [
+    'a-crowd-is-present',
+    'a-crowd-reconnects-at-once',
+    'crashes-under-a-crowd/server',
+    'one-of-a-crowd-stops-reading/client',
+  ];
+  const run = async (folder: string, situation: string) =>
+    JSON.parse((await tutti(folder, ['run', '--situation', situation, '--json'])).out).runs[0];
+
+  it('has a crowd only with users, and a correct chat holds in it', async () => {
+    const folder = folderOf('', { users: 24 });
+    const chosen = situations.flatMap((name) => ['--situation', name]);
+    const { out, code } = await tutti(folder, ['explore', '--workers', '0', ...chosen]);
+    expect(code).toBe(0);
+    expect(out).toContain('8 held');
+    expect(out).toContain('up to 24 clients');
+    expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
+  });
+
+  it.each([
+    ['batch-skips', 'a-crowd-is-present', 24],
+    ['storm-sheds-catch-up', 'a-crowd-reconnects-at-once', 24],
+    ['one-socket-per-user', 'steady-traffic', 3],
+  ])('finds %s in %s, with %i clients', async (bug, situation, clients) => {
+    const found = await run(folderOf(bug, { users: 12, devices: 2 }), situation);
+    expect(found.verdict).toMatch(/violated|stuck/);
+    expect(found.bounds.clients).toBe(clients);
+  });
+});
+
+it('a finding in a crowd shows the connection of its victim, and shrinks to the fewest users', () => {
+  const run = simulate(crowd('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
+  expect(run.violations[0]?.description).toMatch(/^c\d+ never got c1-1/);
+  expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
+  expect(shrink(run, { runs: 10 }).scenario.topology).toMatchObject({ clients: 21 });
+});
