@@ -28,6 +28,15 @@ export class ByteQueue {
     this.end += bytes.length;
   }
 
+  /** Like `append`, for bytes that never change. It may keep them in place of a copy. */
+  adopt(bytes: Uint8Array): void {
+    if (this.length > 0) this.append(bytes);
+    else {
+      this.#storage = bytes;
+      this.end += bytes.length;
+    }
+  }
+
   view(from: number, to: number): Uint8Array {
     return to - from === this.#storage.length
       ? this.#storage

@@ -15,7 +15,7 @@ export class Backlog {
 export class Socket {
   readonly id: SocketId;
   readonly family: Family;
-  options: SocketOptions = {};
+  readonly options: SocketOptions = {};
   /** IPv4-mapped addresses are stored as plain IPv4. */
   local: SocketAddress | undefined;
   peer: SocketAddress | undefined;

@@ -171,7 +171,7 @@ export class NetworkStack {
   }
 
   #setOptions(socket: Socket, options: SocketOptions): void {
-    socket.options = { ...socket.options, ...options };
+    Object.assign(socket.options, options);
     socket.connection?.setOptions(options);
   }
 

@@ -40,7 +40,7 @@ export class TcpReceiver {
   addData(sequence: number, bytes: Uint8Array): void {
     const waiting = this.#outOfOrder;
     if (waiting.length === 0 && sequence === this.#buffer.end) {
-      this.#buffer.append(bytes);
+      this.#buffer.adopt(bytes);
       return;
     }
     waiting.splice(waiting.findLastIndex((each) => each.sequence <= sequence) + 1, 0, { sequence, bytes });

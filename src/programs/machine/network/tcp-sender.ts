@@ -62,6 +62,11 @@ export class TcpSender {
     return taken.length;
   }
 
+  /** The end of the buffer. */
+  lastBytes(count: number): Uint8Array {
+    return this.#buffer.view(this.#buffer.end - count, this.#buffer.end);
+  }
+
   /** Returns whether the acknowledgement is new. */
   acknowledge(acknowledged: number, windowEnd: number): boolean {
     // Autotuning: the buffer grows while it limits the transfer, and the peer reads.
@@ -98,7 +103,7 @@ export class TcpSender {
    * packets start small and grow, so that a timeout on a slow link does not add to its queue.
    */
   takeLost(): readonly StreamSegment[] {
-    if (this.acknowledged < this.#retransmittedEnd) return [];
+    if (this.acknowledged < this.#retransmittedEnd || this.acknowledged >= this.#lostEnd) return [];
     this.#retransmittedEnd = Math.min(this.#lostEnd, this.acknowledged + this.#retransmitBytes);
     this.#retransmitBytes = Math.min(maxPacketBytes, 4 * this.#retransmitBytes);
     return this.#segments(this.acknowledged, this.#retransmittedEnd);

@@ -45,7 +45,7 @@ export class TcpConnection {
   readonly #sender: TcpSender;
   readonly #receiver = new TcpReceiver();
   readonly #roundTrip: RoundTripTime;
-  #options: SocketOptions = {};
+  readonly #options: SocketOptions = {};
   #syn: Syn | undefined;
   /** Stands in for the server's initial sequence number. A segment with another epoch gets a reset. */
   #epoch = 0;
@@ -100,7 +100,7 @@ export class TcpConnection {
 
   connect(sourcePort: number, port: number): void {
     this.state = 'syn-sent';
-    this.#syn = { ...this.#header(`SYN to port ${port}`), kind: 'syn', sourcePort, port };
+    this.#syn = Object.assign(this.#packet('syn', `SYN to port ${port}`), { sourcePort, port });
     this.#roundTrip.sent(0);
     this.#environment.send(this.#syn);
   }
@@ -114,7 +114,7 @@ export class TcpConnection {
   }
 
   setOptions(options: SocketOptions): void {
-    this.#options = { ...this.#options, ...options };
+    Object.assign(this.#options, options);
     this.#restartsTimer ||= this.#timer === 'keep-alive' && options.keepAlive !== undefined;
   }
 
@@ -155,7 +155,7 @@ export class TcpConnection {
       this.#environment.trace?.({
         what: 'socket',
         name: 'write',
-        detail: { connection: this.id, bytes: Buffer.copyBytesFrom(bytes, 0, count) },
+        detail: { connection: this.id, bytes: this.#sender.lastBytes(count) },
       });
     }
     // On Linux, back-to-back writes may arrive in one read: the reader may lag, or the kernel may cork them.
@@ -203,13 +203,13 @@ export class TcpConnection {
       if (this.#isAckPending) this.#sendControl('ack');
       if (this.#sender.isFinAcknowledged && this.#receiver.isAtEof) this.#end(undefined);
     }
-    const [timer, backoffUs = 0] = this.#neededTimer();
+    const timer = this.#neededTimer();
     const isFirst = this.#backoffs === 0 && this.#unanswered === 0;
     if (isFirst && (timer !== this.#timer || this.#restartsTimer)) this.#stalledSinceUs = this.#environment.nowUs();
-    const delayUs = timer === 'keep-alive' ? backoffUs : Math.min(backoffUs, this.#userTimeLeftUs);
+    const userTimeLeftUs = timer === 'keep-alive' ? Infinity : this.#userTimeLeftUs;
     if (this.#timer !== undefined && timer !== this.#timer) this.#environment.clearTimer(this.#timer);
     if (timer !== undefined && (timer !== this.#timer || this.#restartsTimer))
-      this.#environment.setTimer(timer, delayUs);
+      this.#environment.setTimer(timer, Math.min(this.#delayUsOf(timer), userTimeLeftUs));
     this.#timer = timer;
     this.#restartsTimer = false;
   }
@@ -244,15 +244,19 @@ export class TcpConnection {
     else this.#sendControl('probe');
   }
 
-  #neededTimer(): readonly [timer?: TcpTimer, delayUs?: number] {
+  #neededTimer(): TcpTimer | undefined {
     // Nothing is lost within a machine.
-    if (this.state === 'closed' || this.#environment.medium !== 'ethernet') return [];
-    const timeoutUs = this.#roundTrip.timeoutUs(this.#backoffs);
-    if (this.state !== 'established' || this.#sender.isInFlight) return ['retransmit', timeoutUs];
-    if (!this.#sender.isIdle) return ['window-probe', timeoutUs];
-    if (this.isOrphan) return ['fin-timeout', finTimeoutUs];
+    if (this.state === 'closed' || this.#environment.medium !== 'ethernet') return undefined;
+    if (this.state !== 'established' || this.#sender.isInFlight) return 'retransmit';
+    if (!this.#sender.isIdle) return 'window-probe';
+    if (this.isOrphan) return 'fin-timeout';
+    return this.#options.keepAlive ? 'keep-alive' : undefined;
+  }
+
+  #delayUsOf(timer: TcpTimer): number {
     const { keepAlive } = this.#options;
-    return keepAlive ? ['keep-alive', this.#unanswered === 0 ? keepAlive.idleUs : keepAlive.intervalUs] : [];
+    if (timer === 'keep-alive' && keepAlive) return this.#unanswered === 0 ? keepAlive.idleUs : keepAlive.intervalUs;
+    return timer === 'fin-timeout' ? finTimeoutUs : this.#roundTrip.timeoutUs(this.#backoffs);
   }
 
   /** RFC 5961, 3.2: an old RST is ignored. An early one gets a challenge ACK, so the peer sends a new RST. */
@@ -302,20 +306,25 @@ export class TcpConnection {
   }
 
   #sendSegment(segment: StreamSegment): void {
-    const summary = segment.kind === 'data' ? describeBytes(segment.bytes) : summaries.fin;
-    this.#environment.send({ ...this.#header(summary), ...segment });
+    if (segment.kind === 'fin') this.#environment.send(this.#packet('fin', summaries.fin, segment.sequence));
+    else {
+      const { sequence, bytes } = segment;
+      this.#environment.send(Object.assign(this.#packet('data', describeBytes(bytes), sequence), { bytes }));
+    }
   }
 
   #sendControl(kind: keyof typeof summaries): void {
-    this.#environment.send({ ...this.#header(summaries[kind]), kind });
+    this.#environment.send(this.#packet(kind, summaries[kind]));
   }
 
-  #header(summary: string) {
+  /** Do not spread the result: V8 gives each such copy a hidden class of its own, which slows all its readers. */
+  #packet<Kind extends TcpPacket['kind']>(kind: Kind, summary: string, sequence = this.#sender.next) {
     this.#isAckPending = false;
     return {
+      kind,
       connection: this.id,
       epoch: this.#epoch,
-      sequence: this.#sender.next,
+      sequence,
       acknowledged: this.#receiver.next,
       windowEnd: this.#receiver.advertiseWindow(),
       summary,
