@@ -4,9 +4,9 @@
  */
 import { itemAt, lastOf } from '../base/lists.ts';
 import type { NodeId } from '../contract/index.ts';
-import type { Exchange } from '../programs/machine/network/traffic/decoder.ts';
 import { describeEvent } from '../run/trace/describe.ts';
 import { idFinder } from '../run/trace/mentions.ts';
+import type { Exchange } from '../run/trace/traffic/decoder.ts';
 import type { TraceEntry } from '../simulator/index.ts';
 import { type FaultLine, nearestOutages } from './fault-lines.ts';
 import { isWitness, type Path, usualRoute } from './path-lines.ts';

@@ -4,9 +4,9 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId } from '../contract/index.ts';
-import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../programs/machine/network/traffic/decoder.ts';
-import { decodeBytes, toLine } from '../programs/machine/network/traffic/describe-bytes.ts';
 import { describePacket, printable } from '../run/trace/describe.ts';
+import { type Decoded, soundsLikeHeartbeat, textOrSize } from '../run/trace/traffic/decoder.ts';
+import { decodeBytes, toLine } from '../run/trace/traffic/describe-bytes.ts';
 import type { Line, Story } from './story.ts';
 import type { Transfer } from './transfers.ts';
 

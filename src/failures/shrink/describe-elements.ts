@@ -1,6 +1,7 @@
 /** Puts the elements of a run into words. */
 import { describeEvent, type NameOf } from '../../run/index.ts';
 import { isTcpPacket } from '../../run/trace/mentions.ts';
+import { summaryOf } from '../../run/trace/traffic/summary.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { TraceEntry } from '../../simulator/index.ts';
 import {
@@ -55,12 +56,15 @@ function segmentsById(entries: readonly TraceEntry[], nodeName: NameOf): Readonl
   const segments = new Map<string, string>();
   for (const { what, node, other, detail } of entries) {
     if (what !== 'send' || !isTcpPacket(detail)) continue;
-    const { kind, connection, summary } = detail;
+    const { kind, connection } = detail;
     const packet = { from: nodeName(node), to: nodeName(other), kind, key: connection };
     const stream = `${node} ${other} ${kind} ${connection}`;
     const nth = (counts.get(stream) ?? 0) + 1;
     counts.set(stream, nth);
-    segments.set(packetName({ ...packet, nth }), `the packet "${summary}" from ${packet.from} to ${packet.to}`);
+    segments.set(
+      packetName({ ...packet, nth }),
+      `the packet "${summaryOf(detail)}" from ${packet.from} to ${packet.to}`,
+    );
   }
   return segments;
 }

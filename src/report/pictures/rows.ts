@@ -5,6 +5,7 @@
 import type { NodeId } from '../../contract/index.ts';
 import { describeAtNode, describeEvent, type NameOf, type TimelineStep } from '../../run/index.ts';
 import { idFinder, isTcpPacket } from '../../run/trace/mentions.ts';
+import { summaryOf } from '../../run/trace/traffic/summary.ts';
 import {
   diskArgumentsOf,
   eventKinds,
@@ -172,8 +173,8 @@ function packetLabel(
   messageIds: readonly string[],
 ): string {
   const words = [packet.kind, ...messageIds.slice(0, 3), ...(messageIds.length > 3 ? ['…'] : [])];
-  const label =
-    typeof packet.summary === 'string' && messageIds.length === 0 ? shorten(packet.summary, 28) : words.join(' ');
+  const summary = messageIds.length === 0 ? summaryOf(packet) : undefined;
+  const label = summary === undefined ? words.join(' ') : shorten(summary, 28);
   if (what === 'lost') return `${lossReasons.get(name) ?? 'lost'}: ${label}`;
   return kind === 'packet' ? label : `${kind}: ${label}`;
 }

@@ -10,6 +10,7 @@ import {
 } from '../../contract/index.ts';
 import { formatDuration, formatFraction } from '../../scenario/index.ts';
 import type { ClockChange, EntryOf, Links, LostData, SocketCall, TraceEntry } from '../../simulator/index.ts';
+import { summaryOf } from './traffic/summary.ts';
 
 /** Names a node. Node 0 stands for no node, in events that concern no single one. */
 export type NameOf = (node: NodeId) => string;
@@ -212,9 +213,11 @@ function firstLine(output: string): string {
   return truncateText(printable(line), 120);
 }
 
-/** A packet's own `summary` if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
-export function describePacket({ kind, summary, ...rest }: AnyPacket): string {
-  if (typeof summary === 'string') return summary;
+/** A packet's summary if it has one; otherwise its kind and its fields: `append (room general, term 3)`. */
+export function describePacket(packet: AnyPacket): string {
+  const summary = summaryOf(packet);
+  if (summary !== undefined) return summary;
+  const { kind, ...rest } = packet;
   const text = Object.entries(rest)
     .map(([name, value]) => `${name} ${describeValue(value)}`)
     .join(', ');

@@ -39,7 +39,6 @@ export function mentions(value: unknown, messageId: MessageId): boolean {
 export interface TcpPacket extends AnyPacket {
   readonly connection: string;
   readonly sequence: number;
-  readonly summary: string;
 }
 
 interface Segment extends TcpPacket {

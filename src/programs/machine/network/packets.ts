@@ -16,11 +16,9 @@ const header = {
   acknowledged: u53,
   /** The right edge of the sender's receive window. */
   windowEnd: u53,
-  /** A description of the segment for traces. */
-  summary: text,
 };
 
-const udpHeader = { sourcePort: u32, port: u32, summary: text };
+const udpHeader = { sourcePort: u32, port: u32 };
 
 const packetFormat = variants({
   syn: { ...header, sourcePort: u32, port: u32 },
@@ -49,7 +47,6 @@ export const codec: Codec<Packet> = {
 };
 
 /** The answer to a segment that belongs to no connection (RFC 9293, 3.10.7.1). */
-export function resetFor({ kind, connection, epoch, acknowledged }: TcpPacket): TcpPacket {
-  const summary = kind === 'syn' ? 'RST (connection refused)' : 'RST';
-  return { kind: 'rst', connection, epoch, sequence: acknowledged, acknowledged: 0, windowEnd: 0, summary };
+export function resetFor({ connection, epoch, acknowledged }: TcpPacket): TcpPacket {
+  return { kind: 'rst', connection, epoch, sequence: acknowledged, acknowledged: 0, windowEnd: 0 };
 }

@@ -12,7 +12,6 @@ import { RoundTripTime } from './round-trip-time.ts';
 import { finTimeoutUs, maxRetries, mssBytes, sendBufferBytes } from './tcp-defaults.ts';
 import { TcpReceiver } from './tcp-receiver.ts';
 import { type StreamSegment, TcpSender } from './tcp-sender.ts';
-import { describeBytes } from './traffic/describe-bytes.ts';
 
 export type Medium = 'ethernet' | 'loopback' | 'unix';
 
@@ -31,8 +30,6 @@ export interface TcpEnvironment {
   /** A decision: whether to split a read (`split`), or to coalesce writes (`join`). */
   decide(name: 'split' | 'join', draw: (word: number) => number): number;
 }
-
-const summaries = { 'syn-ack': 'SYN-ACK', ack: 'ACK', probe: 'a TCP probe', fin: 'FIN', rst: 'RST' };
 
 export class TcpConnection {
   readonly id: string;
@@ -100,7 +97,7 @@ export class TcpConnection {
 
   connect(sourcePort: number, port: number): void {
     this.state = 'syn-sent';
-    this.#syn = Object.assign(this.#packet('syn', `SYN to port ${port}`), { sourcePort, port });
+    this.#syn = Object.assign(this.#packet('syn'), { sourcePort, port });
     this.#roundTrip.sent(0);
     this.#environment.send(this.#syn);
   }
@@ -306,19 +303,16 @@ export class TcpConnection {
   }
 
   #sendSegment(segment: StreamSegment): void {
-    if (segment.kind === 'fin') this.#environment.send(this.#packet('fin', summaries.fin, segment.sequence));
-    else {
-      const { sequence, bytes } = segment;
-      this.#environment.send(Object.assign(this.#packet('data', describeBytes(bytes), sequence), { bytes }));
-    }
+    if (segment.kind === 'fin') this.#environment.send(this.#packet('fin', segment.sequence));
+    else this.#environment.send(Object.assign(this.#packet('data', segment.sequence), { bytes: segment.bytes }));
   }
 
-  #sendControl(kind: keyof typeof summaries): void {
-    this.#environment.send(this.#packet(kind, summaries[kind]));
+  #sendControl(kind: 'syn-ack' | 'ack' | 'probe' | 'rst'): void {
+    this.#environment.send(this.#packet(kind));
   }
 
   /** Do not spread the result: V8 gives each such copy a hidden class of its own, which slows all its readers. */
-  #packet<Kind extends TcpPacket['kind']>(kind: Kind, summary: string, sequence = this.#sender.next) {
+  #packet<Kind extends TcpPacket['kind']>(kind: Kind, sequence = this.#sender.next) {
     this.#isAckPending = false;
     return {
       kind,
@@ -327,7 +321,6 @@ export class TcpConnection {
       sequence,
       acknowledged: this.#receiver.next,
       windowEnd: this.#receiver.advertiseWindow(),
-      summary,
     };
   }
 

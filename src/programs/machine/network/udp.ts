@@ -15,7 +15,6 @@ import { answerQuery, dnsPort, type Resolver } from './name-server.ts';
 import type { UdpPacket } from './packets.ts';
 import { PortIndex } from './port-index.ts';
 import { ephemeralPorts } from './tcp-defaults.ts';
-import { describeBytes } from './traffic/describe-bytes.ts';
 import { UdpSocket } from './udp-socket.ts';
 
 const maxDatagramBytes = 65_507;
@@ -67,8 +66,7 @@ export class Udp {
       const hasChanged = kind === 'udp' ? socket.enqueue(packet.bytes, from, to) : refuse(socket);
       if (hasChanged) notify({ type: 'socket', socket: socket.id, readiness: 'readable' });
     } else if (kind === 'udp') {
-      const summary = `ICMP: UDP port ${port} is unreachable`;
-      send(node, { kind: 'port-unreachable', sourcePort: port, port: sourcePort, summary });
+      send(node, { kind: 'port-unreachable', sourcePort: port, port: sourcePort });
     }
   }
 
@@ -158,8 +156,7 @@ export class Udp {
     diagnostics.hasUsedNetwork = true;
     const sourcePort = socket.local.port;
     const port = to.port;
-    const summary = `UDP to port ${port}: ${describeBytes(bytes) || 'empty'}`;
-    if (link() === 'up') send(node, { kind: 'udp', sourcePort, port, bytes: new Uint8Array(bytes), summary });
+    if (link() === 'up') send(node, { kind: 'udp', sourcePort, port, bytes: new Uint8Array(bytes) });
     return undefined;
   }
 

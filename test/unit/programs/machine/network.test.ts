@@ -115,7 +115,9 @@ describe('a stream', () => {
     client.set({ noDelay });
     for (const text of 'abc') client.write(text);
     network.run();
-    expect(network.sent.flatMap(({ kind, summary }) => (kind === 'data' ? summary : []))).toEqual(segments);
+    expect(
+      network.sent.flatMap((packet) => (packet.kind === 'data' ? Buffer.from(packet.bytes).toString() : [])),
+    ).toEqual(segments);
   });
 
   it.each([

@@ -2,7 +2,7 @@
  * The messages of Postgres: https://www.postgresql.org/docs/current/protocol-message-formats.html
  * Client and server use some letters for different messages, and the content tells them apart.
  */
-import { defined } from '../../../../base/assert.ts';
+import { defined } from '../../../base/assert.ts';
 import { type Decoder, integerAt, shorten, textOrSize } from './decoder.ts';
 
 const maxMessageBytes = 1 << 20;

@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decodeAmqp } from '../../../../src/programs/machine/network/traffic/amqp.ts';
-import { describeBytes } from '../../../../src/programs/machine/network/traffic/describe-bytes.ts';
-import { decodeKafka } from '../../../../src/programs/machine/network/traffic/kafka.ts';
-import { decodeMongodb } from '../../../../src/programs/machine/network/traffic/mongodb.ts';
+import { decodeAmqp } from '../../../../src/run/trace/traffic/amqp.ts';
+import { describeBytes } from '../../../../src/run/trace/traffic/describe-bytes.ts';
+import { decodeKafka } from '../../../../src/run/trace/traffic/kafka.ts';
+import { decodeMongodb } from '../../../../src/run/trace/traffic/mongodb.ts';
+import { summaryOf } from '../../../../src/run/trace/traffic/summary.ts';
 
 const postgres = (type: string, body = '') => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
 
@@ -152,4 +153,16 @@ it.each([
   );
   const law = fc.property(fc.array(message, { minLength: 1 }), (stream) => decode(stream.join('')) === undefined);
   fc.assert(law, { numRuns: 1_000 });
+});
+
+it.each([
+  [{ kind: 'syn', connection: '1.1', sequence: 0, epoch: 0, port: 80 }, 'SYN to port 80'],
+  [{ kind: 'rst', connection: '1.1', sequence: 0, epoch: 0 }, 'RST (connection refused)'],
+  [{ kind: 'rst', connection: '1.1', sequence: 0, epoch: 1 }, 'RST'],
+  [{ kind: 'data', connection: '1.1', sequence: 0, epoch: 1, bytes: Buffer.from('hello') }, 'hello'],
+  [{ kind: 'udp', sourcePort: 9, port: 53, bytes: Buffer.alloc(0) }, 'UDP to port 53: empty'],
+  [{ kind: 'port-unreachable', sourcePort: 53, port: 9 }, 'ICMP: UDP port 53 is unreachable'],
+  [{ kind: 'ack', term: 3 }, undefined],
+])('the summary of %o is %s', (packet, summary) => {
+  expect(summaryOf(packet)).toBe(summary);
 });

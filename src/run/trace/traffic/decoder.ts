@@ -2,7 +2,7 @@
 
 /** One message of a protocol. Its text is for people: code reads the other fields. */
 export interface Decoded {
-  /** Empty for a message that traces leave out. It is a part of each segment, and so of the digest. */
+  /** Empty for a message that traces leave out. */
   readonly text: string;
   /** The message's length in bytes. It may extend into later segments. */
   readonly length: number;

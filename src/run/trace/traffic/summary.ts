@@ -1,0 +1,34 @@
+/** Summarizes the packets of programs. Few packets are ever shown, so they carry no text of their own. */
+import type { AnyPacket } from '../../../contract/index.ts';
+import { isSegment, isTcpPacket, type TcpPacket } from '../mentions.ts';
+import { describeBytes } from './describe-bytes.ts';
+
+/** The fields that only some kinds of segments and datagrams have. */
+type Fields = Readonly<Partial<Record<'sourcePort' | 'port' | 'epoch' | 'bytes', unknown>>>;
+
+const controlSegments = new Map([
+  ['syn-ack', 'SYN-ACK'],
+  ['ack', 'ACK'],
+  ['probe', 'a TCP probe'],
+  ['fin', 'FIN'],
+  ['rst', 'RST'],
+]);
+
+/** A protocol's packet may have a `summary` of its own. Undefined for its other packets. */
+export function summaryOf(packet: AnyPacket & Fields): string | undefined {
+  const { kind, summary, sourcePort, port, bytes } = packet;
+  if (typeof summary === 'string') return summary;
+  if (isTcpPacket(packet)) return summaryOfSegment(packet);
+  if (typeof sourcePort !== 'number') return undefined;
+  if (kind === 'port-unreachable') return `ICMP: UDP port ${sourcePort} is unreachable`;
+  if (kind === 'udp' && bytes instanceof Uint8Array) return `UDP to port ${port}: ${describeBytes(bytes) || 'empty'}`;
+  return undefined;
+}
+
+function summaryOfSegment(packet: TcpPacket & Fields): string | undefined {
+  if (packet.kind === 'syn') return `SYN to port ${packet.port}`;
+  // Only a SYN, and so the answer to it, has no epoch yet.
+  if (packet.kind === 'rst' && packet.epoch === 0) return 'RST (connection refused)';
+  const control = controlSegments.get(packet.kind);
+  return isSegment(packet) ? describeBytes(packet.bytes) : control;
+}
