@@ -63,11 +63,9 @@ export const cjsLexer = 'internal/deps/cjs-module-lexer/lexer';
 export function parseExports(source: string): unknown {
   // A program may generate other sources in each run, and the cache would grow without bound.
   if (!packageSources.has(source)) return internal(cjsLexer).parse(source);
-  cache ??= simulator.modules.loadLookups();
-  // The keys of `memoize` begin with a path.
-  const key = `exports\0${source}`;
-  if (cache.has(key)) return cache.get(key);
+  const known = simulator.modules.loadExports(source);
+  if (known !== undefined) return known;
   const parsed = internal(cjsLexer).parse(source);
-  simulatorOneWay.modules.saveLookup(key, parsed, undefined);
+  simulatorOneWay.modules.saveExports(source, parsed);
   return parsed;
 }
