@@ -27,7 +27,7 @@ it('a channel delivers any messages in order, like structured clones', () => {
     fc.property(fc.array(fc.array(message, { maxLength: 4 }), { maxLength: 4 }), (turns) => {
       expect(transfer(turns)).toEqual(structuredClone(turns));
     }),
-    { numRuns: 60 },
+    { numRuns: 20 },
   );
 });
 

@@ -209,8 +209,8 @@ function poll(): void {
   const due: Task[] = [];
   while (nextTaskDueUs() <= monotonicUs()) due.push(pending.shift().task);
   for (const task of due) runTask(task);
-  // A synchronous call within a listener may take events from the inbox, or add some.
-  for (let left = inbox.length; left > 0 && inbox.length > 0; left--) {
+  // A synchronous call within a listener may add events. They wait for the next turn.
+  for (let left = inbox.length; left > 0; left--) {
     const event = defined(inbox.shift(), 'the next event');
     runTask(withAsyncContext(() => listeners.get(event.type)?.(event as never)));
   }

@@ -2,7 +2,7 @@
  * Virtual time within a process, and blocking. Time passes while the process blocks, and a little while it computes.
  * Events that arrive meanwhile wait in the inbox for the event loop.
  */
-import { defined } from '../../../base/assert.ts';
+import { Queue } from '../../../base/queue.ts';
 import type { ClockReadings, MachineEvent } from '../../machine/guest.ts';
 import { waitForNextEvent } from './system.ts';
 
@@ -17,7 +17,7 @@ let nowUs = 0;
 let machineUs = 0;
 let wallOffsetUs = 0;
 
-export const inbox: MachineEvent[] = [];
+export const inbox = new Queue<MachineEvent>();
 
 /** Reading these two clocks takes no virtual time, unlike a clock read by the program. */
 export const monotonicUs = (): number => nowUs;
@@ -39,22 +39,23 @@ function setClocks(clocks: ClockReadings): void {
 
 /** Blocks until one event or the deadline, which may be infinite. */
 export function block(deadlineUs: number): void {
-  const [event, clocks] = waitForNextEvent(deadlineUs === Infinity ? undefined : deadlineUs);
-  setClocks(clocks);
+  const event = nextEvent(deadlineUs);
   if (event.type !== 'deadline') inbox.push(event);
 }
 
-/** For synchronous calls: blocks until a matching event arrives, and takes it. No callback runs meanwhile. */
-export function blockUntil<Event extends MachineEvent>(matches: (event: MachineEvent) => event is Event): Event;
-export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEvent;
-export function blockUntil(matches: (event: MachineEvent) => boolean): MachineEvent {
-  for (let index = 0; ; index++) {
-    while (index === inbox.length) block(Infinity);
-    const event = defined(inbox[index], 'the next event');
-    if (!matches(event)) continue;
-    inbox.splice(index, 1);
-    return event;
+/** For synchronous calls: blocks until a new event matches, and takes it. No callback runs meanwhile. */
+export function blockUntil<Event extends MachineEvent>(matches: (event: MachineEvent) => event is Event): Event {
+  for (;;) {
+    const event = nextEvent(Infinity);
+    if (matches(event)) return event;
+    if (event.type !== 'deadline') inbox.push(event);
   }
+}
+
+function nextEvent(deadlineUs: number): MachineEvent {
+  const [event, clocks] = waitForNextEvent(deadlineUs === Infinity ? undefined : deadlineUs);
+  setClocks(clocks);
+  return event;
 }
 
 /** The process computes or sleeps for this long. */

@@ -9,15 +9,27 @@ import { monotonicUs } from '../time.ts';
 interface IncompleteRequest {
   readonly startUs: number;
   hasHeaders: boolean;
-  hasExpired: boolean;
 }
 
 class ConnectionsList {
   /** By parser. Undefined between requests. */
   readonly requests = new Map<object, IncompleteRequest | undefined>();
+  /** The parsers whose request may still time out. The periodic check skips all others. */
+  readonly #active = new Set<object>();
 
   begin(parser: object): void {
-    this.requests.set(parser, { startUs: monotonicUs(), hasHeaders: false, hasExpired: false });
+    this.requests.set(parser, { startUs: monotonicUs(), hasHeaders: false });
+    this.#active.add(parser);
+  }
+
+  end(parser: object): void {
+    this.requests.set(parser, undefined);
+    this.#active.delete(parser);
+  }
+
+  remove(parser: object): void {
+    this.requests.delete(parser);
+    this.#active.delete(parser);
   }
 
   all(): object[] {
@@ -29,7 +41,7 @@ class ConnectionsList {
   }
 
   active(): object[] {
-    return this.all().filter((parser) => this.requests.get(parser)?.hasExpired === false);
+    return [...this.#active];
   }
 
   /** The connections whose request has timed out since the last call. A timeout of 0 means no limit. */
@@ -38,8 +50,9 @@ class ConnectionsList {
     return this.active().filter((parser) => {
       const request = defined(this.requests.get(parser), 'the request of an active parser');
       const limitMs = (request.hasHeaders ? 0 : headersMs) || requestMs;
-      request.hasExpired = limitMs > 0 && monotonicUs() - request.startUs > limitMs * 1_000;
-      return request.hasExpired;
+      const hasExpired = limitMs > 0 && monotonicUs() - request.startUs > limitMs * 1_000;
+      if (hasExpired) this.#active.delete(parser);
+      return hasExpired;
     });
   }
 }
@@ -63,7 +76,7 @@ export function installHttpConnections(): void {
       if (!watched.has(this)) watch(this);
     },
     remove(this: object) {
-      lists.get(this)?.requests.delete(this);
+      lists.get(this)?.remove(this);
       lists.delete(this);
     },
   });
@@ -79,7 +92,7 @@ function watch(parser: NodeInternal): void {
     return onHeaders.apply(parser, args);
   };
   parser[kOnMessageComplete] = () => {
-    lists.get(parser)?.requests.set(parser, undefined);
+    lists.get(parser)?.end(parser);
     return onComplete.call(parser);
   };
 }
