@@ -13,6 +13,7 @@ import type {
   MachineEvent,
   ProcessSpec,
 } from '../machine/guest.ts';
+import type { CallTable, Handler } from './kernel/call.ts';
 import { Clock, machineUs } from './kernel/clock.ts';
 import { ProgramViolation } from './kernel/errno.ts';
 import type { Process, Thread } from './kernel/kernel.ts';
@@ -24,6 +25,7 @@ import { MachineKernel } from './processes/machine-kernel.ts';
 import { Preemptions } from './processes/preemptions.ts';
 import { ProcessTable } from './processes/process-table.ts';
 import { Scheduler } from './processes/scheduler.ts';
+import { processor } from './processor/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
 import { callTables, subsystems } from './subsystems.ts';
 import { unpinTracer } from './tracer/affinity.ts';
@@ -34,7 +36,13 @@ import { compileFilter } from './tracer/seccomp.ts';
 import { UsageMeter, usageChannel } from './tracer/usage.ts';
 import { Watchdog } from './tracer/watchdog.ts';
 
-const callTable = Object.assign({}, ...callTables);
+const callTable: CallTable = Object.assign({}, ...callTables);
+const handlers: Handler[] = [];
+for (const [name, number] of processor.callNumbers) {
+  const entry = callTable[name];
+  if (entry !== undefined && typeof entry !== 'string')
+    handlers[number] = typeof entry === 'function' ? entry : entry.handler;
+}
 let filter: Buffer | undefined;
 
 const firstPid = 2;
@@ -66,7 +74,7 @@ export class LinuxGuest implements Guest {
     this.#kernel = new MachineKernel(processSpec, calls, clock);
     this.#processes = this.#kernel.get(ProcessTable);
     const context = {
-      table: callTable,
+      handlers,
       clock,
       preemptions: this.#kernel.get(Preemptions),
       hooks: this.#processes.hooks,
@@ -81,7 +89,7 @@ export class LinuxGuest implements Guest {
     try {
       if (event.type === 'start') this.#start();
       if (event.type === 'command') this.#startCommand(event);
-      this.#processes.hooks.each((hook) => hook.onEvent?.(event));
+      this.#processes.hooks.onEvent(event);
       return this.#run(clocks);
     } catch (error) {
       const thread = this.#scheduler.currentThread;

@@ -7,10 +7,9 @@ import { getOrCreate } from '../../../base/maps.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
 import { array, type ValueOf } from '../kernel/struct.ts';
-import type { Blocking } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
 import { deadlineAfter } from '../time/time-values.ts';
-import { O_CLOEXEC, O_RDWR, OpenDescription, POLLIN } from './description.ts';
+import { type MaybeBlocking, O_CLOEXEC, O_RDWR, OpenDescription, POLLIN } from './description.ts';
 import { awaitReadiness, deadlineOfMs, reportedEvents, withOptionalSignalMask } from './readiness.ts';
 import { descriptorsOf } from './table.ts';
 
@@ -20,6 +19,8 @@ const EPOLL_CTL_MOD = 3;
 const EPOLLONESHOT = 1 << 30;
 const EPOLLET = 1 << 31;
 
+const interruptedByStop = { isInterruptedByStop: true };
+
 type EpollEvent = ValueOf<typeof processor.epollEvent>;
 
 export const epollCalls: CallTable = {
@@ -27,9 +28,8 @@ export const epollCalls: CallTable = {
   epoll_create1: (call) => create(call, call.int(0)),
   epoll_ctl: control,
   epoll_wait: (call) => wait(call, deadlineOfMs(call, 3)),
-  epoll_pwait: (call) => withOptionalSignalMask(call, call.pointer(4), call.long(5), wait(call, deadlineOfMs(call, 3))),
-  epoll_pwait2: (call) =>
-    withOptionalSignalMask(call, call.pointer(4), call.long(5), wait(call, deadlineAfter(call, call.pointer(3)))),
+  epoll_pwait: (call) => wait(call, deadlineOfMs(call, 3), call.pointer(4)),
+  epoll_pwait2: (call) => wait(call, deadlineAfter(call, call.pointer(3)), call.pointer(4)),
 };
 
 /** epoll_create(2) */
@@ -55,7 +55,7 @@ function control(call: Call): Result {
 }
 
 /** epoll_wait(2) */
-function wait(call: Call, deadlineNs: number | undefined): Blocking<Result> {
+function wait(call: Call, deadlineNs: number | undefined, maskAddress = 0): MaybeBlocking<Result> {
   const epoll = epollOf(call);
   const maxEvents = call.int(2) > 0 ? call.int(2) : fail('EINVAL');
   const takeEvents = () => {
@@ -63,7 +63,10 @@ function wait(call: Call, deadlineNs: number | undefined): Blocking<Result> {
     if (events.length > 0) call.memory.set(call.pointer(1), array(processor.epollEvent, events.length), events);
     return events.length;
   };
-  return awaitReadiness(call, [epoll], deadlineNs, takeEvents, { isInterruptedByStop: true });
+  // One in six calls of a Go server is a poll without a timeout, and needs no generator.
+  if (maskAddress === 0 && deadlineNs !== undefined && deadlineNs <= call.kernel.clock.nowNs) return takeEvents();
+  const blocking = awaitReadiness(call, [epoll], deadlineNs, takeEvents, interruptedByStop);
+  return withOptionalSignalMask(call, maskAddress, call.long(5), blocking);
 }
 
 function epollOf(call: Call): Epoll {

@@ -1,5 +1,4 @@
 /** The file descriptors of a process. They exist only in the simulator: the real process has none of them. */
-import { getOrCreate } from '../../../base/maps.ts';
 import { fail } from '../kernel/errno.ts';
 import type { Process } from '../kernel/kernel.ts';
 import { O_CLOEXEC, type OpenDescription } from './description.ts';
@@ -24,7 +23,12 @@ const tables = new WeakMap<Process, DescriptorTable>();
 
 /** The first call for a process copies the table of its parent. */
 export function descriptorsOf(process: Process): DescriptorTable {
-  return getOrCreate(tables, process, () => new DescriptorTable(process, process.parent && tables.get(process.parent)));
+  let table = tables.get(process);
+  if (table === undefined) {
+    table = new DescriptorTable(process, process.parent && tables.get(process.parent));
+    tables.set(process, table);
+  }
+  return table;
 }
 
 class DescriptorTable {

@@ -5,7 +5,7 @@ import type { Call } from '../kernel/call.ts';
 import { CallFailure, fail } from '../kernel/errno.ts';
 import type { Memory } from '../kernel/memory.ts';
 import { array, i64, struct } from '../kernel/struct.ts';
-import type { Blocking, Wait } from '../kernel/wait.ts';
+import type { Blocking } from '../kernel/wait.ts';
 import { raiseSigpipe } from '../signals/signals.ts';
 import {
   type Direction,
@@ -63,7 +63,7 @@ export function scatter(memory: Memory, vectors: Vectors, bytes: Uint8Array): vo
 }
 
 export function isBlocking<Value>(result: MaybeBlocking<Value>): result is Blocking<Value> {
-  return typeof result === 'object' && result !== null && 'next' in result;
+  return typeof result === 'object' && result !== null && !(result instanceof Uint8Array) && 'next' in result;
 }
 
 export interface TransferOptions {
@@ -81,7 +81,7 @@ export class Transfer {
   readonly #deadlineNs: number | undefined;
 
   constructor(call: Call, description: OpenDescription, direction: Direction, options: TransferOptions = {}) {
-    const timeoutNs = description.timeoutsNs[direction];
+    const timeoutNs = direction === 'read' ? description.timeoutsNs.read : description.timeoutsNs.write;
     this.#call = call;
     this.#description = description;
     this.#options = timeoutNs < 0 ? { ...options, neverWaits: true } : options;
@@ -99,15 +99,15 @@ export class Transfer {
     const deadlineNs = this.#deadlineNs;
     // After a signal, `SA_RESTART` repeats the call (`restart`), unless it has a timeout (`eintr`): see signal(7).
     const interruption = deadlineNs === undefined ? 'restart' : 'eintr';
-    const wait: Wait = { queues: [description.changes], deadlineNs, interruption, isInterruptedByStop: true };
     try {
-      for (let wakeup = 'woken'; ; wakeup = yield wait) {
+      for (let wakeup = 'woken'; ; ) {
         if (wakeup === 'stop') fail('EINTR');
         const started = attempt();
         const result = isBlocking(started) ? yield* started : started;
         if (result !== undefined) return result;
         if (wakeup === 'signal') fail('EINTR');
         if (wakeup === 'timeout' || description.isNonBlocking || this.#options.neverWaits) return undefined;
+        wakeup = yield { queues: [description.changes], deadlineNs, interruption, isInterruptedByStop: true };
       }
     } finally {
       description.release();
@@ -120,7 +120,7 @@ export class Transfer {
     const isStream = description.kind === 'fifo' || description.kind === 'socket';
     let count = 0;
     try {
-      do count += yield* this.whenReady(() => write(bytes.subarray(count)));
+      do count += (yield* this.ifReady(() => write(count === 0 ? bytes : bytes.subarray(count)))) ?? fail('EAGAIN');
       while (isStream && count < bytes.length);
     } catch (error) {
       if (!(error instanceof CallFailure)) throw error;

@@ -90,13 +90,20 @@ function absoluteTimeout(call: Call, defaultKind: ClockKind = 'monotonic'): Dead
 }
 
 function waitIfUnchanged(call: Call, bitset: number, deadline: Deadline): Result | Blocking<Result> {
-  if (futexAt(call, 0).value !== call.int(2)) return -errno.EAGAIN;
-  return wait(call, bitset, deadline, call.pointer(3) === 0 ? 'restart' : 'eintr');
+  const futex = futexAt(call, 0);
+  if (futex.value !== call.int(2)) return -errno.EAGAIN;
+  return wait(call, futex, bitset, deadline, call.pointer(3) === 0 ? 'restart' : 'eintr');
 }
 
-function* wait(call: Call, bitset: number, deadline: Deadline, interruption: Wait['interruption']): Blocking<Result> {
+function* wait(
+  call: Call,
+  futex: Futex,
+  bitset: number,
+  deadline: Deadline,
+  interruption: Wait['interruption'],
+): Blocking<Result> {
   const futexes = call.kernel.get(Futexes);
-  const waiter = { thread: call.thread, futex: futexAt(call, 0), bitset, queue: new WaitQueue() };
+  const waiter = { thread: call.thread, futex, bitset, queue: new WaitQueue() };
   const queues = [waiter.queue, call.kernel.get(ClockJumps).queue];
   futexes.add(waiter);
   try {
@@ -161,7 +168,7 @@ function tryLock(call: Call): boolean {
 /** The call never fails with `EINTR`, so signal handlers wait for its end. */
 function* lock(call: Call, deadline: Deadline): Blocking<Result> {
   while (!tryLock(call)) {
-    const result = yield* wait(call, FUTEX_BITSET_MATCH_ANY, deadline, 'none');
+    const result = yield* wait(call, futexAt(call, 0), FUTEX_BITSET_MATCH_ANY, deadline, 'none');
     if (result < 0) return result;
   }
   return 0;

@@ -18,17 +18,20 @@ export class Clock {
    * the monotonic time.
    */
   readonly #words: BigInt64Array;
+  /** The halves of the monotonic time. Reading them allocates no bigint. */
+  readonly #halves: Uint32Array;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];
   #timerCount = 0;
 
   constructor(words: BigInt64Array) {
     this.#words = words;
+    this.#halves = new Uint32Array(words.buffer, words.byteOffset, 2);
   }
 
   /** `CLOCK_MONOTONIC` */
   get nowNs(): number {
-    return Number(this.#words[0]);
+    return (this.#halves[1] ?? 0) * 2 ** 32 + (this.#halves[0] ?? 0);
   }
 
   /** `CLOCK_REALTIME` minus `CLOCK_MONOTONIC` */

@@ -26,6 +26,29 @@ function scalar<Value>(
   return { size, alignment: size, decode, encodeInto };
 }
 
+/** Like the methods of `Buffer`, whose checks of arguments took 3% of the tracer's time. */
+function readInt32(bytes: Buffer, offset = 0): number {
+  checkBounds(bytes, offset);
+  return (
+    (bytes[offset] ?? 0) |
+    ((bytes[offset + 1] ?? 0) << 8) |
+    ((bytes[offset + 2] ?? 0) << 16) |
+    ((bytes[offset + 3] ?? 0) << 24)
+  );
+}
+
+function writeInt32(bytes: Buffer, offset: number, value: number): void {
+  checkBounds(bytes, offset);
+  bytes[offset] = value;
+  bytes[offset + 1] = value >> 8;
+  bytes[offset + 2] = value >> 16;
+  bytes[offset + 3] = value >> 24;
+}
+
+function checkBounds(bytes: Buffer, offset: number): void {
+  if (offset < 0 || offset + 4 > bytes.length) throw new RangeError(`no integer at byte ${offset} of ${bytes.length}`);
+}
+
 export const u8 = scalar(
   1,
   (bytes, offset) => bytes.readUInt8(offset),
@@ -37,19 +60,15 @@ export const u16 = scalar(
   (bytes, offset, value) => bytes.writeUInt16LE(value & 0xffff, offset),
 );
 export const i16 = scalar(2, (bytes, offset) => bytes.readInt16LE(offset), u16.encodeInto);
-export const i32 = scalar(
-  4,
-  (bytes, offset) => bytes.readInt32LE(offset),
-  (bytes, offset, value) => bytes.writeInt32LE(value | 0, offset),
-);
-export const u32 = scalar(4, (bytes, offset) => bytes.readUInt32LE(offset), i32.encodeInto);
+export const i32 = scalar(4, readInt32, writeInt32);
+export const u32 = scalar(4, (bytes, offset) => readInt32(bytes, offset) >>> 0, writeInt32);
 /** `long`, `size_t` and pointers. Exact up to 2^53; all bits set is -1. */
 export const i64 = scalar(
   8,
-  (bytes, offset = 0) => bytes.readInt32LE(offset + 4) * 2 ** 32 + bytes.readUInt32LE(offset),
+  (bytes, offset = 0) => readInt32(bytes, offset + 4) * 2 ** 32 + (readInt32(bytes, offset) >>> 0),
   (bytes, offset, value) => {
-    bytes.writeInt32LE(value | 0, offset);
-    bytes.writeInt32LE(Math.floor(value / 2 ** 32) | 0, offset + 4);
+    writeInt32(bytes, offset, value);
+    writeInt32(bytes, offset + 4, Math.floor(value / 2 ** 32));
   },
 );
 /** For values that need all 64 bits, such as signal masks and the user data of an epoll event. */
@@ -114,5 +133,13 @@ export function struct<Fields extends Record<string, Codec<unknown, never>>>(
   };
 }
 
-export const timespec = struct({ seconds: i64, nanoseconds: i64 });
+const timespecFields = struct({ seconds: i64, nanoseconds: i64 });
+/** Most waits decode one, and an object literal is several times faster than the loop of `struct`. */
+export const timespec: typeof timespecFields = {
+  ...timespecFields,
+  decode: (bytes, offset = 0) => ({
+    seconds: i64.decode(bytes, offset),
+    nanoseconds: i64.decode(bytes, offset + i64.size),
+  }),
+};
 export const timeval = struct({ seconds: i64, microseconds: i64 });

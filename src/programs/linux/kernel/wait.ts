@@ -28,19 +28,21 @@ export type Wakeup = 'woken' | 'timeout' | 'signal' | 'stop';
 export type Blocking<Value> = Generator<Wait, Value, Wakeup>;
 
 export class WaitQueue {
-  readonly #listeners = new Set<() => void>();
+  /** Most queues never have a listener. */
+  #listeners: Set<() => void> | undefined;
 
   /** The listener is called at each `wake`, until it is removed. */
   add(listener: () => void): void {
+    this.#listeners ??= new Set();
     this.#listeners.add(listener);
   }
 
   remove(listener: () => void): void {
-    this.#listeners.delete(listener);
+    this.#listeners?.delete(listener);
   }
 
   /** Makes all waiting threads runnable. None runs during this call. */
   wake(): void {
-    for (const listener of this.#listeners) listener();
+    if (this.#listeners !== undefined) for (const listener of this.#listeners) listener();
   }
 }

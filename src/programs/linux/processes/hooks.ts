@@ -1,4 +1,5 @@
 /** Calls the hooks of all subsystems of the emulated kernel. */
+import type { MachineEvent } from '../../machine/guest.ts';
 import { CallFailure } from '../kernel/errno.ts';
 import type { Subsystem, Thread } from '../kernel/kernel.ts';
 
@@ -6,9 +7,11 @@ export class Hooks {
   readonly #all: Subsystem[] = [];
   /** The few subsystems that take part in each system call. */
   readonly #frequent: Subsystem[] = [];
+  readonly #eventListeners: ((event: MachineEvent) => void)[] = [];
 
   add(subsystem: Subsystem): void {
     this.#all.push(subsystem);
+    if (subsystem.onEvent !== undefined) this.#eventListeners.push(subsystem.onEvent.bind(subsystem));
     if (subsystem.onReturnToUserMode !== undefined || subsystem.hasSignal !== undefined) this.#frequent.push(subsystem);
   }
 
@@ -21,6 +24,10 @@ export class Hooks {
         if (!(error instanceof CallFailure && error.errno === 'EFAULT')) throw error;
       }
     }
+  }
+
+  onEvent(event: MachineEvent): void {
+    for (const listener of this.#eventListeners) listener(event);
   }
 
   onReturnToUserMode(thread: Thread, isRestartable: boolean): void {

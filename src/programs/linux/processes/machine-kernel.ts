@@ -1,6 +1,5 @@
 /** The emulated kernel of one program: creates each subsystem on first use, and supplies seeded random bytes. */
 import { type Cipher, createCipheriv, createHash } from 'node:crypto';
-import { getOrCreate } from '../../../base/maps.ts';
 import type { MachineCalls, ProcessSpec } from '../../machine/guest.ts';
 import type { Clock } from '../kernel/clock.ts';
 import { type ExitStatus, initPid, type Kernel, Process } from '../kernel/kernel.ts';
@@ -45,6 +44,12 @@ export class MachineKernel implements Kernel {
   }
 
   get<Instance extends object>(subsystem: new (kernel: Kernel) => Instance): Instance {
-    return getOrCreate(this.#instances, subsystem, () => new subsystem(this)) as Instance;
+    return (this.#instances.get(subsystem) ?? this.#create(subsystem)) as Instance;
+  }
+
+  #create(subsystem: new (kernel: Kernel) => object): object {
+    const instance = new subsystem(this);
+    this.#instances.set(subsystem, instance);
+    return instance;
   }
 }

@@ -64,10 +64,10 @@ export class Preemptions {
    * `hasRival`: another thread is runnable.
    */
   attempt(thread: Thread, busyWaits: BusyWaits, nthRun: number, hasRival: boolean): number | Wait | undefined {
-    const { machine, processes } = this.#kernel;
+    const { machine } = this.#kernel;
     this.#budget.onSystemCall();
     if (++this.#stopsSinceParking === maxStopsWhileParked) this.#released.wake();
-    const isAlone = processes.size === 1 && thread.process.threads.size === 1;
+    const isAlone = thread.process.threads.size === 1 && this.#kernel.processes.size === 1;
     if (isAlone || !machine.preemption.isUnderLoad()) return undefined;
     const rarity = hasRival ? 1 : rarityWithoutRival * nthRun;
     const value = machine.preemption.decide(thread.tid, (word) => this.#draw(word, thread, rarity));

@@ -55,9 +55,10 @@ export class Scheduler implements Subsystem {
       runnable.delete(current);
       runnable.add(current);
     }
-    const candidates = [...runnable].filter(({ thread }) => !thread.process.isStopped);
-    this.#current = candidates[this.#draw(candidates.length)];
-    this.#sliceLeft = 2 ** (maxSliceExponent - this.#draw(maxSliceExponent + 1));
+    const candidates: Task[] = [];
+    for (const task of runnable) if (!task.thread.process.isStopped) candidates.push(task);
+    this.#current = candidates.length === 0 ? undefined : candidates[this.#draw(candidates.length)];
+    this.#sliceLeft = 1 << (maxSliceExponent - this.#draw(maxSliceExponent + 1));
     return this.#current;
   }
 

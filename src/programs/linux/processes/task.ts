@@ -1,6 +1,6 @@
 /** A thread as the scheduler sees it: it runs to its next ptrace stop, has its system call handled, or waits. */
 import { defined } from '../../../base/assert.ts';
-import type { CallTable, Handler, Result } from '../kernel/call.ts';
+import type { Handler, Result } from '../kernel/call.ts';
 import type { Clock, Timer } from '../kernel/clock.ts';
 import { CallFailure, errno } from '../kernel/errno.ts';
 import type { Thread } from '../kernel/kernel.ts';
@@ -15,7 +15,8 @@ import type { Preemptions } from './preemptions.ts';
 
 /** All tasks of a machine share these. */
 export interface TaskContext {
-  readonly table: CallTable;
+  /** By the number of the system call. */
+  readonly handlers: readonly (Handler | undefined)[];
   readonly hooks: Hooks;
   readonly clock: Clock;
   readonly preemptions: Preemptions;
@@ -69,7 +70,7 @@ export class Task {
     this.#busyWaits.onSystemCall();
     let outcome: ReturnType<Handler>;
     try {
-      outcome = (handler ?? this.#handlerOf(call.name))(call);
+      outcome = (handler ?? this.#context.handlers[this.thread.tracee.callNumber] ?? unsupportedCall)(call);
     } catch (error) {
       outcome = resultOf(error);
     }
@@ -110,12 +111,6 @@ export class Task {
     } else {
       this.#context.hooks.each((hook) => hook.onCpuFault?.(thread, signal, thread.tracee.siginfo));
     }
-  }
-
-  #handlerOf(name: string): Handler {
-    const entry = this.#context.table[name];
-    if (typeof entry === 'function') return entry;
-    return typeof entry === 'object' ? entry.handler : unsupportedCall;
   }
 
   #continueCall(): void {
@@ -166,7 +161,7 @@ export class Task {
   }
 
   #stopWaiting(): void {
-    for (const queue of this.#wait?.queues ?? []) queue.remove(this.#onWake);
+    if (this.#wait !== undefined) for (const queue of this.#wait.queues) queue.remove(this.#onWake);
     this.#context.clock.cancel(this.#timer);
     this.#wait = undefined;
     this.#timer = undefined;

@@ -142,7 +142,7 @@ export class ProcessSignals {
     if (isRestartable && (next === undefined || this.action(next.signal).flags & SA_RESTART))
       thread.tracee.restartCall();
     for (; next !== undefined; next = this.#nextCaught(thread)) {
-      this.#discard((pending) => pending === next);
+      this.#pending = this.#pending.toSpliced(this.#pending.indexOf(next), 1);
       this.enterHandler(thread, next.signal, next.info);
     }
   }
@@ -161,7 +161,9 @@ export class ProcessSignals {
   }
 
   #nextCaught(thread: Thread): Pending | undefined {
-    return this.#pending.find((pending) => this.catches(pending.signal) && this.#recipient(pending) === thread);
+    for (const pending of this.#pending)
+      if (this.catches(pending.signal) && this.#recipient(pending) === thread) return pending;
+    return undefined;
   }
 
   /** Linux prefers the main thread, and Python relies on that. */

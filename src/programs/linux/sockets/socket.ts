@@ -98,7 +98,7 @@ export abstract class Socket extends OpenDescription {
   override read(_call: Call, length: number): Uint8Array | undefined {
     const message = length === 0 ? endOfStream : this.receive(length, false);
     releaseRights(message);
-    return message?.bytes.subarray(0, length);
+    return message === undefined || message.bytes.length <= length ? message?.bytes : message.bytes.subarray(0, length);
   }
 
   override write(call: Call, bytes: Uint8Array): number | undefined {

@@ -1,14 +1,16 @@
 /** The memory of a real thread, through process_vm_readv(2). Unlike /proc/PID/mem, it respects page protections. */
 import { fail } from '../kernel/errno.ts';
 import { MAX_RW_COUNT, Memory } from '../kernel/memory.ts';
-import { type Codec, i64 } from '../kernel/struct.ts';
+import type { Codec } from '../kernel/struct.ts';
 import { addressOf, libc } from './libc.ts';
 
 const chunkBytes = 2 ** 18;
 
 /** All bytes pass through one buffer with a known address. It starts with the local and the remote `struct iovec`. */
 const layout = { local: 0, remote: 16, data: 32 } as const;
-const transfer = Buffer.allocUnsafeSlow(layout.data + chunkBytes);
+const transferMemory = new ArrayBuffer(layout.data + chunkBytes);
+const transfer = Buffer.from(transferMemory);
+const vectorWords = new Int32Array(transferMemory, 0, layout.data / 4);
 let transferAddress: number | undefined;
 
 type Copy = (...parameters: number[]) => number;
@@ -28,7 +30,7 @@ export class RemoteMemory extends Memory {
     for (let done = 0; done < length; done += chunkBytes) {
       const count = Math.min(chunkBytes, length - done);
       if (!this.#copy(libc().process_vm_readv, address + done, count)) fail('EFAULT');
-      transfer.copy(bytes, done, layout.data, layout.data + count);
+      bytes.set(new Uint8Array(transferMemory, layout.data, count), done);
     }
     return bytes;
   }
@@ -83,7 +85,9 @@ export class RemoteMemory extends Memory {
   }
 }
 
+/** The length fits into its lower half. */
 function setVector(offset: number, address: number, length: number): void {
-  i64.encodeInto(transfer, offset, address);
-  i64.encodeInto(transfer, offset + i64.size, length);
+  vectorWords[offset / 4] = address;
+  vectorWords[offset / 4 + 1] = Math.floor(address / 2 ** 32);
+  vectorWords[offset / 4 + 2] = length;
 }

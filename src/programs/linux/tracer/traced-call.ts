@@ -5,10 +5,12 @@ import type { Call, Result } from '../kernel/call.ts';
 import { errorName } from '../kernel/errno.ts';
 import type { Kernel, Process, Thread } from '../kernel/kernel.ts';
 import type { Argument, Memory } from '../kernel/memory.ts';
+import { i32 } from '../kernel/struct.ts';
 import { processor } from '../processor/index.ts';
 
 const { registers } = processor;
-const callNames = new Map([...processor.callNumbers].map(([name, number]) => [number, name]));
+const callNames: string[] = [];
+for (const [name, number] of processor.callNumbers) callNames[number] = name;
 
 /** For debugging: this file gets a line for each emulated call. */
 const logFile = process.env.TUTTI_STRACE;
@@ -20,10 +22,10 @@ export class TracedCall implements Call {
   readonly thread: Thread;
   readonly memory: Memory;
   /** By index of the argument. Only for the log. */
-  readonly #strings: string[] = [];
+  #strings: string[] | undefined;
 
   constructor(thread: Thread) {
-    this.name = callNames.get(thread.tracee.callNumber) ?? `${thread.tracee.callNumber}`;
+    this.name = callNames[thread.tracee.callNumber] ?? `${thread.tracee.callNumber}`;
     this.kernel = thread.process.kernel;
     this.process = thread.process;
     this.thread = thread;
@@ -31,7 +33,7 @@ export class TracedCall implements Call {
   }
 
   int(index: number): number {
-    return this.thread.tracee.registers.readInt32LE(registers.arguments[index]);
+    return i32.decode(this.thread.tracee.registers, registers.arguments[index]);
   }
 
   uint(index: number): number {
@@ -51,6 +53,7 @@ export class TracedCall implements Call {
   }
 
   string(index: number): string {
+    this.#strings ??= [];
     this.#strings[index] = this.memory.string(this.pointer(index));
     return this.#strings[index];
   }
@@ -67,7 +70,7 @@ export class TracedCall implements Call {
   log(result?: Result): void {
     if (logFile === undefined) return;
     const { processSpec, clock } = this.kernel;
-    const args = [0, 1, 2, 3].map((index) => JSON.stringify(this.#strings[index]) ?? this.long(index).toString(16));
+    const args = [0, 1, 2, 3].map((index) => JSON.stringify(this.#strings?.[index]) ?? this.long(index).toString(16));
     const outcome = result === undefined ? '...' : `= ${errorName(result) ?? result}`;
     appendFileSync(
       logFile,

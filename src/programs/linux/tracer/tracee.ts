@@ -26,6 +26,7 @@ const siginfoBytes = 128;
 const siginfoCodeOffset = 8;
 const TRAP_HWBKPT = 4;
 const { registers, callNumbers, instructionBytes } = processor;
+const firstArgumentWord = registers.arguments[0] / u64.size;
 
 /** The registers before an injected call, and at a stop within it. */
 const injected = Buffer.alloc(registers.size);
@@ -57,7 +58,9 @@ export class Tracee {
   /** Whether the program's code last ran in single steps. */
   #isStepping = false;
   /** The result of a call may take its place. */
-  readonly #firstArgument = Buffer.alloc(u64.size);
+  readonly #firstArgument = new BigUint64Array(1);
+  /** `registers` as words. `Buffer.copy` would allocate a view at each call. */
+  readonly #words = new BigUint64Array(this.registers.buffer, this.registers.byteOffset, registers.size / u64.size);
   #breakpoint: number | undefined;
   #childId = 0;
   #pinnedCpu: number | undefined;
@@ -85,7 +88,7 @@ export class Tracee {
   }
 
   setResult(result: number): void {
-    this.registers.copy(this.#firstArgument, 0, registers.arguments[0]);
+    this.#firstArgument[0] = this.#words[firstArgumentWord] ?? 0n;
     this.set(registers.result, result);
   }
 
@@ -202,7 +205,7 @@ export class Tracee {
 
   /** Makes the thread repeat the system call that has just ended. */
   restartCall(): void {
-    this.#firstArgument.copy(this.registers, registers.arguments[0]);
+    this.#words.set(this.#firstArgument, firstArgumentWord);
     this.set(registers.nextCall, this.callNumber);
     this.set(registers.instruction, this.get(registers.instruction) - instructionBytes.call);
   }
