@@ -44,7 +44,7 @@ export type { DescribedEvent, FirstDifference, NonDeterminism, SelfCheck } from 
 export type { Batch, BatchDimension } from '../run/verdict/batch.ts';
 export type { BatchProblem } from '../run/verdict/batch-problem.ts';
 export type { ScenarioError, SourceLocation } from '../scenario/errors.ts';
-export type { NodeOutput, ProgramUsage, RootCause } from '../simulator/diagnosis.ts';
+export type { NodeOutput, ProgramUsage, RealUsage, RootCause } from '../simulator/diagnosis.ts';
 export type {
   Count,
   Decision,

@@ -3,7 +3,8 @@ import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
 import { allowedExitProperty, type JudgedExits } from '../simulator/diagnosis.ts';
-import type { Diagnosis, NodeOutput, ProgramUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
+import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
+import { cpuClock } from '../simulator/sandbox/time-limit.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
 import { templateOf, withoutRoutine } from './routine-output.ts';
 
@@ -38,6 +39,7 @@ export class ProgramDiagnosis implements Diagnosis {
   readonly #startupOutput = new Map<NodeId, readonly string[]>();
   /** The failures that `takeNotices` has returned, without their times and process ids. */
   readonly #noticed = new Set<string>();
+  readonly #startMs = cpuClock.read();
 
   /** `nodes` are in the order of their ids. */
   constructor(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]) {
@@ -186,9 +188,10 @@ export class ProgramDiagnosis implements Diagnosis {
     };
   }
 
-  usage(): readonly ProgramUsage[] {
+  usage(): RealUsage {
     const usages = new Map(this.#nodes.map(({ status }) => [status.name, status.usage]));
-    return Array.from(usages, ([program, usage]) => usage.summary(program));
+    const programs = Array.from(usages, ([program, usage]) => usage.summary(program));
+    return { simulatorMs: cpuClock.read() - this.#startMs, programs };
   }
 
   #findCause({ cause, nodes }: Symptom): Cause | undefined {

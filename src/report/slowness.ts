@@ -1,4 +1,4 @@
-/** Says why runs of programs are slow: a timer that makes most events, and the share of each program in the real time. */
+/** Says why runs of programs are slow: a timer that makes most events, and the processor time of tutti and of each program. */
 import type { RunUsage } from '../run/index.ts';
 import { formatCount, pluralize, shortDuration } from './format.ts';
 
@@ -16,8 +16,9 @@ export function slownessLines(runs: readonly RunUsage[]): string[] {
 
 function timerLine(runs: readonly RunUsage[]): string | undefined {
   const [busiest] = runs
-    .filter(({ usage, events }) => usage.reduce((sum, { timers }) => sum + timers.events, 0) > events / 2)
-    .flatMap(({ usage, events }) => usage.map(({ program, timers }) => ({ program, timers, events })))
+    .map(({ usage, events }) => ({ programs: usage?.programs ?? [], events }))
+    .filter(({ programs, events }) => programs.reduce((sum, { timers }) => sum + timers.events, 0) > events / 2)
+    .flatMap(({ programs, events }) => programs.map(({ program, timers }) => ({ program, timers, events })))
     .sort((one, other) => other.timers.events - one.timers.events);
   if (busiest === undefined || busiest.timers.events < minTimerEvents) return undefined;
   const { program, timers, events } = busiest;
@@ -26,17 +27,26 @@ function timerLine(runs: readonly RunUsage[]): string | undefined {
 }
 
 function realTimeLine(runs: readonly RunUsage[]): string | undefined {
-  const [slowest] = runs.filter(({ usage }) => usage.length > 0).sort((one, other) => other.wallMs - one.wallMs);
-  if (slowest === undefined || slowest.wallMs < slowRunMs) return undefined;
-  const shares = slowest.usage
-    .toSorted((one, other) => other.wallMs - one.wallMs)
+  const [slowest] = runs.filter(({ usage }) => usage !== undefined).sort((one, other) => other.wallMs - one.wallMs);
+  if (slowest?.usage === undefined || slowest.wallMs < slowRunMs) return undefined;
+  const { simulatorMs, programs } = slowest.usage;
+  const measured = programs.filter(({ processorMs }) => processorMs > 0);
+  const times = measured
+    .sort((one, other) => other.processorMs - one.processorMs)
     .slice(0, maxPrograms)
-    .map(({ program, wallMs, boots }) => {
-      const booting = `${percent(boots.wallMs, slowest.wallMs)} in ${pluralize(boots.count, 'boot')}`;
-      return `${program} ${percent(wallMs, slowest.wallMs)} (${booting})`;
-    });
+    .map(({ program, processorMs }) => `${program} ${seconds(processorMs)}`);
+  const bootCount = programs.reduce((sum, { boots }) => sum + boots.count, 0);
+  const bootMs = programs.reduce((sum, { boots }) => sum + boots.wallMs, 0);
   const duration = shortDuration(Math.round(slowest.wallMs / 1_000) * 1_000_000);
-  return `${runs.length === 1 ? 'the run' : 'the slowest run'} took ${duration} of real time: ${shares.join(', ')}`;
+  return (
+    `${runs.length === 1 ? 'the run' : 'the slowest run'} took ${duration} of real time: ` +
+    `${percent(bootMs, slowest.wallMs)} in ${pluralize(bootCount, 'boot')}; ` +
+    `processor time: ${[`tutti ${seconds(simulatorMs)}`, ...times].join(', ')}`
+  );
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)}s`;
 }
 
 function percent(part: number, whole: number): string {

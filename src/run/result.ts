@@ -3,7 +3,7 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import type { NodeOutput, ProgramUsage, RootCause } from '../simulator/index.ts';
+import type { NodeOutput, RealUsage, RootCause } from '../simulator/index.ts';
 
 /** If several apply, the verdict is the first of `violated`, `cut-short`, `stuck` and `vacuous`. */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'cut-short' | 'vacuous';
@@ -236,8 +236,8 @@ export interface RunResult {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** What each program has cost. Empty for a protocol. */
-  readonly usage: readonly ProgramUsage[];
+  /** Undefined for a protocol. */
+  readonly usage: RealUsage | undefined;
   /** How many messages the workload sent, without probes. */
   readonly broadcasts: number;
   readonly deliveries: number;

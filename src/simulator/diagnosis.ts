@@ -45,7 +45,7 @@ export interface Diagnosis {
   /** `followsFault`: whether a recent fault has hit the node, or anything that it talks to. */
   judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits;
   remarks(): Remarks;
-  usage(): readonly ProgramUsage[];
+  usage(): RealUsage | undefined;
 }
 
 export const allowedExitProperty = 'allowed-exit';
@@ -57,11 +57,19 @@ export interface JudgedExits {
   readonly allowed: readonly Violation[];
 }
 
-/** What all copies of a program have cost so far. Each `wallMs` is real time, which differs between executions. */
+/** What a run of programs has cost so far. Its times are real, and differ between executions. */
+export interface RealUsage {
+  /** The processor time of the simulator's thread, which also emulates the system calls of the programs. */
+  readonly simulatorMs: number;
+  readonly programs: readonly ProgramUsage[];
+}
+
+/** What all copies of a program have cost. */
 export interface ProgramUsage {
   readonly program: string;
-  /** Includes its boots and its system calls. */
-  readonly wallMs: number;
+  /** Of its own threads. 0 on a system other than Linux, which does not report it. */
+  readonly processorMs: number;
+  /** `wallMs` includes the system calls. */
   readonly boots: { readonly count: number; readonly wallMs: number };
   /** The events in which a timer or timeout woke it, and the `file:line:column` that has set many of these. */
   readonly timers: { readonly events: number; readonly place: string | undefined };
@@ -87,6 +95,6 @@ export const noDiagnosis: Diagnosis = {
   findBrokenClient: () => undefined,
   takeNotices: () => [],
   judgeExits: () => ({ fatal: undefined, allowed: [] }),
-  usage: () => [],
+  usage: () => undefined,
   remarks: () => ({ warnings: [], crashes: [] }),
 };

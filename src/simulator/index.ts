@@ -8,6 +8,7 @@ export {
   type NodeOutput,
   noDiagnosis,
   type ProgramUsage,
+  type RealUsage,
   type Remarks,
   type RootCause,
   type Symptom,

@@ -44,7 +44,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
     events: 81_234,
     virtualUs: 12_000_000,
     wallMs: 140,
-    usage: [],
+    usage: undefined,
     broadcasts: 400,
     deliveries: 4_800,
     outcomes: { accepted: 398, refused: 0, unknown: 2 },

@@ -33,7 +33,7 @@ import { sandboxMounts } from './tracer/mounts.ts';
 import { SIGKILL } from './tracer/ptrace.ts';
 import { Sandbox } from './tracer/sandbox.ts';
 import { compileFilter } from './tracer/seccomp.ts';
-import { UsageMeter, usageChannel } from './tracer/usage.ts';
+import { UsageMeter } from './tracer/usage.ts';
 import { Watchdog } from './tracer/watchdog.ts';
 
 const callTable: CallTable = Object.assign({}, ...callTables);
@@ -66,6 +66,7 @@ export class LinuxGuest implements Guest {
   readonly #processes: ProcessTable;
   readonly #scheduler: Scheduler;
   readonly #watchdog: Watchdog;
+  readonly #usage: UsageMeter;
   #main: Process | undefined;
   #isKilled = false;
 
@@ -82,6 +83,7 @@ export class LinuxGuest implements Guest {
     };
     this.#scheduler = new Scheduler(context, () => calls.process.random('threads'));
     this.#watchdog = this.#kernel.get(Watchdog);
+    this.#usage = new UsageMeter(this.#sandbox, this.#watchdog);
   }
 
   step(event: MachineEvent, clocks: ClockReadings): GuestState {
@@ -111,6 +113,10 @@ export class LinuxGuest implements Guest {
     this.#kernel.get(TcpSockets).onEventQueued(event);
   }
 
+  processorMs(): number {
+    return this.#usage.processorMs;
+  }
+
   kill(): void {
     if (this.#isKilled) return;
     this.#isKilled = true;
@@ -127,8 +133,7 @@ export class LinuxGuest implements Guest {
     const tracee = this.#sandbox.start({ mounts, filter, onWatchdogTick: () => this.#watchdog.onTick() });
     this.#processes.hooks.add(this.#scheduler);
     this.#processes.hooks.add(this.#watchdog);
-    // Benchmarks subscribe, to measure CPU time and memory.
-    if (usageChannel.hasSubscribers) this.#processes.hooks.add(new UsageMeter(this.#sandbox, this.#watchdog));
+    this.#processes.hooks.add(this.#usage);
     for (const subsystem of subsystems) this.#processes.hooks.add(this.#kernel.get(subsystem));
     this.#main = this.#processes.addProcess(firstPid, tracee).process;
     defined(this.#scheduler.next(), 'the first task').handle(startProgram);

@@ -139,7 +139,6 @@ export class Diagnostics implements ProgramStatus {
   }
 
   started(): void {
-    this.usage.started();
     this.isRunning = true;
     this.finalExit = undefined;
     this.#lastWordsOfProcess = new LastWords();

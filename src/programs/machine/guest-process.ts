@@ -21,6 +21,7 @@ export class GuestProcess {
     this.#guest = guest;
     this.#diagnostics = diagnostics;
     this.#onExit = onExit;
+    diagnostics.usage.started(guest);
   }
 
   get isBooting(): boolean {
@@ -36,6 +37,7 @@ export class GuestProcess {
   /** Does not use the host, which is gone after a power loss. */
   kill(): void {
     this.#isKilled = true;
+    this.#diagnostics.usage.ended(this.#guest);
     this.#guest.kill();
   }
 
@@ -48,7 +50,9 @@ export class GuestProcess {
     }
     this.#isBooting &&= event.type !== 'socket' && event.type !== 'request' && !this.#diagnostics.isReady;
     const clocks = { monotonicUs: this.#host.monotonicUs(), wallUs: this.#host.wallClockUs() };
-    const state = usage.measure(() => this.#guest.step(event, clocks), this.#isBooting);
+    const state = this.#isBooting
+      ? usage.measureBoot(() => this.#guest.step(event, clocks))
+      : this.#guest.step(event, clocks);
     this.#setDeadline(state.type === 'waiting' ? state.deadlineUs : undefined);
     if (state.type === 'exited') this.#onExit(state);
   }

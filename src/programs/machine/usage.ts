@@ -1,28 +1,34 @@
 /** Measures what the processes of one program cost in a run. Only reports read this, because it includes real time. */
 import type { ProgramUsage } from '../../simulator/index.ts';
 import { realNowMs } from '../../simulator/sandbox/time-limit.ts';
+import type { Guest } from './guest.ts';
 
 /** A place is named if it has set the timers of this fraction of the program's timer events. */
 const minPlaceFraction = 1 / 3;
 
 export class Usage {
-  #wallMs = 0;
+  readonly #liveGuests = new Set<Guest>();
+  #endedGuestsMs = 0;
   #bootCount = 0;
   #bootMs = 0;
   #timerEvents = 0;
   readonly #firingsByPlace = new Map<string, number>();
 
-  started(): void {
+  started(guest: Guest): void {
     this.#bootCount++;
+    this.#liveGuests.add(guest);
+  }
+
+  /** Call this before the guest is killed. */
+  ended(guest: Guest): void {
+    if (this.#liveGuests.delete(guest)) this.#endedGuestsMs += guest.processorMs();
   }
 
   /** The time includes the system calls that the guest makes in this step. */
-  measure<State>(step: () => State, isBooting: boolean): State {
+  measureBoot<State>(step: () => State): State {
     const startMs = realNowMs();
     const state = step();
-    const elapsedMs = realNowMs() - startMs;
-    this.#wallMs += elapsedMs;
-    if (isBooting) this.#bootMs += elapsedMs;
+    this.#bootMs += realNowMs() - startMs;
     return state;
   }
 
@@ -38,7 +44,7 @@ export class Usage {
     const [place, firings = 0] = [...this.#firingsByPlace].sort(([, one], [, other]) => other - one)[0] ?? [];
     return {
       program,
-      wallMs: this.#wallMs,
+      processorMs: [...this.#liveGuests].reduce((sum, guest) => sum + guest.processorMs(), this.#endedGuestsMs),
       boots: { count: this.#bootCount, wallMs: this.#bootMs },
       timers: { events: this.#timerEvents, place: firings >= minPlaceFraction * this.#timerEvents ? place : undefined },
     };

@@ -3,6 +3,7 @@
  * reused. That thread and the simulator's thread take turns: only one of them runs at a time.
  */
 import { debugHooks } from '../../simulator/sandbox/debug-hooks.ts';
+import { threadProcessorMs } from '../../simulator/sandbox/processor-time.ts';
 import type { ClockReadings, Guest, GuestState, MachineEvent, ProcessSpec, SystemCalls } from '../machine/guest.ts';
 import {
   type Call,
@@ -51,6 +52,10 @@ export class NodeGuest implements Guest {
       if (!(error instanceof NoAnswer)) throw error;
       return this.#calls.process.endAtLimit(error.message, this.#calls.modules.applySourceMaps(String(error.stack)));
     }
+  }
+
+  processorMs(): number {
+    return threadProcessorMs(this.#thread.channel.threadId);
   }
 
   kill(): void {

@@ -104,13 +104,13 @@ export function runSeedTask(task: SeedTask, loaded: LoadedTestCase, hooks: TaskH
   let deadline = task.deadline.within(task.timeoutMs);
   const isGiven = task.syncPoint !== undefined || task.generated !== undefined;
   const testCase = isGiven ? { prepared: scenarioOfRun(loaded.prepared, task) } : loaded;
-  let reached: Reached = { virtualUs: 0, events: 0, usage: [], output: [] };
+  let reached: Reached = { virtualUs: 0, events: 0, usage: undefined, output: [] };
   const onProgress = (progress: Progress) => {
     hooks.onProgress(progress);
     if (task.finishesIfHealed && progress.isHealed) deadline = timeout;
     if (!deadline.hasPassed) return;
     const { virtualUs, events, usage, lastOutput } = progress;
-    reached = { virtualUs, events, usage: usage?.() ?? [], output: lastOutput?.() ?? [] };
+    reached = { virtualUs, events, usage: usage?.(), output: lastOutput?.() ?? [] };
     deadline.abortIfPassed();
   };
   const limited = { ...hooks, onProgress };

@@ -2,7 +2,7 @@
  * The CPU time of this thread. It does not advance while other programs use the CPUs, the process is stopped or the
  * machine sleeps. So it distinguishes an event handler that never returns from a slow machine.
  */
-import { openSync, readSync } from 'node:fs';
+import { openSync, readFileSync, readSync } from 'node:fs';
 
 export interface ProcessorClock {
   /** Milliseconds of CPU time so far. */
@@ -20,6 +20,15 @@ interface Usage {
 type ThreadUsage = { readonly threadCpuUsage?: () => Usage };
 
 const msOf = ({ user, system }: Usage): number => (user + system) / 1_000;
+
+/** Of another thread of this process, by its id in Linux. 0 if that thread is gone, and on other systems. */
+export function threadProcessorMs(threadId: number): number {
+  try {
+    return Number.parseInt(readFileSync(`/proc/self/task/${threadId}/schedstat`, 'latin1'), 10) / 1_000_000;
+  } catch {
+    return 0;
+  }
+}
 
 /** `schedstat` is the file in which Linux keeps the time of the thread that opens it. */
 export function processorClock(

@@ -30,7 +30,7 @@ let stopWatchingPromises: (() => void) | undefined;
 
 /** Saved before the guard replaces it. */
 export const realNowMs = performance.now.bind(performance);
-const cpuClock = processorClock();
+export const cpuClock = processorClock();
 
 /** A batch starts no events after this time, so a handler that hits the timeout has had its full limit. */
 const batchMs = 50;

@@ -10,7 +10,8 @@ function usageOf(source: string, faults: readonly object[] = []) {
     'main.cjs': `setTimeout(() => {}, 1);\nsetInterval(() => {}, 50);\n${source}`,
     'node_modules/poller/index.js': library,
   });
-  return runAlone(folder, 'main.cjs', { within: '1500ms', faults, scenario: { heal: { within: '1s' } } }).result.usage;
+  const { result } = runAlone(folder, 'main.cjs', { within: '1500ms', faults, scenario: { heal: { within: '1s' } } });
+  return result.usage?.programs ?? [];
 }
 
 describe('the usage of a program', () => {
@@ -35,8 +36,10 @@ describe('the usage of a program', () => {
     expect(usageOf(source)[0]?.timers.place).toContain('main.cjs:4:');
   });
 
-  it('counts each boot', () => {
+  it('counts each boot, and the processor time of its threads', () => {
     const faults = [{ at: '500ms', crash: 'main', restart: '100ms' }];
-    expect(usageOf('', faults)).toMatchObject([{ program: 'main', boots: { count: 2 } }]);
+    const usage = usageOf('', faults);
+    expect(usage).toMatchObject([{ program: 'main', boots: { count: 2 } }]);
+    if (process.platform === 'linux') expect(usage[0]?.processorMs).toBeGreaterThan(0);
   });
 });

@@ -1,27 +1,33 @@
 import { describe, expect, it } from 'vitest';
 import { slownessLines } from '../../../src/report/slowness.ts';
 
-function program(name: string, wallMs: number, timerEvents = 0, place?: string) {
-  return { program: name, wallMs, boots: { count: 2, wallMs: wallMs / 2 }, timers: { events: timerEvents, place } };
+function program(name: string, processorMs: number, timerEvents = 0, place?: string) {
+  return { program: name, processorMs, boots: { count: 2, wallMs: 3_000 }, timers: { events: timerEvents, place } };
+}
+
+function usageOf(...programs: ReturnType<typeof program>[]) {
+  return { simulatorMs: 2_500, programs };
 }
 
 describe('the reasons for a slow run', () => {
   it('are left out of a quick run, also if its few events are timers', () => {
-    expect(slownessLines([{ wallMs: 900, events: 500, usage: [program('db', 800, 490)] }])).toEqual([]);
+    expect(slownessLines([{ wallMs: 900, events: 500, usage: usageOf(program('db', 800, 490)) }])).toEqual([]);
   });
 
   it('are left out for a protocol', () => {
-    expect(slownessLines([{ wallMs: 60_000, events: 9e6, usage: [] }])).toEqual([]);
+    expect(slownessLines([{ wallMs: 60_000, events: 9e6, usage: undefined }])).toEqual([]);
   });
 
-  it('give the shares of programs and boots in the slowest run, the largest first', () => {
-    const quick = { wallMs: 6_000, events: 500, usage: [program('cache', 5_000)] };
-    const slow = { wallMs: 20_000, events: 500, usage: [program('client', 4_000), program('db', 12_000)] };
-    expect(slownessLines([quick, slow])).toEqual([expect.stringMatching(/20s.* db 60%.*30%.*2 boots.* client 20%/)]);
+  it('separate the processor time of tutti from that of each program in the slowest run', () => {
+    const quick = { wallMs: 6_000, events: 500, usage: usageOf(program('cache', 5_000)) };
+    const slow = { wallMs: 20_000, events: 500, usage: usageOf(program('client', 4_000), program('db', 12_000)) };
+    expect(slownessLines([quick, slow])).toEqual([
+      expect.stringMatching(/20s.*30% in 4 boots.* tutti 2.5s, db 12.0s, client 4.0s/),
+    ]);
   });
 
   it('name the busiest timer if the timers of all programs together make most events', () => {
-    const usage = [program('reader', 1, 30_000, 'a.js:1:1'), program('writer', 1, 40_000, 'b.js:2:2')];
+    const usage = usageOf(program('reader', 1, 30_000, 'a.js:1:1'), program('writer', 1, 40_000, 'b.js:2:2'));
     expect(slownessLines([{ wallMs: 9, events: 100_000, usage }])).toEqual([
       expect.stringMatching(/writer.*40%.*b.js:2/),
     ]);

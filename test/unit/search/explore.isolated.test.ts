@@ -186,9 +186,10 @@ describe('an exploration', () => {
 
 describe('a run that does not finish', () => {
   const output = [{ node: 'db', lines: ['PANIC: no space left'] }];
-  const usage = [
-    { program: 'db', wallMs: 900, boots: { count: 1, wallMs: 9 }, timers: { events: 0, place: undefined } },
+  const programs = [
+    { program: 'db', processorMs: 900, boots: { count: 1, wallMs: 9 }, timers: { events: 0, place: undefined } },
   ];
+  const usage = { simulatorMs: 500, programs };
 
   /** Seed 2 of the first scenario ends after `wallMs`, and uses up the time of the exploration. */
   async function reportAfter(wallMs: number, given: Partial<ExplorationOptions> = {}) {

@@ -30,6 +30,7 @@ function load() {
     tgkill: library.func('int tgkill(int, int, int)'),
     process_vm_readv: library.func('long process_vm_readv(int, long, long, long, long, long)'),
     process_vm_writev: library.func('long process_vm_writev(int, long, long, long, long, long)'),
+    clock_gettime: library.func('int clock_gettime(int, void *)'),
     sched_getcpu: library.func('int sched_getcpu()'),
     sched_getaffinity: library.func('int sched_getaffinity(int, long, void *)'),
     sched_setaffinity: library.func('int sched_setaffinity(int, long, void *)'),

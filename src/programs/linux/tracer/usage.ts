@@ -1,10 +1,11 @@
 /**
- * Measures the real CPU time and memory of a program, for `test/bench/linux.ts`. getrusage(2) does not count the
- * program's processes, because no real parent waits for them.
+ * Measures the real processor time of a program, for reports. getrusage(2) does not count the program's processes,
+ * because no real parent waits for them. `test/bench/linux.ts` also gets the stops and the memory.
  */
 import { channel } from 'node:diagnostics_channel';
-import { readFileSync } from 'node:fs';
-import type { Subsystem, Thread } from '../kernel/kernel.ts';
+import type { Process, Subsystem, Thread } from '../kernel/kernel.ts';
+import { timespec } from '../kernel/struct.ts';
+import { libc } from './libc.ts';
 import type { Sandbox } from './sandbox.ts';
 import type { Watchdog } from './watchdog.ts';
 
@@ -22,33 +23,47 @@ export const usageChannel = channel('tutti:linux-usage');
 export class UsageMeter implements Subsystem {
   readonly #sandbox: Sandbox;
   readonly #watchdog: Watchdog;
-  readonly #threads = new Set<Thread>();
-  #processorMs = 0;
+  readonly #realPids = new Map<Process, number>();
+  #endedMs = 0;
 
   constructor(sandbox: Sandbox, watchdog: Watchdog) {
     this.#sandbox = sandbox;
     this.#watchdog = watchdog;
   }
 
-  onThreadStart(thread: Thread): void {
-    this.#threads.add(thread);
+  get processorMs(): number {
+    return [...this.#realPids.values()].reduce((sum, realPid) => sum + processorMsOf(realPid), this.#endedMs);
   }
 
-  onThreadExit(thread: Thread): void {
-    const { realTid } = thread.tracee;
-    this.#threads.delete(thread);
-    // The id is 0 if the real thread is already gone.
-    if (realTid !== 0)
-      this.#processorMs += Number.parseInt(readFileSync(`/proc/${realTid}/schedstat`, 'latin1'), 10) / 1e6;
+  onThreadStart({ process, tracee }: Thread): void {
+    this.#realPids.set(process, tracee.realPid);
+  }
+
+  onThreadExit({ process, tracee }: Thread): void {
+    if (process.threads.size > 0) return;
+    this.#realPids.delete(process);
+    this.#endedMs += processorMsOf(tracee.realPid);
   }
 
   onKill(): void {
-    for (const thread of this.#threads) this.onThreadExit(thread);
+    this.#endedMs = this.processorMs;
+    this.#realPids.clear();
+    if (!usageChannel.hasSubscribers) return;
     const usage: ProgramUsage = {
       stops: this.#sandbox.stopCount,
-      processorMs: this.#processorMs,
+      processorMs: this.#endedMs,
       memoryMb: this.#watchdog.memoryMb,
     };
     usageChannel.publish(usage);
   }
+}
+
+const CPUCLOCK_SCHED = 2;
+
+/** Reads the clock of clock_getcpuclockid(3), which also counts ended threads. 0 if the process is gone. */
+function processorMsOf(realPid: number): number {
+  const bytes = Buffer.alloc(timespec.size);
+  libc().clock_gettime((~realPid << 3) | CPUCLOCK_SCHED, bytes);
+  const { seconds, nanoseconds } = timespec.decode(bytes);
+  return seconds * 1e3 + nanoseconds / 1e6;
 }
