@@ -17,6 +17,7 @@ import type { Image } from './images/image.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
 import { LinuxGuest } from './linux/linux-guest.ts';
+import { unpinTracer } from './linux/tracer/affinity.ts';
 import { processor } from './linux/processor/index.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import { findFileTree } from './machine/files/file-tree.ts';
@@ -284,8 +285,10 @@ function withUser(
 }
 
 function guestOf({ run }: Program, node: string): MachineOptions['createGuest'] {
-  return (processSpec, calls) =>
-    run === undefined ? new LinuxGuest(processSpec, calls) : new NodeGuest(processSpec, calls, node);
+  return (processSpec, calls) => {
+    unpinTracer();
+    return run === undefined ? new LinuxGuest(processSpec, calls) : new NodeGuest(processSpec, calls, node);
+  };
 }
 
 function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | undefined {

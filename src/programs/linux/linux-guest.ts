@@ -28,7 +28,7 @@ import { Scheduler } from './processes/scheduler.ts';
 import { processor } from './processor/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
 import { callTables, subsystems } from './subsystems.ts';
-import { unpinTracer } from './tracer/affinity.ts';
+import { allowBalancing } from './tracer/affinity.ts';
 import { sandboxMounts } from './tracer/mounts.ts';
 import { SIGKILL } from './tracer/ptrace.ts';
 import { Sandbox } from './tracer/sandbox.ts';
@@ -104,8 +104,7 @@ export class LinuxGuest implements Guest {
       this.#kernel.machine.process.reportViolation(error.kind, error.message, thrown);
       return { ...exitOf({ signal: SIGKILL }), error: thrown };
     } finally {
-      // During a step, this thread (the tracer) is pinned to one CPU.
-      unpinTracer();
+      allowBalancing();
     }
   }
 

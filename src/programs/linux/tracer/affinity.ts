@@ -1,13 +1,18 @@
 /**
  * Pins the tracer and the thread that it resumes to one CPU. They never run at the same time, and waking another CPU
- * costs more than the rest of a ptrace stop. While the program waits, the tracer is unpinned.
+ * costs more than the rest of a ptrace stop.
  */
+import { realNowMs } from '../../../simulator/sandbox/time-limit.ts';
 import { libc } from './libc.ts';
 
 /** `sizeof(cpu_set_t)` */
 const setBytes = 128;
 const allowed = Buffer.alloc(setBytes);
 const single = Buffer.alloc(setBytes);
+
+/** In the first `balancingMs` of each period, the real kernel may move the tracer between two steps. */
+const periodMs = 50;
+const balancingMs = 5;
 
 const self = 0;
 let current: number | undefined;
@@ -27,7 +32,15 @@ function pinTracer(): number {
   return processor;
 }
 
-/** New threads of Node would inherit the single processor. */
+/**
+ * Call this after each step. Unpinning after all of them costs 4% of a run of etcd. Without any, two tracers could
+ * share a CPU for ever.
+ */
+export function allowBalancing(): void {
+  if (realNowMs() % periodMs < balancingMs) unpinTracer();
+}
+
+/** Call this before starting a thread, which would inherit the single CPU. */
 export function unpinTracer(): void {
   if (current !== undefined) libc().sched_setaffinity(self, setBytes, allowed);
   current = undefined;
