@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 summary: A client shows its own messages at once and loads the newest page first, and its list is always in order.
 programs:
-  server: { run: ./paged-chat/server.mjs }
+  server: { run: ./paged-chat/server.mjs, restart: 200ms }
   client: { run: ./paged-chat/client.mjs, role: client, count: 3, after: [server] }
 topology: { rooms: [general] }
 workload: { broadcasts: 30, every: 100ms }

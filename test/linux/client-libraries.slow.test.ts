@@ -154,6 +154,14 @@ function suite(command: object): void {
     expect(result.faults.get('held-message')).toBeGreaterThan(0);
   });
 
+  it.each([
+    ['list', 'held'],
+    ['list stays-pending', 'lost'],
+  ])('reports lists with their pending entries and their start: %s gives %s', (traits, outcome) => {
+    const faults = [{ at: '100ms', 'slow-handler': 'c2', for: '1s' }, logout];
+    expect(outcomeOf(run(command, traits, { faults }))).toBe(outcome);
+  });
+
   it('pipelines for longer than the time limit, and keeps the order', () => {
     const result = run(command, 'pipeline refuses', burst(30));
     expect(outcomeOf(result)).toBe('held');

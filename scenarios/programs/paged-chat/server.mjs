@@ -1,23 +1,21 @@
 // POST /ROOM stores a message. GET /ROOM?before=N is the page before position N. GET /ROOM streams the new messages.
-import { appendFileSync, fsyncSync, openSync, readFileSync, truncateSync } from 'node:fs';
+import { appendFileSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 
 const pageSize = 5;
-const file = openSync('log', 'a');
+// The log is written again: a power loss may have torn its last line, and a failed sync may have left it in memory.
+const [lines] = readFileSync('log', { encoding: 'utf8', flag: 'a+' }).match(/^(\{[^\0\n]*\}\n)*/);
+writeFileSync('log.new', lines, { flush: true });
+renameSync('log.new', 'log');
 fsyncSync(openSync('.', 'r'));
-// A power loss may tear the last line.
-const lines = readFileSync('log', 'utf8').match(/^(\{[^\0\n]*\}\n)*/)[0];
-truncateSync('log', Buffer.byteLength(lines));
-fsyncSync(file);
 const log = lines.split('\n').flatMap((line) => (line ? JSON.parse(line) : []));
 const listeners = new Map();
 
 function store(room, messages, text) {
   const message = { room, position: messages.length + 1, text };
   const line = `${JSON.stringify(message)}\n`;
-  appendFileSync(file, line);
-  fsyncSync(file);
+  appendFileSync('log', line, { flush: true });
   log.push(message);
   for (const [listener, followed] of listeners) if (followed === room) listener.write(line);
   return message;

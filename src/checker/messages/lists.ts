@@ -180,13 +180,14 @@ export class ListCheck {
   }
 
   #checkOrder(list: VisibleList, start: number, { node, seq }: EventOf<'listed'>): void {
-    const { entries, oldest } = list;
+    const { entries } = list;
+    const mayBeLateCopy = this.#lateCopiesOf(list);
     let { last, newest }: Partial<Entry> = entries[start - 1] ?? {};
     for (let index = start; index < entries.length; index++) {
       const entry = itemAt(entries, index);
       const message = settledOf(entry);
       const isCopy = message !== undefined && list.hasTwice(message) && list.indexOf(message) < index;
-      if (message !== undefined && !isCopy && !this.#mayBeLateCopy(message, list.isFromStart ? undefined : oldest)) {
+      if (message !== undefined && !isCopy && !mayBeLateCopy(message)) {
         const above = { node, last, newest, ofSender: laterOfSameSender(entries, index, message) };
         this.#order.checkEntry(above, message, seq, (earlier) => ({
           excerpt: list.describe(message, earlier),
@@ -201,15 +202,18 @@ export class ListCheck {
   }
 
   /**
-   * Under at-least-once, the first copy of a message may lie above the oldest entry:
+   * Tests whether the first copy of a message may be missing, so that its place says nothing. Under at-least-once:
    *
    * 1. The room has m1, m2, and a retry of m1.
    * 2. The newest page has m2, and then m1.
    */
-  #mayBeLateCopy(message: MessageRecord, oldest: MessageRecord | undefined): boolean {
-    if (this.#facts.guarantees.delivery !== 'at-least-once' || oldest === undefined || oldest === message) return false;
-    const isOfSameSender = oldest.firstOfSender === message.firstOfSender;
-    return message.sentSeq < (isOfSameSender ? oldest.sentSeq : oldest.committedSeq);
+  #lateCopiesOf(list: VisibleList): Test {
+    if (this.#facts.guarantees.delivery !== 'at-least-once' || list.isFromStart) return () => false;
+    const placedSeqOf = ({ message, isPending }: Entry) => (message && !isPending ? this.#placedSeq(message) : never);
+    const top = list.entries.find((entry) => placedSeqOf(entry) !== never);
+    const placedSeq = top === undefined ? never : placedSeqOf(top);
+    const { oldest } = list;
+    return (message) => list.thinned.has(message) || (message !== oldest && message.sentSeq < placedSeq);
   }
 
   /** A client whose list has the first message above the second. */

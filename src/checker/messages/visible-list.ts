@@ -31,6 +31,8 @@ export class VisibleList {
   /** Both hold the messages that have vanished since `resetSeq`. Invariant: each `above` is in the list. */
   readonly holes = new Map<MessageRecord, Hole>();
   readonly scrolledOut = new Set<MessageRecord>();
+  /** The messages that have lost a settled entry since `resetSeq`, also if they have another one now. */
+  readonly thinned = new Set<MessageRecord>();
   readonly #copies = new Map<MessageRecord, { settled: number; pending: number }>();
 
   /** The settled messages, oldest first. */
@@ -44,7 +46,7 @@ export class VisibleList {
 
   /** Whether the message has a settled entry. */
   has(message: MessageRecord): boolean {
-    return (this.#copies.get(message)?.settled ?? 0) > 0;
+    return this.#settledCount(message) > 0;
   }
 
   /** Pending entries count too. */
@@ -65,11 +67,18 @@ export class VisibleList {
     const below = entries.splice(Math.max(start, entries.length - keptBelow));
     const removed = entries.splice(start);
     let above = entries.findLast(settledOf)?.message;
+    const counts = removed
+      .flatMap((entry) => settledOf(entry) ?? [])
+      .map((each) => [each, this.#settledCount(each)] as const);
     for (const entry of added) this.#count(entry, 1);
     for (const entry of removed) this.#count(entry, -1);
     for (const entry of [...added, ...below]) entries.push(entry);
     this.isFromStart = isFromStart;
-    for (const message of removed.flatMap((entry) => settledOf(entry) ?? [])) {
+    // One change may scroll a message out at the top, and add a copy at the bottom.
+    const { oldest } = this;
+    const scrolledCount = above === undefined ? counts.findIndex(([message]) => message === oldest) : 0;
+    for (const [nth, [message, countBefore]] of counts.entries()) {
+      if (nth < scrolledCount || this.#settledCount(message) < countBefore) this.thinned.add(message);
       if (this.has(message)) above = message;
       else if (above === undefined) this.scrolledOut.add(message);
       else this.holes.set(message, { above, sinceUs: atUs });
@@ -96,6 +105,10 @@ export class VisibleList {
     return excerptOf(names, own.length > 0 ? own : [place, place + 1]);
   }
 
+  #settledCount(message: MessageRecord): number {
+    return this.#copies.get(message)?.settled ?? 0;
+  }
+
   #count({ message, isPending }: Entry, change: 1 | -1): void {
     if (message === undefined) return;
     const copies = this.#copies.get(message) ?? { settled: 0, pending: 0 };
@@ -111,6 +124,7 @@ export class VisibleList {
     this.resetSeq = seq;
     this.holes.clear();
     this.scrolledOut.clear();
+    this.thinned.clear();
   }
 }
 

@@ -19,7 +19,7 @@ export interface Damage {
 /** How many places a repeat or a swap moves a message. */
 const distances = [1, 2, 5];
 
-class Facts {
+export class Facts {
   readonly recording: Recording;
   readonly deliveries: readonly Delivery[];
   readonly #faults: readonly HistoryEvent[];
@@ -78,7 +78,7 @@ class Facts {
   }
 }
 
-function altered<Copy extends MessageCopy>(copy: Copy): Copy {
+export function altered<Copy extends MessageCopy>(copy: Copy): Copy {
   return { ...copy, content: `${copy.content}?` };
 }
 

@@ -1,4 +1,5 @@
 /** Histories of simulated runs of sound systems. The faults come in the middle, so both ends are far from them. */
+import { resolve } from 'node:path';
 import { expect } from 'vitest';
 import { type HistoryEvent, MessageChecker, type MessageVerdict } from '../../../src/checker/index.ts';
 import { runOptionsOf } from '../../../src/harness/prepare.ts';
@@ -62,6 +63,20 @@ export const examples: readonly Example[] = [
   programs('queue', { to: 'one', delivery: 'at-most-once' }),
   programs('queue', { to: 'one', delivery: 'at-least-once' }),
 ];
+
+const pagedChat = (name: string) => resolve(`scenarios/programs/paged-chat/${name}.mjs`);
+
+export const exampleWithLists: Example = {
+  name: 'programs that report lists',
+  keys: {
+    programs: {
+      server: { run: pagedChat('server') },
+      client: { run: pagedChat('client'), role: 'client', count: 3, after: ['server'] },
+    },
+    topology: { rooms: ['general'] },
+  },
+  faults: faultsWith('server'),
+};
 
 export function record({ keys, faults }: Example): Recording {
   const workload = { broadcasts: 60, every: '700ms' };

@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough, runs } from '../runs.ts';
 import { type Damage, damagesOf } from './damages.ts';
-import { examples, judge, type Recording, record } from './recordings.ts';
+import { damagesOfLists, kindsOfListDamage, withWholeLists } from './list-damages.ts';
+import { examples, exampleWithLists, judge, type Recording, record } from './recordings.ts';
 
 /** For each of the 220 combinations of a recording, a kind of damage, and far or near. */
 const numRuns = runs(50, 8);
@@ -47,6 +48,27 @@ describe.each(examples.map((example) => [example.name, example] as const))('a da
       const near = ofKind.filter(({ isFar }) => !isFar);
       expect(near.length, `${kind}, near a fault`).toBeGreaterThan(5);
       sabotage(recording, near);
+    }
+  });
+});
+
+describe('a damaged history of lists', () => {
+  let recorded: Recording | undefined;
+
+  it.each([
+    ['all pages', {}, undefined],
+    ['the newest 30', {}, 30],
+    ['the newest 30, in any order', { order: 'none' }, 30],
+    ['the newest 30, at least once', { delivery: 'at-least-once', order: 'per-sender' }, 30],
+  ] as const)('does not pass, with %s', (_, weaker, length) => {
+    recorded ??= record(exampleWithLists);
+    const scenario = { ...recorded.scenario, guarantees: { ...recorded.scenario.guarantees, ...weaker } };
+    const recording = withWholeLists({ ...recorded, scenario }, length);
+    const damages = damagesOfLists(recording);
+    for (const kind of kindsOfListDamage.filter((each) => isForbidden(each, recording))) {
+      const forbidden = damages.filter((damage) => damage.kind === kind && damage.mustBeFound);
+      expect(forbidden.length, kind).toBeGreaterThan(5);
+      sabotage(recording, forbidden);
     }
   });
 });

@@ -7,6 +7,7 @@ import { runs } from '../../runs.ts';
 import { Choices } from '../choices.ts';
 import { anomalies, plant } from './anomalies.ts';
 import { combinations, deliveriesOf, verdictOf, withAnomalies } from './histories.ts';
+import { asLists } from './lists.ts';
 import { expectedFindings, expectedUncertain } from './oracle.ts';
 import { calmMessages, System } from './system.ts';
 import { viewOf } from './view.ts';
@@ -49,6 +50,20 @@ describe.each(combinations)('$delivery, order $order, to $to, persisted $persist
     for (const { seed, events, choices } of histories(guarantees, runs(150, 30))) {
       expect(check(events, guarantees), `seed ${seed}`).toEqual({});
       expect(check(events.slice(0, choices.below(events.length)), guarantees, false), `seed ${seed}`).toEqual({});
+    }
+  });
+
+  it.skipIf(guarantees.to === 'one')('judges lists like the deliveries that they show', () => {
+    // This system replays nothing to a subscriber that restarts.
+    const claimed: Guarantees = guarantees.to === 'subscribed' ? { ...guarantees, history: 'none' } : guarantees;
+    for (const { seed, events, choices } of histories(guarantees, runs(40, 6))) {
+      expect(check(asLists(events, 1 + choices.below(8)), claimed), `seed ${seed}`).toEqual({});
+      expect(check(asLists(events), claimed), `seed ${seed}`).toEqual({});
+      const target = deliveriesOf(events).find(({ message, node }) => message === calmMessages[1] && node !== 1)!;
+      for (const [name, { kind }] of Object.entries(anomalies)) {
+        const kinds = Object.keys(check(asLists(plant(name, events, target)), claimed));
+        expect(kinds.join(), `${name}, seed ${seed}`).toBe(kind(guarantees, events) ?? '');
+      }
     }
   });
 

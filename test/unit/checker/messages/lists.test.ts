@@ -1,0 +1,104 @@
+/** `b: m1 m2? m3` is the whole list of b. `?` marks a pending entry, and `^` the start of the room. */
+import { describe, expect, it } from 'vitest';
+import { type CheckOptions, checkHistory } from '../../../../src/logs/check.ts';
+import { Recording } from '../../../../src/logs/recording.ts';
+import { logLine } from '../../../support/history-shorthand.ts';
+
+function linesOf(event: string): readonly object[] {
+  const [node, list] = event.split(':');
+  if (event === 'crash') return ['fault', 'recovered'].map((kind) => ({ event: kind, scope: 'crash', node: 'db' }));
+  if (list === undefined) return [JSON.parse(logLine(event))];
+  const words = list.match(/[\w=?]+/g) ?? [];
+  const messages = words.map((word) => {
+    const [message, body] = word.replace('?', '').split('=');
+    return { message, body, pending: word.includes('?') };
+  });
+  const listed = { event: 'listed', node, messages, fromStart: list.includes('^') };
+  return node === 'reader' ? [listed, { event: 'read', node, messages: words }] : [listed];
+}
+
+/** `wait` lets two minutes pass. Client a only sends. */
+function check(script: string, options: CheckOptions = {}) {
+  const recording = new Recording();
+  let time = 0;
+  const lines = `b joined; ${script}`.split(/;\s*/).flatMap((event) => {
+    time += event === 'wait' ? 120_000 : 1;
+    return event === 'wait' ? [] : linesOf(event).map((line) => JSON.stringify({ ...line, time }));
+  });
+  recording.read('1.jsonl', lines);
+  expect(recording.errors).toEqual([]);
+  return checkHistory(recording, { isComplete: true, healWithinMs: 60_000, ...options });
+}
+
+const sent = (...ids: readonly string[]) => ids.map((id) => `a broadcast ${id}; ${id} accepted`).join('; ');
+const four = sent('m1', 'm2', 'm3', 'm4');
+const concurrent = 'x broadcast m1; y broadcast m2; z broadcast m3; m1 accepted; m2 accepted; m3 accepted';
+const anyOrder: CheckOptions = { guarantees: { order: 'none' } };
+const perSender: CheckOptions = { guarantees: { order: 'per-sender' } };
+const atLeastOnce: CheckOptions = { guarantees: { delivery: 'at-least-once' } };
+const notPersisted: CheckOptions = { guarantees: { persisted: false } };
+
+describe('a list', () => {
+  it.each<[string, string, CheckOptions?]>([
+    ['fills its gaps in any order', `${four}; b: m4; b: m1 m4; b: m1 m2 m3 m4`],
+    ['has only the newest page', `${four}; b: m3 m4`],
+    ['loads an old page an hour later', `${four}; b: m3 m4; wait; b: m1 m2 m3 m4`],
+    ['drops its oldest entries', `${four}; b: m1 m2 m3 m4; b: m3 m4`],
+    ['is loaded again', `${four}; b: m1 m2 m3 m4; b:; b: m3 m4; b restarted; b: m4; b: m1 m2 m3 m4`],
+    ['moves an echo when it settles', `b broadcast own; b: own?; ${sent('m1')}; b: own? m1; b: m1 own`],
+    ['keeps or drops a refused echo', `${sent('m1')}; b broadcast own; own refused; b: m1 own?; b: m1`],
+    ['begins with one of concurrent messages', `${concurrent}; b: m3`],
+    ['has a retry without its first copy', `${concurrent}; c joined; c: m1 m2 m3 m1; b: m3 m1`, atLeastOnce],
+    ['has a redelivery of what has scrolled out', `${four}; b: m1 m2 m3 m4; b: m2 m3 m4 m1`, atLeastOnce],
+    ['drops a message that came early', `${four}; b: m2 m1 m3 m4; b: m1 m3 m4`, anyOrder],
+    ['differs from another', `${concurrent}; c joined; c: m1 m2 m3; b: m3 m2 m1`, perSender],
+    ['loses what a server has forgotten', `${four}; b: m1 m2 m3 m4; wait; crash; b: m1 m2`, notPersisted],
+    ['is empty after a restart, without a history', `${four}; b: m1 m2 m3 m4; b restarted`, notPersisted],
+  ])('holds if it %s', (_, script, options) => {
+    expect(check(script, options)).toMatchObject({ verdict: 'held', violations: [] });
+  });
+
+  it.each<[string, string, CheckOptions?]>([
+    ['b shows own twice: [own, own (pending)]', 'b broadcast own; b: own own?; b: own'],
+    ['b shows m1 below m4, but a sent m1 first: [m3, m4, m1, m2]', `${four}; b: m3 m4; b: m3 m4 m1 m2`],
+    ['b shows m1 below m2, but a sent m1 first', `${four}; c broadcast x; b: m1; b: m2 x m1`, perSender],
+    ['b shows m1 below m2, but c shows m1 first', `${concurrent}; c joined; c: m1 m2 m3; b: m2 m1 m3`],
+    ['b shows m1 below m2, but other lists put m1 first', `${concurrent}; b: m1 m2 m3; b: m2 m1 m3`],
+    ['b shows m1 below m2, but c got m1 first', `${concurrent}; c joined; c delivered m1; c delivered m2; b: m2 m1`],
+    ['c got m1 after m2, but other lists put', `${concurrent}; c joined; b: m1 m2 m3; c delivered m2; c delivered m1`],
+    ['b shows m1 below m2', `${four}; b: m2 m1 m3 m4; b: ^ m2 m1 m3 m4`, atLeastOnce],
+    ['b shows ghost in general, but nobody sent it', 'b: ghost?'],
+    ['b shows m1 as', 'a broadcast m1=hello; b: m1=hallo'],
+    ['b got m1, which was refused', 'a broadcast m1; m1 refused; b: m1'],
+    ['no client ever got it; b shows [m1, m2, m4]', `${four}; b: m1 m2 m4`],
+    ['no client ever got it; b shows […, m2, m3]', `${four}; b: m1 m2 m3`],
+    ['no client ever got it; b shows […, m3, m4 (pending)]', `${four}; b: m1 m2 m3 m4?`],
+    ['m1 was confirmed to a, and no client ever got it', `${four}; b: ^ m2 m3 m4`],
+    ['b never got m2, which c got', `${concurrent}; c joined; c: m1 m2 m3; b: m1 m3`],
+    ['m2 has vanished from the list of b: [m1, m3, m4]', `${four}; b: m1 m2 m3 m4; b: m1 m3 m4`],
+    ['m2 has vanished', `${concurrent}; b: m1 m2 m3; b: m1 m3`, anyOrder],
+    ['m2 has vanished', `${four}; b: m1 m2 m3 m4; b: m1 m3 m4; wait; b restarted; b: m1 m2 m3 m4`],
+    ['m2 has vanished', `${four}; b: m1 m2 m3 m4; b restarted; b: m1 m3 m4`],
+    ['has vanished from the list of b: []', `${four}; b: m1 m2 m3 m4; b restarted`],
+    ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m1 m2 m3 m4`],
+    ['ms for m2', `${four}; b: m1 m3 m4; wait; b: m3 m4`],
+    ['m3 was confirmed to a, and is gone', `${four}; b: m1 m2 m3 m4; reader: m2 m4`],
+    ['m1 was confirmed to a, and is gone', `${four}; b: m1 m2 m3 m4; crash; reader: ^ m2 m3 m4`],
+  ])('gives the finding "%s"', (description, script, options) => {
+    expect(check(script, options).violations[0]?.description).toContain(description);
+  });
+
+  it('gives each message one state', () => {
+    const { ledger } = check(`${four}; ${sent('m5')}; b: m2 m3 m4 m5; b: m2 m4 m5; reader: m4 m5`).counts;
+    expect(ledger).toMatchObject({ total: 10, delivered: 5, notOwed: 4, findings: 1 });
+  });
+
+  it.each([
+    ['m4 m5', 0],
+    ['m5', 1],
+  ])('of a final reader tests persistence only with a message from before the crash: %s', (page, skippedCount) => {
+    const { verdict, skippedChecks } = check(`${four}; crash; ${sent('m5')}; b: m1 m2 m3 m4 m5; reader: ${page}`);
+    expect(verdict).toBe('held');
+    expect(skippedChecks.filter((each) => each.includes('survive a crash'))).toHaveLength(skippedCount);
+  });
+});
