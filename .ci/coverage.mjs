@@ -20,12 +20,17 @@ const status = runTests(process.argv.length > 2 ? process.argv.slice(2) : ['--pr
 const scripts = readScripts();
 rmSync(rawFolder, { recursive: true });
 
-const files = [];
+/** A source file is built twice: as a single module, and into the bundle. */
+const linesByPath = new Map();
 for (const name of readdirSync('dist', { recursive: true }).sort()) {
-  if (name.endsWith('.js') && !unmeasured.some((folder) => name.startsWith(folder))) {
-    files.push(...(await linesOf(join('dist', name))));
+  if (!name.endsWith('.js.map') || unmeasured.some((folder) => name.startsWith(folder))) continue;
+  for (const { path, lines } of await linesOf(join('dist', name.slice(0, -'.map'.length)))) {
+    const sums = linesByPath.get(path) ?? new Map();
+    for (const [line, count] of lines) sums.set(line, (sums.get(line) ?? 0) + count);
+    if (path.startsWith('src/')) linesByPath.set(path, sums);
   }
 }
+const files = [...linesByPath].map(([path, lines]) => ({ path, lines }));
 writeFileSync('coverage/lcov.info', files.map(lcovOf).join(''));
 console.log('\nLines with a statement that ran:');
 for (const folder of new Set(files.map(folderOf).sort())) {

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { defined } from '../base/assert.ts';
-import { mapping, verbSchema } from '../values/fields.ts';
+import { keysOf, mapping, verbSchema } from '../values/fields.ts';
 import { cutSchema, targetSchema } from '../values/targets.ts';
 import { type AtLeast, type Timing, type TimingInput, timingKeys, timingOf } from '../values/timing.ts';
 import type { FaultKind, PlannedNode } from './define.ts';
@@ -52,7 +52,7 @@ export function longestFaultUs(action: FaultAction, nodes: readonly PlannedNode[
 function ruleSchema({ verb, takes = 'target', summary, keys }: FaultKind<FaultAction>): z.ZodType<FaultRule> {
   const subject =
     takes === 'cut' ? cutSchema.describe(`${summary} ${cutSchema.description}`) : targetSchema.describe(summary);
-  const ownKeys = mapping(keys).keyof().options;
+  const ownKeys = keysOf(keys);
   return mapping({ ...timingKeys, [verb]: subject, ...keys }).transform((parsed, context) => {
     const input = parsed as TimingInput & Readonly<Record<string, unknown>>;
     const values = Object.fromEntries(ownKeys.map((key) => [key, input[key]]));

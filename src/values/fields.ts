@@ -49,9 +49,14 @@ export function addIssue(
   context.addIssue({ code: 'custom', message: issue.problem, path, params: { ...details } });
 }
 
+/** In the order of the schema. */
+export function keysOf(shape: z.core.$ZodShape): readonly string[] {
+  return Object.keys(shape);
+}
+
 /** A mapping with exactly these keys. */
 export function mapping<Shape extends z.core.$ZodShape>(shape: Shape) {
-  const allowed = z.object(shape).keyof().options.join(', ');
+  const allowed = keysOf(shape).join(', ');
   return z.strictObject(shape, {
     error: (issue) =>
       issue.code === 'unrecognized_keys'

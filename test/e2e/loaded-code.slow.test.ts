@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -9,10 +9,17 @@ import { project, runProgram } from '../support/user-project.ts';
 /** The files that Node loads for these arguments, from the root of the checkout. Node lists them for coverage. */
 function loadedFiles(folder: string, ...words: readonly string[]): readonly string[] {
   execFileSync(process.execPath, words, { env: { ...process.env, NODE_V8_COVERAGE: folder } });
-  const [report = ''] = readdirSync(folder);
+  const report = readdirSync(folder).find((name) => name.endsWith('-0.json')) ?? 'the report of the main thread';
   const { result } = JSON.parse(readFileSync(join(folder, report), 'utf8')) as { result: readonly { url: string }[] };
   const root = pathToFileURL(`${resolve('.')}/`).href;
   return result.flatMap(({ url }) => (url.startsWith(root) ? [fileURLToPath(url).slice(resolve('.').length + 1)] : []));
+}
+
+/** The files that a built file is made of. */
+function sourcesOf(file: string): readonly string[] {
+  if (!existsSync(`${file}.map`)) return [file];
+  const { sources } = JSON.parse(readFileSync(`${file}.map`, 'utf8')) as { sources: readonly string[] };
+  return sources.map((source) => join(dirname(file), source));
 }
 
 it.each(['contract', 'bytes'])('tutti/%s loads nothing else, so that services can use it', (entry) => {
@@ -24,8 +31,16 @@ it.each(['contract', 'bytes'])('tutti/%s loads nothing else, so that services ca
 
 it.each(['--version', '--help'])('tutti %s loads no command, and none of the large packages', (option) => {
   const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', option);
-  expect(files).toContain('dist/cli/commands.js');
-  expect(files.filter((file) => /^dist\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
+  const sources = files.flatMap(sourcesOf);
+  expect(sources).toContain('src/cli/commands.ts');
+  expect(sources.filter((file) => /^src\/cli\/commands\/|^node_modules\/(?!commander|chalk)/.test(file))).toEqual([]);
+});
+
+it('tutti run loads only the bundle, the contract and the protocols', () => {
+  const files = loadedFiles(temporaryFolder(), 'dist/cli/main.js', 'run', 'scenarios/tiny.yaml');
+  expect(files.filter((file) => !/^dist\/(base|bundle|contract|protocols)\//.test(file))).toEqual(['dist/cli/main.js']);
+  expect(files).toContain('dist/protocols/rooms/replica/leader.js');
+  expect(files).toContain('dist/contract/index.js');
 });
 
 it('simulate() loads nothing of explore', () => {

@@ -173,6 +173,7 @@ export const topLevel: readonly string[] = [
   'biome.json',
   'knip.json',
   'package-lock.json',
+  'rolldown.config.mjs',
   'tsconfig.build.json',
   'vitest.config.ts',
   '.ci',

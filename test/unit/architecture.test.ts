@@ -56,6 +56,7 @@ const exemptions: readonly Exemption[] = [
   exempt('src/run/setup/simulator-config.ts', 'Object.entries', 'completes settings by name'),
   exempt('src/run/verdict/verdict.ts', 'Object.entries', 'reports counts in the order of the scenario file'),
   exempt('src/protocols/rooms/mutants.ts', 'Object.entries', 'makes each mutant of a table'),
+  exempt('src/values/fields.ts', 'Object.keys', 'lists keys in the order of the schema'),
   exempt('src/scenario/schema.ts', 'Object.entries', 'lists keys in the order of the schema'),
   exempt('src/scenario/checks.ts', 'Object.values', 'asks whether any argument of a command names a room'),
   exempt('src/checker/properties.ts', 'Object.entries', 'lists checks in the order of their tables'),
