@@ -19,8 +19,9 @@ const parts: Readonly<Record<string, () => Promise<() => Iterable<Row> | AsyncIt
   linux: async () => (await import('./linux.ts')).linuxRows,
 };
 
-/** These programs measure the search. They run only on request, and read their own options. */
+/** These programs measure the search, or compare revisions. They run only on request, and read their own options. */
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
+  against: async () => print((await import('./against.ts')).againstRows()),
   mutants: () => import('./mutants.ts'),
   'decision-stability': () => import('./decision-stability.ts'),
 };
@@ -37,6 +38,10 @@ if (wanted === undefined) {
   const load = parts[wanted];
   if (load === undefined)
     throw new Error(`no part "${wanted}"; there are ${Object.keys({ ...parts, ...programs }).join(', ')}`);
+  await print((await load())());
+}
+
+async function print(rows: Iterable<Row> | AsyncIterable<Row>): Promise<void> {
   console.log(heading);
-  for await (const row of (await load())()) console.log(rowText(row));
+  for await (const row of rows) console.log(rowText(row));
 }
