@@ -18,12 +18,12 @@ const forwardDelayMs = 300;
  * Runs the whole command in a new process with more heap, and returns its exit code. Returns undefined if this process
  * has enough heap, or was started with options for Node.
  */
-export async function rerunWithMoreHeap(): Promise<ExitCode | undefined> {
+export async function rerunWithMoreHeap(v8Flags: readonly string[]): Promise<ExitCode | undefined> {
   const { argv, env, execArgv, execPath } = process;
   const heapMb = availableHeapMb();
   const hasOwnOptions = execArgv.length > 0 || /max.old.space.size/.test(env.NODE_OPTIONS ?? '');
   if (hasOwnOptions || getHeapStatistics().heap_size_limit >= heapMb * 2 ** 20) return undefined;
-  const child = spawn(execPath, [`--max-old-space-size=${heapMb}`, ...argv.slice(1)], { stdio: 'inherit' });
+  const child = spawn(execPath, [`--max-old-space-size=${heapMb}`, ...v8Flags, ...argv.slice(1)], { stdio: 'inherit' });
   const forward = (signal: NodeJS.Signals) => void setTimeout(() => child.kill(signal), forwardDelayMs).unref();
   for (const signal of forwardedSignals) process.on(signal, forward);
   const [code, signal] = (await once(child, 'exit')) as [ExitCode | null, NodeJS.Signals | null];

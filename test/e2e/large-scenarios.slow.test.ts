@@ -31,7 +31,7 @@ describe('a large scenario', () => {
     const protocol = ['--protocol', './telling.ts'];
     // Planning loads the protocol, too.
     const { code, out, err } = await run(folder, [...protocol, '--json', '--set', 'expect=stuck']);
-    expect(err).toMatch(/^Node \n(Node --max-old-space-size=\d+\n)+$/);
+    expect(err).toMatch(/^Node \n(Node --max-old-space-size=\d+\b.*--max-semi-space-size.*\n)+$/);
     // It ends as any other does.
     expect([code, JSON.parse(out).exitCode]).toEqual([1, 1]);
     const environment = { NODE_OPTIONS: '--max-old-space-size=1000' };

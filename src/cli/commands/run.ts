@@ -28,6 +28,7 @@ import { defaultOptions, type ExplorationOptions, explore } from '../../search/e
 import { joinSummaries } from '../../search/join-summaries.ts';
 import { type ExplorationResults, type PlannedRun, runLabel } from '../../search/results.ts';
 import { type ExplorationSummary, type FoundFailure, savedFileNames, summarize } from '../../search/summary.ts';
+import { largeRunFlags } from '../../search/workers/engine-options.ts';
 import { scenarioOfRun } from '../../search/workers/seed-tasks.ts';
 import { scheduleOfSeed } from '../../simulator/random/index.ts';
 import { errorJson, fileProblem } from '../errors.ts';
@@ -122,13 +123,13 @@ export async function runScenarios(
   options: RunRequest,
   terminal: Terminal,
   environment: Environment = {},
-  rerun: () => Promise<ExitCode | undefined> = async () => undefined,
+  rerun: (v8Flags: readonly string[]) => Promise<ExitCode | undefined> = async () => undefined,
 ): Promise<ExitCode> {
   const { json = false } = options;
   const reporters = reportersOf(options.reporter ?? [], environment);
   const plan = planScenarios(orDefaultScenarios(files), options);
-  const isLarge = [...plan.regressions, ...plan.scenarios].some(({ prepared }) => prepared.scenario.large === true);
-  const rerunExitCode = isLarge ? await rerun() : undefined;
+  const v8Flags = flagsIfLarge([...plan.regressions, ...plan.scenarios].map(({ prepared }) => prepared));
+  const rerunExitCode = v8Flags && (await rerun(v8Flags));
   if (rerunExitCode !== undefined) return rerunExitCode;
   const scenarios = planRuns(plan, options);
   const runs = countRuns(scenarios);
@@ -189,6 +190,12 @@ export async function runScenarios(
   const joined = joinSummaries(outcome.summaries, { ended: isInterrupted ? 'interrupted' : 'done', timing });
   const request = { reporters, json, output, terminal, environment, knownErrors: outcome.errors.map(errorJson) };
   return writeReports(joined, request, presentationOf(joined, outcome, scenarios, terminal));
+}
+
+/** Undefined if no scenario is large. */
+function flagsIfLarge(all: readonly ScenarioRuns['prepared'][]): readonly string[] | undefined {
+  if (!all.some(({ scenario }) => scenario.large === true)) return undefined;
+  return all.some(({ system }) => system.cost.needsCodeCache) ? [] : largeRunFlags;
 }
 
 /** The text has only the last lines, because each scenario was printed when it was done. */

@@ -1,5 +1,5 @@
 /**
- * Options of V8 for many short runs. They change no result. They apply to the whole process, so only commands
+ * Options of V8 for many short runs, and for one large run. They change no result. They apply to the whole process, so only commands
  * set them, never the library.
  */
 import { setFlagsFromString } from 'node:v8';
@@ -19,7 +19,16 @@ const flags = [
 /** V8 prints an error for a flag that it does not know, so newer versions keep their defaults. */
 const newestTestedNode = 26;
 
+const isTestedNode = Number.parseInt(process.versions.node, 10) <= newestTestedNode;
+
 export function setV8Flags(): void {
-  if (Number.parseInt(process.versions.node, 10) > newestTestedNode) return;
-  for (const flag of flags) setFlagsFromString(flag);
+  if (isTestedNode) for (const flag of flags) setFlagsFromString(flag);
 }
+
+/**
+ * For the command line of a large run of a protocol. With 50,000 clients they save 8% of the time, for a fifth more
+ * memory. Not for programs, because each of their threads would get the large young generation.
+ */
+export const largeRunFlags: readonly string[] = isTestedNode
+  ? ['--min-semi-space-size=64', '--max-semi-space-size=64', '--heap-growing-percent=400', '--no-parallel-scavenge']
+  : [];
