@@ -15,6 +15,7 @@ import { execute } from '../run/execution.ts';
 import { knownNamesOf, type RunOptions } from '../run/index.ts';
 import { errorAt, InputError, type ScenarioError } from '../scenario/errors.ts';
 import { type ParsedScenario, parseScenario } from '../scenario/index.ts';
+import { sourceOfData } from '../scenario/source.ts';
 import type { SystemUnderTest } from '../simulator/index.ts';
 import { scheduleOfSeed } from '../simulator/random/index.ts';
 import { TraceRecorder } from '../timeline/causes.ts';
@@ -152,7 +153,7 @@ export function unknownSituationError(given: readonly string[], { entries }: Pla
 
 function parseChanged({ file, system, chosen, services }: Source, data: unknown) {
   const options = { protocol: chosen?.protocol.name, readCompose: () => defined(services, 'the compose file') };
-  return parseScenario(JSON.stringify(data), file, knownNamesOf([...registry.values(), system]), options);
+  return parseScenario(sourceOfData(data, file), file, knownNamesOf([...registry.values(), system]), options);
 }
 
 /** The heal of a profiling run is not the heal of the seed's run. */

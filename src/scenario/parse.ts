@@ -44,12 +44,12 @@ export interface InvalidScenario {
 
 /** Reads a scenario file. `file` is its name in errors. Never throws, whatever the text. */
 export function parseScenario(
-  text: string,
+  text: string | SourceDocument,
   file: string,
   names: KnownNames,
   options: ParseOptions & { readonly readCompose?: ComposeReader } = {},
 ): ParsedScenario | InvalidScenario {
-  const source = readSource(text, file);
+  const source = typeof text === 'string' ? readSource(text, file) : text;
   if (!(source instanceof SourceDocument)) return { errors: sortErrors(source) };
   const overrideErrors = applyOverrides(source, options.set ?? []);
   if (overrideErrors.length > 0) return { errors: overrideErrors };
@@ -189,7 +189,7 @@ function keepTexts(source: SourceDocument): void {
   const programs = valuesOf(source.nodeAt(['programs'])).filter((program) => isMap(program));
   const environments = programs.flatMap((program) => [program.get('env'), program.getIn(['upgrade', 'env'])]);
   for (const node of [source.nodeAt(['seed']), ...environments.flatMap(valuesOf)]) {
-    if (isScalar(node) && node.value !== null && node.source !== undefined) node.value = node.source;
+    if (isScalar(node) && node.value !== null) node.value = node.source ?? String(node.value);
   }
 }
 

@@ -7,7 +7,7 @@ import {
   type Alias,
   Composer,
   type CST,
-  type Document,
+  Document,
   isAlias,
   isMap,
   isNode,
@@ -190,6 +190,11 @@ export function readSource(text: string, file: string): SourceDocument | readonl
     return [errorAt(start, 'the file is empty', 'a scenario has at least programs or a protocol')];
   }
   return source;
+}
+
+/** For a generated scenario, which has no lines. Parsing it as text took 3% of a search. */
+export function sourceOfData(data: unknown, file: string): SourceDocument {
+  return new SourceDocument(file, '', new Document(JSON.parse(JSON.stringify(data)), { aliasDuplicateObjects: false }));
 }
 
 const maxDepth = 100;
