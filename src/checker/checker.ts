@@ -192,7 +192,7 @@ export class Checker implements Events {
     const handlers: ((...values: Parameters<Events[Name]>) => void)[] = [];
     this.#subscriptions.push((listener) => {
       const method = listener[name];
-      if (method !== undefined) handlers.push((...values) => Reflect.apply(method, listener, values));
+      if (method !== undefined) handlers.push((method as (...values: unknown[]) => void).bind(listener));
     });
     return (...values) => {
       for (const handler of handlers) handler(...values);

@@ -245,10 +245,11 @@ export class FaultLog {
     const earliestEndUs = (sentUs ?? 0) - this.#options.recoveryLimitUs;
     const fits = (fault: Fault) =>
       (fault.endUs ?? never) >= earliestEndUs && filter(fault) && this.#isOnPath(fault, path.message, clients);
-    const candidates = this.#listsOf(clients).flatMap((faults) => {
+    const candidates: (Fault | undefined)[] = [];
+    for (const faults of this.#listsOf(clients)) {
       const firstLater = partitionPoint(faults, ({ startSeq }) => startSeq < sentSeq);
-      return [scan(faults, firstLater - 1, -1, fits), scan(faults, firstLater, 1, fits)];
-    });
+      candidates.push(scan(faults, firstLater - 1, -1, fits), scan(faults, firstLater, 1, fits));
+    }
     const distanceOf = ({ startUs = 0, endUs = 0, endSeq }: Fault) => {
       if (sentUs === undefined) return Number(endSeq < sentSeq);
       return endSeq < sentSeq ? sentUs - endUs : Math.max(0, startUs - sentUs);

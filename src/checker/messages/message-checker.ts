@@ -211,7 +211,8 @@ export class MessageChecker {
 
   /** The messages of a room that were confirmed or delivered before an event. */
   committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
-    return this.#room(room).messages.flatMap(({ id, committedSeq }) => (committedSeq < beforeSeq ? [id] : []));
+    const { messages } = this.#room(room);
+    return messages.filter(({ committedSeq }) => committedSeq < beforeSeq).map(({ id }) => id);
   }
 
   #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {

@@ -56,16 +56,19 @@ export function messageOf(bytes: Uint8Array): Message {
   return { id: messageIdOf(bytes), bytes };
 }
 
+/** With `byteAt` this function is too large to be inlined. */
 function wordAt(bytes: Uint8Array, offset: number): number {
   return (
-    byteAt(bytes, offset) |
-    (byteAt(bytes, offset + 1) << 8) |
-    (byteAt(bytes, offset + 2) << 16) |
-    (byteAt(bytes, offset + 3) << 24)
+    (bytes[offset] as number) |
+    ((bytes[offset + 1] as number) << 8) |
+    ((bytes[offset + 2] as number) << 16) |
+    ((bytes[offset + 3] as number) << 24)
   );
 }
 
 /** The last word, of fewer than four bytes. The digest includes the length, so padding with zeros is safe. */
 function lastWordAt(bytes: Uint8Array, offset: number): number {
-  return byteAt(bytes, offset) | ((bytes[offset + 1] ?? 0) << 8) | ((bytes[offset + 2] ?? 0) << 16);
+  let word = 0;
+  for (let index = bytes.length - 1; index >= offset; index--) word = (word << 8) | byteAt(bytes, index);
+  return word;
 }

@@ -71,6 +71,8 @@ export class ReconnectTimes implements Property {
   readonly #gateways = new Map<NodeId, NodeId>();
   readonly #crashed = new Set<NodeId>();
   readonly #absences = new Map<NodeId, Absence>();
+  /** A client without an absence. Saves a lookup for each further delivery of a page. */
+  #presentClient: NodeId | undefined;
   /** By room and position, when a replica first applied the message. */
   readonly #appliedUs = new Map<RoomId, number[]>();
 
@@ -107,9 +109,12 @@ export class ReconnectTimes implements Property {
   }
 
   delivered(client: NodeId, room: RoomId, position: number, _message: Message): void {
-    if (this.#absences.size === 0) return;
+    if (client === this.#presentClient) return;
     const absence = this.#absences.get(client);
-    if (absence === undefined) return;
+    if (absence === undefined) {
+      this.#presentClient = client;
+      return;
+    }
     const gateway = this.#gateways.get(client);
     if (gateway !== undefined && !this.#crashed.has(gateway)) absence.reconnectedUs ??= this.#nowUs();
     const next = this.#appliedUs.get(room)?.[position + 1] ?? Number.POSITIVE_INFINITY;
@@ -120,6 +125,7 @@ export class ReconnectTimes implements Property {
   }
 
   #startAbsence(client: NodeId): void {
+    this.#presentClient = undefined;
     if (!this.#absences.has(client)) this.#absences.set(client, { sinceUs: this.#nowUs(), reconnectedUs: undefined });
   }
 }

@@ -128,6 +128,10 @@ export class Transport {
   readonly #strictCounts = new Map<string, number>();
   /** The most recent kind that needs no more strict checks; saves a lookup. */
   #knownKind: string | undefined;
+  /** One packet often goes to many nodes in turn. */
+  #latestPacket: AnyPacket | undefined;
+  /** The codec's `key` names the packet, so that a recorded fault hits the same one in a replay. */
+  #latestKey: string | undefined;
 
   constructor(options: {
     readonly queue: EventQueue;
@@ -160,8 +164,11 @@ export class Transport {
     const network = this.#network;
     const wirePacket = this.wire === undefined ? packet : this.wire.encode(packet);
     if (network.hasBandwidthLimit) network.setPacketSize(wireBytes(wirePacket));
-    // The codec's `key` names the packet, so that a recorded fault hits the same one in a replay.
-    const fate = network.decide(from, to, packet.kind, this.#codec?.key?.(packet));
+    if (packet !== this.#latestPacket) {
+      this.#latestKey = this.#codec?.key?.(packet);
+      this.#latestPacket = packet;
+    }
+    const fate = network.decide(from, to, packet.kind, this.#latestKey);
     for (const watch of this.watchers) watch(from, to, packet, fate);
     if (fate.arrivesNormally) {
       this.#log.tracePacket('send', from, to, packet);

@@ -43,9 +43,8 @@ export interface SimulatorServices {
  * The `Host` of one process. It also takes the observations itself, so that a delivery costs no extra object. Every
  * call is rejected unless this process is handling an event.
  *
- * Protocols may destructure its methods. The hot ones (those of `Host`, `delivered` and `applied`) are arrow functions,
- * which cost no time but 650 bytes per process: 5% of a client of the built-in `rooms` protocol. The others are bound
- * on each access.
+ * Protocols may destructure its methods. Those of `Host` are arrow functions, which cost 320 bytes per process.
+ * Observations are bound on each access. Compiled code drops that step, and saves the cache miss for a closure.
  */
 export class ProcessHost implements Host<AnyPacket>, Observer {
   // First the fields that each delivery reads, so that they share a cache line.
@@ -149,7 +148,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.outcome(this.id, room, messageId, outcome, reason);
   }
 
-  readonly delivered = (room: RoomId, position: number, message: Message): void => {
+  delivered(room: RoomId, position: number, message: Message): void {
     const isValid =
       this.#mayReportDelivered &&
       (isValidDelivery(room, position, message) || this.#parts.validator.isSparseDelivery(room, position, message));
@@ -157,7 +156,7 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     const contentHash = this.#digest.hashOfEntry(room, position, message);
     this.#digest.addDetail(observations.delivered.tag, this.id, position, contentHash);
     this.#observer.delivered(this.id, room, position, message);
-  };
+  }
 
   listed(room: RoomId, change: ListChange): void {
     if (!this.#accepts('listed', room, change)) return;
@@ -222,13 +221,13 @@ export class ProcessHost implements Host<AnyPacket>, Observer {
     this.#observer.readReturned(this.id, read, from, items, head, oldest);
   }
 
-  readonly applied = (room: RoomId, position: number, message: Message): void => {
+  applied(room: RoomId, position: number, message: Message): void {
     const isValid = this.#mayReportApplied && isValidDelivery(room, position, message);
     if (!this.#acceptsMessage('applied', isValid, room, position, message)) return;
     const contentHash = this.#digest.hashOfEntry(room, position, message);
     this.#digest.addDetail(observations.applied.tag, this.id, position, contentHash);
     this.#observer.applied(this.id, room, position, message);
-  };
+  }
 
   restored(room: RoomId, position: number): void {
     if (!this.#accepts('restored', room, position)) return;

@@ -203,8 +203,9 @@ export class ClientRooms {
 
   /** Reports deliveries to the checker. The first has position `before + 1`. */
   #report(room: RoomCursor, before: number, items: readonly Message[], cursorAfter: number): void {
-    let position = before;
-    for (const message of items) this.#observe.delivered(room.room, ++position, message);
+    // Iterators over frozen arrays are slow.
+    for (let nth = 0; nth < items.length; nth++)
+      this.#observe.delivered(room.room, before + nth + 1, items[nth] as Message);
     room.delivered = cursorAfter;
     if (room.delivered - room.reported >= this.#window / 2)
       this.#connection.acknowledge(this.#reportedCursor(room), false);

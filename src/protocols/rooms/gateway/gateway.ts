@@ -174,10 +174,8 @@ export class Gateway implements Process<Packet> {
     for (const { client, nonce, memberships } of packet.clients) {
       const connection = this.#clients.get(client);
       if (connection?.nonce !== nonce) continue;
-      const rooms = new Set(
-        memberships.flatMap((membership) => this.#addMembership(shard, connection, membership) ?? []),
-      );
-      for (const room of rooms) changedRooms.add(room);
+      const rooms = new Set(memberships.map((membership) => this.#addMembership(shard, connection, membership)));
+      for (const room of rooms) if (room !== undefined) changedRooms.add(room);
       for (const name of connection.rooms) {
         const room = this.#rooms.get(name);
         if (this.#routes.to(name) === shard && room !== undefined && !rooms.has(room)) this.#removeMember(name, client);

@@ -104,7 +104,7 @@ export class GatewayRoom {
     const from = cursor?.joinNumber === joinNumber ? cursor.position : since;
     const subscriber = { connection, joinNumber, since, acknowledged: from, sent: from, sentAtHello: from };
     this.#subscribers.set(connection.client, subscriber);
-    if (!connection.rooms.includes(room)) connection.rooms = [...connection.rooms, room];
+    if (!connection.rooms.includes(room)) connection.rooms = connection.rooms.concat(room);
   }
 
   /** Ends the membership unless its join number is higher than `joinNumber`. */
