@@ -1,8 +1,8 @@
 /** Rule 1, for a client that reports lists: the part of its list that shows the finding. */
 import { excerptOf } from '../base/lists.ts';
 import type { ListEntry, MessageId } from '../contract/index.ts';
-import { isObservation } from '../simulator/index.ts';
-import { type Line, Rank, type Story } from './story.ts';
+import { isObservation, type TraceEntry } from '../simulator/index.ts';
+import { deliveredId, type Line, Rank, type Story } from './story.ts';
 
 interface Shown {
   readonly index: number;
@@ -39,12 +39,16 @@ function showsFinding({ finding: { kind, related } }: Story, list: readonly List
   return kind === 'out-of-order' && settled.slice(0, Math.max(0, settled.indexOf(id))).some((each) => each === related);
 }
 
-function describeList({ followed, messages }: Story, list: readonly ListEntry[], id: MessageId): string {
+function describeList({ followed, entries }: Story, list: readonly ListEntry[], id: MessageId): string {
   const names = list.map(({ message, isPending }) => `${message.id}${isPending ? ' (pending)' : ''}`);
   const own = list.flatMap(({ message }, index) => (followed.includes(message.id) ? index : []));
   if (own.length > 0) return excerptOf(names, own);
-  const sent = [...messages.keys()];
-  const older = new Set(sent.slice(0, sent.indexOf(id)));
+  const answered = entries.flatMap((entry) => deliveredId(entry) ?? confirmedId(entry) ?? []);
+  const older = new Set(answered.includes(id) ? answered.slice(0, answered.indexOf(id)) : answered);
   const place = list.findLastIndex(({ message }) => older.has(message.id));
   return `${excerptOf(names, [place, place + 1])}, without ${id}`;
+}
+
+function confirmedId(entry: TraceEntry): MessageId | undefined {
+  return isObservation(entry, 'outcome') && entry.detail[2] === 'accepted' ? entry.detail[1] : undefined;
 }

@@ -2,7 +2,7 @@
 import { excerptOf } from '../../base/lists.ts';
 import type { MessageId } from '../../contract/index.ts';
 import type { EventOf } from './events.ts';
-import { type MessageRecord, nameOfMessage } from './records.ts';
+import { type MessageRecord, nameOfMessage, never } from './records.ts';
 
 export interface Entry {
   readonly id: MessageId;
@@ -100,7 +100,9 @@ export class VisibleList {
   describe(message: MessageRecord, other = message): string {
     const { entries } = this;
     const own = entries.flatMap((entry, index) => (entry.message === message || entry.message === other ? index : []));
-    const place = entries.findLastIndex((entry) => (entry.message?.sentSeq ?? -1) < message.sentSeq);
+    // An outbox may hold a message for long, so the time of sending says less about its place.
+    const placedSeq = message.committedSeq === never ? message.sentSeq : message.committedSeq;
+    const place = entries.findLastIndex((entry) => (entry.message?.committedSeq ?? never) < placedSeq);
     const names = entries.map(({ id, isPending }) => `${nameOfMessage(id)}${isPending ? ' (pending)' : ''}`);
     return excerptOf(names, own.length > 0 ? own : [place, place + 1]);
   }

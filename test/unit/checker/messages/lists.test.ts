@@ -73,6 +73,7 @@ describe('a list', () => {
     ['no client ever got it; b shows [m1, m2, m4]', `${four}; b: m1 m2 m4`],
     ['no client ever got it; b shows […, m2, m3]', `${four}; b: m1 m2 m3`],
     ['no client ever got it; b shows […, m3, m4 (pending)]', `${four}; b: m1 m2 m3 m4?`],
+    ['b shows [m1, m3, late]', `c broadcast late; ${sent('m1', 'm2', 'm3')}; late accepted; b: m1 m3 late`],
     ['m1 was confirmed to a, and no client ever got it', `${four}; b: ^ m2 m3 m4`],
     ['b never got m2, which c got', `${concurrent}; c joined; c: m1 m2 m3; b: m1 m3`],
     ['m2 has vanished from the list of b: [m1, m3, m4]', `${four}; b: m1 m2 m3 m4; b: m1 m3 m4`],
