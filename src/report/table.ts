@@ -229,7 +229,7 @@ function adviceOf({ testCase, runs, situations, size, randomRuns, weakerGuarante
     isPowerLossHarmless(runs) && { text: 'Not tested: recovery from lost writes (no power loss hit unsynced data).' },
     isGreen &&
       isComplete &&
-      runs.every(({ protocol }) => protocol === 'programs') &&
+      runs.some(({ protocol }) => protocol === 'programs') &&
       situations.every(({ hasCrowd }) => !hasCrowd) && {
         text: 'Not tested: a crowd. Add `users: 1000` to a client of `defineClient`.',
       },

@@ -96,7 +96,7 @@ function stepsOf(story: Story): readonly TimelineStep[] {
   // In a work queue, any consumer could have got the message.
   if (paths[0]?.receivers.size === 0)
     for (const entry of entries) if (deliveredId(entry) !== undefined) nodes.add(entry.node);
-  for (const process of Array.from(nodes, story.processOf)) nodes.add(process);
+  for (const shared of Array.from(nodes, story.processOf)) nodes.add(shared);
   const faults = faultLines(story, moments, nodes);
   // If a disk has lost the message, the network explains little.
   const demotion = ofDisks.some(({ rank, isFault }) => isFault && rank === Rank.essential) ? Rank.useful : 0;

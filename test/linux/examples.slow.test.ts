@@ -1,9 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { portableFiles, shippedFiles } from '../support/shipped.ts';
 import { describeLinux } from './compare.ts';
 
-const examples = [...shippedFiles].filter(([name]) => !portableFiles.has(name));
+const isLarge = (file: string) => /^large: true$/m.test(readFileSync(file, 'utf8'));
+const examples = [...shippedFiles].filter(([name, file]) => !portableFiles.has(name) && !isLarge(file));
 
 describeLinux('the example', ['redis-server', 'postgres', 'nats-server', 'etcd', 'python3'], () => {
   it.each(examples)('%s ends as it expects', (_name, file) => {

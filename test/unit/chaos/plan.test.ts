@@ -48,13 +48,30 @@ function largestIn(scenarios: readonly Scenario[]) {
 const usual = chaosWith();
 const usualRuns = usual.all();
 
+const withUsers = (keys: object = {}) =>
+  chaosWith({ programs: { ...cluster.programs, client: { ...cluster.programs.client, users: 500 } }, ...keys });
+const crowd = withUsers();
+
 describe('a plan', () => {
   it('has a valid scenario for each kind of situation', () => {
     const db = { commands: { compact: 'request' }, upgrade: { env: { TRAITS: 'next' } } };
     const claims = chaosWith({ 'may-lose': { of: ['db'] }, topology: { rooms: 2 } }, db);
     for (const { name } of claims.plan.entries) expect(broadcastsIn(claims.scenarioOf([name])), name).not.toEqual([]);
-    const kinds = [...usual.plan.entries, ...claims.plan.entries].map(({ kind }) => kind);
+    const kinds = [...usual.plan.entries, ...claims.plan.entries, ...crowd.plan.entries].map(({ kind }) => kind);
     expect(new Set(kinds)).toEqual(new Set(kindNames));
+  });
+
+  it('has all users only in the situations of a crowd', () => {
+    const { entries, groups } = crowd.plan;
+    const hasCrowd = (names: readonly string[]) => entries.some((each) => each.hasCrowd && names.includes(each.name));
+    const { clients } = usualRuns[0]!.topology;
+    for (const names of groups) expect(crowd.scenarioOf(names).topology.clients).toBe(hasCrowd(names) ? 500 : clients);
+    expect(crowd.randomRuns(3).map(({ topology }) => topology.clients)).toEqual([clients, clients, clients]);
+  });
+
+  it('keeps the users that the scenario names', () => {
+    const { plan, scenarioOf } = withUsers({ faults: [{ at: '1s', disconnect: 'c20' }] });
+    expect(scenarioOf(plan.groups[0]!).topology.clients).toBe(20);
   });
 
   it('has each name once', () => {

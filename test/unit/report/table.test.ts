@@ -132,7 +132,7 @@ describe('the table', () => {
       { violations: [violationOf('contract/threw')], broadcasts: 9_000 },
     ];
     expect(textOf(calm, runs)).toMatch(
-      /tried +up to 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d$/m,
+      /tried +up to 3 clients and 2,400 messages, the largest 1.5 MB, with quotes and no line breaks\s+clients away for 2 h, clock steps of 3 d$/m,
     );
   });
 });
@@ -165,6 +165,11 @@ describe('the advice', () => {
     const isAdvised = (states: States) => textOf(states).includes('explore chat.yaml --for');
     const others = (['held', 'not run', 'lost'] as const).map((state) => ({ ...calm, 'pauses/db': state }));
     expect(others.map(isAdvised)).toEqual([true, false, false]);
+  });
+
+  it('says so if programs have held without a crowd', () => {
+    const textFor = (protocol: string) => textOf(calm, [{ protocol }]);
+    expect(['programs', 'rooms'].map((protocol) => textFor(protocol).includes('users: 1000'))).toEqual([true, false]);
   });
 
   it('says so if no power loss hit unsynced data, unless one has failed', () => {

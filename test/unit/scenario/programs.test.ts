@@ -60,6 +60,13 @@ describe('a scenario of programs', () => {
     expect(scenarioOf(`${text}topology: { clients: 3 }\n`).scenario.workload.senders).toEqual([2, 3, 1]);
   });
 
+  it('numbers the copies of all programs before their further users', () => {
+    const text = `${head}  admin: { run: ./a.js, role: client, users: 2, devices: 3 }\nworkload: { senders: [admin] }\n`;
+    const { workload, topology, programs } = scenarioOf(text).scenario;
+    expect([workload.senders, topology.clients]).toEqual([[1, 2, 3, 7, 8, 9], 9]);
+    expect(programs?.[0]).toMatchObject({ nodes: ['admin1', 'admin2', 'admin3'], finalReader: 'admin7' });
+  });
+
   it('takes the names of clients as members and in operations', () => {
     const keys = 'topology: { rooms: { a: { members: [person2, c1] } } }\noperations: [{ at: 1s, connect: person3 }]';
     const { topology, operations } = scenarioOf(`${head}  client: { run: ./a.js, role: client }\n${keys}\n`).scenario;
@@ -114,6 +121,8 @@ describe('of programs it is an error', () => {
       '{ a: { run: ./a.js, count: 2 }, a2: { run: ./a.js }, b: { run: ./b.js, role: client } }',
       '2:43: "a2" is the name of a copy of another program',
     ],
+    ['{ a: { run: ./a.js, users: 5 } }', '2:13: only a client has users; add role: client'],
+    ['{ a: { run: ./a.js, role: client, devices: 2 } }', '2:13: devices needs users; add users: 2, or more'],
     ['{ a: { run: ./a.js, role: user } }', '2:37: expected server or client, found "user"'],
     ['{ a: { run: ./a.js, file: x, role: client } }', '2:31: unknown key "file"; did you mean "files"?'],
   ])('programs: %s', (programs, error) => {
