@@ -54,7 +54,7 @@ const licenses = {
       const file = files.find((name) => /^licen[sc]e/i.test(name)) ?? 'README.md';
       return `# ${posix(relative('node_modules', folder))}\n\n${readFileSync(join(folder, file), 'utf8')}\n`;
     });
-    this.emitFile({ type: 'asset', fileName: 'LICENSES.md', source: texts.join('') });
+    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('') });
   },
 };
 
