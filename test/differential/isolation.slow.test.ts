@@ -110,3 +110,9 @@ it('runs an addon that computes, and a logger that would start a thread', () => 
   expect(lines).toEqual([expect.stringContaining('"$2b$'), expect.stringContaining('"$2b$')]);
   expect(runAlone(folder, 'main.cjs').lines).toEqual(lines);
 });
+
+it('lets a program end whose addon has queued native work', () => {
+  const folder = temporaryFolder({ 'main.cjs': `import('@platformatic/kafka');` });
+  symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  expect(runAlone(folder, 'main.cjs', { within: '1s' }).ending).toContain('code 0');
+});

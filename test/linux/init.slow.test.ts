@@ -44,7 +44,7 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     [`nats://shop:${password}@db:4222`, '@nats-io/jetstream', { image: 'nats', volumes: ['./nats.conf:/nats.conf'] }],
     [
       'kafka://db:19092',
-      'kafkajs',
+      '@platformatic/kafka',
       { image: 'apache/kafka', environment: { KAFKA_ADVERTISED_LISTENERS: 'OUT://localhost:9092,IN://db:19092' } },
     ],
   ])('gives the client %s, and copies no secret', async (url, library, db) => {

@@ -5,38 +5,35 @@
 // Kafka leaves durability to its replicas. A single broker survives a crash, but a power loss only with
 // `log.flush.interval.messages=1`.
 import { randomUUID } from 'node:crypto';
-import { Kafka, logLevel } from 'kafkajs';
+import { Admin, Consumer, Producer } from '@platformatic/kafka';
 import { defineClient } from 'tutti/user';
 
 const urls = process.env.SERVER.split(',').map((url) => new URL(url));
 const [username, password] = [urls[0].username, urls[0].password].map(decodeURIComponent);
-const sasl = username ? { mechanism: 'plain', username, password } : undefined;
-const kafka = new Kafka({ brokers: urls.map(({ host }) => host), sasl, connectionTimeout: 5000, logLevel: logLevel.ERROR });
+const sasl = username ? { sasl: { mechanism: 'PLAIN', username, password } } : {};
+const options = { clientId: 'tutti', bootstrapBrokers: urls.map(({ host }) => host), ...sasl };
 
 defineClient({
-  async connect({ rooms, signal, lost }) {
-    const [admin, producer] = [kafka.admin(), kafka.producer()];
-    signal.addEventListener('abort', () => Promise.allSettled([admin.disconnect(), producer.disconnect()]));
-    await Promise.all([admin.connect(), producer.connect()]);
-    await admin.createTopics({ topics: rooms.map((room) => ({ topic: `tutti-${room}`, numPartitions: 1 })) });
-    return { producer, lost, close: () => producer.disconnect() };
+  async connect({ rooms, signal }) {
+    const [admin, producer] = [new Admin(options), new Producer(options)];
+    signal.addEventListener('abort', () => Promise.allSettled([admin.close(), producer.close()]));
+    const existing = await admin.listTopics();
+    const topics = rooms.map((room) => `tutti-${room}`).filter((topic) => !existing.includes(topic));
+    if (topics.length > 0) await admin.createTopics({ topics, partitions: 1 }).catch(unlessCreatedByAnother);
+    return { producer, close: () => producer.close() };
   },
-  send: ({ producer }, { room, text }) => producer.send({ topic: `tutti-${room}`, acks: -1, messages: [{ value: text }] }),
-  async receive({ lost }, { room, after = -1, closed, deliver }) {
+  send: ({ producer }, { room, text }) => producer.send({ acks: -1, messages: [{ topic: `tutti-${room}`, value: Buffer.from(text) }] }),
+  async *receive(_connection, { room, after = -1, signal }) {
     // A new group does not wait for the session of a dead member to expire.
-    const consumer = kafka.consumer({ groupId: `tutti-${randomUUID()}`, retry: { restartOnFailure: async () => false } });
-    consumer.on(consumer.events.CRASH, ({ payload }) => lost(payload.error));
-    const eachMessage = async ({ message: { value, offset } }) => {
-      if (Number(offset) > after) await deliver({ text: String(value), cursor: Number(offset) });
-    };
-    try {
-      await consumer.subscribe({ topic: `tutti-${room}`, fromBeginning: true });
-      await consumer.run({ autoCommit: false, eachMessage });
-      await closed;
-    } finally {
-      await consumer.disconnect();
-    }
+    const consumer = new Consumer({ ...options, groupId: `tutti-${randomUUID()}`, autocommit: false, maxWaitTime: 1000 });
+    signal.addEventListener('abort', () => consumer.close(true).catch(() => {}));
+    for await (const { value, offset } of await consumer.consume({ topics: [`tutti-${room}`], mode: 'earliest' }))
+      if (offset > after) yield { text: String(value), cursor: Number(offset) };
   },
   retry: true,
   timeoutMs: 15_000,
 });
+
+function unlessCreatedByAnother(error) {
+  if (!error.findBy?.('apiId', 'TOPIC_ALREADY_EXISTS')) throw error;
+}

@@ -54,7 +54,7 @@ function kafkaAddress({ value }: Endpoint): string | undefined {
 export const servers: Readonly<Record<string, Server>> = {
   kafka: {
     images: ['kafka', 'kafka-native', 'cp-server'],
-    packages: { kafkajs: '2.2.4' },
+    packages: { '@platformatic/kafka': '1.35.0' },
     url: (service) => `kafka://${kafkaAddress(service)?.replace(/^:/, `${service.host}:`) ?? `${service.host}:9092`}`,
     takesList: true,
     todo: (service) =>

@@ -167,7 +167,11 @@ function runTimers(): void {
   drainTicks();
 }
 
-const hasImmediates = (): boolean => timers.immediateInfo[immediateInfoFields.kRefCount] > 0;
+/** `kRefCount` also counts native immediates, such as the finalizers of an addon. Only the real loop runs those. */
+function hasImmediates(): boolean {
+  const { immediateInfo } = timers;
+  return immediateInfo[immediateInfoFields.kCount] > 0 && immediateInfo[immediateInfoFields.kRefCount] > 0;
+}
 
 function isAlive(): boolean {
   return referenced.size + closing.length + timers.timeoutInfo[0] > 0 || nextTaskDueUs() < Infinity || hasImmediates();

@@ -16,7 +16,7 @@ import {
 } from '../system.ts';
 import { afterRealPromise, afterRealWork } from '../thread-pool.ts';
 
-const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate'];
+const pureAddons = ['bcrypt', 'argon2', 'bufferutil', 'utf-8-validate', '@node-rs/crc32'];
 
 /** Addons that are known to use the real disk or network. */
 const ioAddons =
