@@ -149,8 +149,8 @@ export function withOwnRegressions(given: readonly string[]): readonly string[] 
 /** Reads all scenarios and regressions. @throws InputError with every mistake, before anything runs. */
 export function planScenarios(given: readonly string[], request: ScenarioRequest): Plan {
   const found = findScenarioFiles(given);
-  const files = given.some(isLinuxExample) ? found.files : found.files.filter((file) => !isLinuxExample(file));
   if (found.errors.length > 0) throw new InputError(found.errors);
+  const files = given.some(isLinuxExample) ? found.files : found.files.filter((file) => !isLinuxExample(file));
   const chosenProtocol = request.protocol === undefined ? undefined : chooseProtocol(request.protocol);
   const scenarios: PlannedScenario[] = [];
   const regressions: Regression[] = [];

@@ -91,6 +91,10 @@ it('the shipped scenarios run without the Linux examples', () => {
   expect(skippedNote).toContain('linux');
 });
 
+it('a path in a missing folder is an error of the input', () => {
+  expect(() => planScenarios(['missing/a.yaml'], {})).toThrow(/^missing\/a.yaml/);
+});
+
 describe('the default scenarios', () => {
   it.each([
     [{ 'tutti.yaml': '', 'scenarios/regressions/a.json': '' }, ['tutti.yaml', 'scenarios']],
