@@ -6,7 +6,7 @@ import type { KnownFinding, Scenario } from '../scenario/index.ts';
 import { classesOf, type GeneratedScenario, Generator, withSmallTopology } from './generator.ts';
 import { type ChaosInput, withDrawn } from './input.ts';
 import { withoutClasses } from './known.ts';
-import { programOf } from './measure-profile.ts';
+import { profiledNodesOf, programOf } from './measure-profile.ts';
 import { Plan } from './plan.ts';
 import { guessProfile, type Profile } from './profile.ts';
 import { classesOfSeed } from './protocols/classes.ts';
@@ -55,8 +55,9 @@ export class Chaos {
   #guess(earlier?: Profile): Profile {
     const { system } = this.#input;
     const layout = buildNodeLayout(system, topologyOf(this.#scenario, system));
+    const isProfiled = profiledNodesOf(this.#scenario);
     const nodes = layout.nodes
-      .filter(({ runsOn }, index) => runsOn === undefined && !layout.finalReaders.includes(index + 1))
+      .filter((spec, index) => isProfiled(spec) && !layout.finalReaders.includes(index + 1))
       .map((spec) => ({
         name: spec.name,
         program: programOf(spec),

@@ -7,7 +7,6 @@ import {
   formatDuration,
   type Scenario,
 } from '../scenario/index.ts';
-import type { ProgramPlan } from '../scenario/types.ts';
 import { formatSize } from '../values/units.ts';
 import { type ChaosInput, isStated, withDrawn } from './input.ts';
 import { type Parameters, usualParameters } from './parameters.ts';
@@ -70,7 +69,7 @@ export function withSmallTopology(
   };
   const small = withDrawn(data, { topology });
   if (scenario.programs === undefined) return small;
-  return withClients(small, Math.min(scenario.topology.clients, fewClientsOf(scenario.programs, data)));
+  return withClients(small, Math.min(scenario.topology.clients, fewClientsOf(scenario, data)));
 }
 
 function withClients(data: ScenarioFragment, clients: number): ScenarioFragment {
@@ -78,13 +77,14 @@ function withClients(data: ScenarioFragment, clients: number): ScenarioFragment 
 }
 
 /** One client per copy, and all that the scenario names. */
-function fewClientsOf(programs: readonly ProgramPlan[], data: ScenarioFragment): number {
+function fewClientsOf({ programs = [], operations, faults, network }: Scenario, data: ScenarioFragment): number {
   const lastClientIn = (value: unknown, key: string): number => {
     if (typeof value === 'number') return key === 'members' ? value : 0;
     if (typeof value === 'string') return [clientNumber(value, programs)].find(Number.isFinite) ?? 0;
     return Object.entries(value ?? {}).reduce((last, [name, part]) => Math.max(last, lastClientIn(part, name)), 0);
   };
-  const { operations, faults, workload, topology, network } = data;
+  // Parsed senders and members would list all users.
+  const { workload, topology } = data;
   return Math.max(clientCopiesOf(programs), lastClientIn([operations, faults, workload, topology, network], ''));
 }
 

@@ -3,6 +3,7 @@ import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { MessageId, NodeId } from '../contract/index.ts';
 import type { Execution, SituationResult } from '../run/index.ts';
+import { clientName, type Scenario } from '../scenario/index.ts';
 import type { SimNode, SimNodeSpec, TraceEntry } from '../simulator/index.ts';
 import { guessProfile, type Profile, type ProfiledNode, type Step, smallBytes } from './profile.ts';
 import type { EventData } from './script.ts';
@@ -21,10 +22,12 @@ const startEvents = 400;
 /** Further events of one kind are mostly those of a fan-out, or background traffic. */
 const maxStepsOfKind = 3;
 const maxTimers = 12;
+const maxUsersOfList = 3;
 
-export function measureProfile(trace: Trace, { simulator, phases }: Execution): Profile {
+export function measureProfile(trace: Trace, { simulator, phases, scenario }: Execution): Profile {
   const situations = phases.situations.results();
-  const nodes = simulator.participants.filter((node) => !isFinishedJob(node));
+  const isProfiled = profiledNodesOf(scenario);
+  const nodes = simulator.participantsAndUsers.filter((node) => isProfiled(node.spec) && !isFinishedJob(node));
   const stepsIn = (entries: Trace) => stepsOf(entries, nodes);
   const [messages = []] = tracesOf(singleMessages.name, trace, situations);
   const [restart = []] = tracesOf(allCrash.name, trace, situations);
@@ -57,6 +60,16 @@ export function measureProfile(trace: Trace, { simulator, phases }: Execution): 
       idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
     },
   };
+}
+
+/** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */
+export function profiledNodesOf({ workload, topology, programs }: Scenario): (spec: SimNodeSpec) => boolean {
+  const senders = typeof workload.senders === 'string' ? [] : workload.senders;
+  const lists = [senders, ...topology.rooms.map(({ members }) => members)];
+  const names = new Set(
+    lists.flatMap((list) => list.slice(0, maxUsersOfList).map((each) => clientName(each, programs))),
+  );
+  return ({ name, runsOn }) => runsOn === undefined || names.has(name);
 }
 
 /** For a protocol, the role stands for the program. */

@@ -19,6 +19,16 @@ function gateways(system: System) {
   return firsts.map((server) => ({ ...server, isRepeat: false }));
 }
 
+/** One receiver of each program. It is no copy, and so gets a machine of its own: the fault hits nobody else. */
+function slowReaders(system: System) {
+  const programs = hasCrowd(system) ? system.crowdPrograms.filter(({ isReliable }) => !isReliable) : [];
+  return programs.flatMap(({ name: program, nodes, clients }) => {
+    const receivers = system.profile.nodes.filter((node) => node.program === program && node.hasDelivered);
+    const user = receivers.findLast(({ name }) => !nodes.includes(name))?.name ?? itemAt(clients, nodes.length);
+    return receivers.length === 0 ? [] : { label: program, program, user };
+  });
+}
+
 export const crowdSituations = [
   defineSituation({
     name: 'a-crowd-is-present',
@@ -38,7 +48,7 @@ export const crowdSituations = [
       const programs = crowdPrograms.filter(({ isReliable }) => !isReliable);
       // A storm passes over a client that is away. So the senders are back early, and the crowd misses messages.
       for (const { client } of oneSender)
-        if (programs.some(({ nodes }) => nodes.includes(client))) script.fault({ disconnect: client, for: 2_000 });
+        if (programs.some(({ clients }) => clients.includes(client))) script.fault({ disconnect: client, for: 2_000 });
       script.wait(1_000);
       for (const { name } of programs) script.fault({ storm: name, for: outageUs + reconnectUs + settleUs });
       script.wait(outageUs / 2 + reconnectUs);
@@ -66,11 +76,7 @@ export const crowdSituations = [
     name: 'one-of-a-crowd-stops-reading',
     classes: ['network'],
     hasCrowd: true,
-    subjects: (system) =>
-      (hasCrowd(system) ? system.crowdPrograms : [])
-        .filter(({ isReliable, nodes }) => !isReliable && nodes.some((name) => system.node(name)?.hasDelivered))
-        // A user that is no copy gets a machine of its own, so the fault hits nobody else.
-        .map(({ name, nodes, clients }) => ({ label: name, program: name, user: itemAt(clients, nodes.length) })),
+    subjects: slowReaders,
     script(script, { user }, { largeBytes, longUs }, { oneSender, stated }) {
       const count = messagesForSlowReader;
       const sizeBytes = Math.min(largeBytes, Math.ceil(maxFanOutBytes / stated.clients / count));

@@ -70,7 +70,7 @@ describe('a plan', () => {
   });
 
   it('keeps the users that the scenario names', () => {
-    const { plan, scenarioOf } = withUsers({ faults: [{ at: '1s', disconnect: 'c20' }] });
+    const { plan, scenarioOf } = withUsers({ network: { regions: { eu: { nodes: ['c9..c20'] } } } });
     expect(scenarioOf(plan.groups[0]!).topology.clients).toBe(20);
   });
 
