@@ -12,11 +12,15 @@ import type { FailingRun, Trials } from './trials.ts';
 /** The bisection ends within this part of the number. */
 const precision = 1 / 200;
 
-/** Undefined if the scenario has no crowd, or no smaller one fails. */
-export function withFewestUsers(crowd: PreparedScenario, schedule: Schedule, trials: Trials): FailingRun | undefined {
+/** Failing runs with ever fewer users. None if the scenario has no crowd, or no smaller one fails. */
+export function* smallerCrowds(
+  crowd: PreparedScenario,
+  schedule: Schedule,
+  trials: Trials,
+): Generator<FailingRun, undefined> {
   const { programs, topology } = crowd.scenario;
   const copies = programs && clientCopiesOf(programs);
-  if (copies === undefined || topology.clients <= copies) return undefined;
+  if (copies === undefined || topology.clients <= copies) return;
   const runWith = (clients: number) => {
     const rooms = topology.rooms.map(({ name, members }) => ({
       name,
@@ -25,7 +29,6 @@ export function withFewestUsers(crowd: PreparedScenario, schedule: Schedule, tri
     const prepared = prepareWith(crowd, withKeys(withRooms(crowd.data, rooms, crowd), 'topology', { clients }));
     return prepared && trials.reproduce({ prepared, schedule });
   };
-  let best: FailingRun | undefined;
   let holds = copies - 1;
   let fails = topology.clients;
   while (fails - holds > Math.max(1, fails * precision) && !trials.isOver) {
@@ -33,7 +36,6 @@ export function withFewestUsers(crowd: PreparedScenario, schedule: Schedule, tri
     const run = runWith(clients);
     if (run === undefined) holds = clients;
     else fails = clients;
-    best = run ?? best;
+    if (run !== undefined) yield run;
   }
-  return best;
 }

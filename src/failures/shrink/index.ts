@@ -24,7 +24,7 @@ import {
 } from '../failure.ts';
 import { describeElements } from './describe-elements.ts';
 import { isChoice, type ScheduleElement } from './elements.ts';
-import { withFewestUsers } from './fewer-users.ts';
+import { smallerCrowds } from './fewer-users.ts';
 import { Shrinker } from './shrinker.ts';
 import { smallClusters } from './smaller-scenario.ts';
 import { type FailingRun, type TrialLimits, Trials } from './trials.ts';
@@ -72,7 +72,10 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
   // Every run with a handler that never returns takes as long as the time limit.
   const isEndless = endsAtRealLimit(failure.violation.signature);
   const trials = new Trials(failure, settings);
-  const first = firstRun(isEndless ? withShortTimeLimit(prepared) : prepared, failure, trials);
+  const original = isEndless ? withShortTimeLimit(prepared) : prepared;
+  const crowds = smallerCrowds(original, failure.schedule, trials);
+  const smallerCrowd = crowds.next().value;
+  let first = smallerCrowd ?? firstRun(original, failure, trials);
   if (first === undefined) return undefined;
   const sizeBeforeShrinking = failure.counterexample?.sizeBeforeShrinking ?? withTimingAsOne(first.elements).length;
   const failureOf = (run: FailingRun, verdictWithout?: Shrinker['verdictWithout'], values: readonly string[] = []) =>
@@ -82,15 +85,17 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
       verdictWithout,
       ...(values.length > 0 && { values }),
     });
-  const shrinker = new Shrinker(first, trials, (run) =>
+  const onImprovement = (run: FailingRun) =>
     settings.progress?.({
       elements: withTimingAsOne(run.elements).length,
       choices: run.elements.filter(isChoice).length,
       events: run.result.events,
       runs: trials.runs,
       failure: () => failureOf(run),
-    }),
-  );
+    });
+  if (smallerCrowd !== undefined) onImprovement(smallerCrowd);
+  for (first of crowds) onImprovement(first);
+  const shrinker = new Shrinker(first, trials, onImprovement);
   const isMinimal = shrinker.run();
   const run = isEndless ? withOwnTimeLimit(shrinker.best, failure, settings) : shrinker.best;
   if (run === undefined) return undefined;
@@ -103,8 +108,6 @@ const hugeRunEvents = 200_000;
 
 /** Most failures of a huge cluster need few clients. The search among those may take as long as the failure itself. */
 function firstRun(prepared: PreparedScenario, failure: Failure, trials: Trials): FailingRun | undefined {
-  const withFewerUsers = withFewestUsers(prepared, failure.schedule, trials);
-  if (withFewerUsers !== undefined) return withFewerUsers;
   const events = lastEventOf(failure);
   const hasUsers = prepared.scenario.programs?.some(({ users }) => users !== undefined) === true;
   for (const candidate of events > hugeRunEvents && !hasUsers ? smallClusters(prepared) : []) {
