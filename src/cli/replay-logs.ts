@@ -1,7 +1,7 @@
 /** `tutti replay --logs`: executes a run once, and prints only its log. */
 import { InputError } from '../api/inputs.ts';
 import { findingLogLines, type LogLine, logLineFormatter, logLines } from '../report/log-text.ts';
-import { nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
+import { machineNameOf, nodeNamesOf, type RunOptions, runWithDetails } from '../run/index.ts';
 import { type EventFilter, isUntil } from '../run/trace/event-list.ts';
 import { RunLog } from '../run/trace/run-log.ts';
 import type { TraceEntry } from '../simulator/index.ts';
@@ -58,11 +58,11 @@ function record(options: RunOptions, { logs }: LogsRequest, until: Until) {
 }
 
 /** @throws InputError unless the name is that of a program or a node. */
-function nodesOf(name: string, nodes: readonly string[], { scenario: { programs = [] } }: RunOptions): string[] {
+function nodesOf(name: string, nodes: readonly string[], options: RunOptions): string[] {
+  const { programs = [] } = options.scenario;
   const program = programs.find((each) => each.name === name);
-  if (program !== undefined)
-    return nodes.filter((node) => program.nodes.includes(node) || node === program.finalReader);
-  if (nodes.includes(name)) return [name];
+  if (program !== undefined) return [program.nodes, program.clients, program.finalReader ?? []].flat();
+  if (nodes.includes(name)) return [machineNameOf(name, options)];
   const known = [...new Set([...programs.map((each) => each.name), ...nodes])];
   const message = `this run has no program or node ${JSON.stringify(name)}${didYouMean(name, known)}`;
   throw InputError.of('--logs', message, `it has ${listNames(known)}`);

@@ -79,7 +79,7 @@ export class ProgramDiagnosis implements Diagnosis {
       ({ id, status }) => symptom.nodes.includes(id) && status.deliveredIds.size > 0,
     );
     const isHealthy = ({ id, status }: ProgramNode) =>
-      hasWorked && status.isRunning && !(cause === 'crash-loop' && nodes.includes(id));
+      hasWorked && status.isRunning && !status.lacksSomeLogins && !(cause === 'crash-loop' && nodes.includes(id));
     const output = outputOf([...new Set([...named, ...this.#programs])], (node) =>
       isHealthy(node)
         ? withoutRoutine(node.status.outputSinceStart, this.#startupOutput.get(node.id) ?? [])

@@ -28,7 +28,7 @@ export {
 } from './result.ts';
 export { rejectMisuse, run, runWithDetails } from './run.ts';
 export { checkDeterminism, type SelfCheck } from './self-check.ts';
-export { knownNamesOf, nodeNamesOf } from './setup/known-names.ts';
+export { knownNamesOf, machineNameOf, nodeNamesOf } from './setup/known-names.ts';
 export { buildNodeLayout, ScheduleError, SetupError } from './setup/layout.ts';
 export { protocolSystem } from './setup/protocol-system.ts';
 export { topologyOf } from './setup/simulator-config.ts';

@@ -87,7 +87,8 @@ export function timelineOf(
   };
   const nameOf = (id: NodeId): string => {
     if (id >= 0) return nodes[id]?.name ?? 'the environment';
-    return `the process of ${nameOf(finding.nodes.find((node) => processOfUser(node) === id) ?? processOf(id))}`;
+    const victim = finding.nodes.slice(0, 1).filter((node) => processOfUser(node) === id);
+    return `the process of ${Array.from(new Set([processOf(id), ...victim]), nameOf).join(' and ')}`;
   };
   const isClient = (id: NodeId) => nodes[Math.abs(id)]?.isClient === true;
   return sliceOf({ finding, entries, nameOf, isClient, processOf: processOfUser }, result.events <= trace.lastEvent);

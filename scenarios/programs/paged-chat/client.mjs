@@ -23,8 +23,8 @@ class View {
 
 // Views outlive connections.
 const views = new Map();
-function viewOf(name, room) {
-  const key = `${name} ${room}`;
+function viewOf(device, room) {
+  const key = `${device} ${room}`;
   if (!views.has(key)) views.set(key, new View());
   return views.get(key);
 }
@@ -53,14 +53,14 @@ async function follow(view, stream) {
 
 defineClient({
   retry: true,
-  connect: ({ name }) => ({ name, close() {} }),
-  async send({ name }, { room, text, signal }) {
-    const view = viewOf(name, room);
+  connect: ({ device }) => ({ device, close() {} }),
+  async send({ device }, { room, text, signal }) {
+    const view = viewOf(device, room);
     view.add([{ text }]);
     view.add([await json(await call(room, { method: 'POST', signal }, text))]);
   },
-  async receive({ name }, { room, signal, subscribed, deliver }) {
-    const view = viewOf(name, room);
+  async receive({ device }, { room, signal, subscribed, deliver }) {
+    const view = viewOf(device, room);
     view.onChange = deliver;
     const stream = await call(room, { signal });
     subscribed();

@@ -47,7 +47,7 @@ const rows = {
   // 1. c2 is offline. 2. c1 sends m1 to m9. 3. c2 loads the newest page, and its list begins with m5.
   'before-list': {
     state: 'not owed',
-    text: 'older than the oldest entry of the list',
+    text: 'not checked: it is older than the oldest entry of the list',
     applies: ({ isBeforeList }) => isBeforeList,
   },
   // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.

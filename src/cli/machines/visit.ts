@@ -80,11 +80,11 @@ export function planVisit(given: string, request: MachineRequest, target: Target
   return { options, node, moment, when, history: history.filter((entry) => entry.node === node.id) };
 }
 
-/** A program with one copy stands for its node. */
+/** A program with one copy stands for its node, and a user for its machine. */
 function findNode({ nodes, participants }: Simulator, { flag, name }: Target): SimNode {
   const copies = participants.filter(({ spec }) => spec.program?.name === name);
   const node = nodes.find((each) => each?.name === name) ?? (copies.length === 1 ? copies[0] : undefined);
-  if (node !== undefined) return node;
+  if (node !== undefined) return node.runsOn;
   if (copies.length > 1) {
     const remedy = `name one of ${listNames(copies.map((copy) => copy.name))}`;
     throw InputError.of(flag, `${name} has ${copies.length} copies`, remedy);

@@ -111,6 +111,11 @@ export class Diagnostics implements ProgramStatus {
     return this.loginCount >= this.userCount;
   }
 
+  /** Only a part of its users have ever logged in. */
+  get lacksSomeLogins(): boolean {
+    return this.loginCount > 0 && !this.hasLoggedIn;
+  }
+
   get whyUnready(): string {
     const check = this.readyCheck;
     if (check === undefined || check.kind === 'port') {

@@ -4,7 +4,7 @@ import { faultCounterNames } from '../../scenario/fault-catalogue.ts';
 import type { KnownNames, ProtocolNames } from '../../scenario/index.ts';
 import type { Declarations, SystemUnderTest } from '../../simulator/index.ts';
 import type { RunOptions } from '../execution.ts';
-import { buildNodeLayout } from './layout.ts';
+import { buildNodeLayout, namedMachinesOf } from './layout.ts';
 import { topologyOf } from './simulator-config.ts';
 
 type Names = Declarations & Pick<SystemUnderTest, 'sometimes'>;
@@ -33,4 +33,12 @@ function protocolNamesOf(protocol: Names): ProtocolNames {
 /** The names of a run's nodes, from id 1. */
 export function nodeNamesOf({ scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): readonly string[] {
   return buildNodeLayout(system, topologyOf(scenario, system)).nodes.map(({ name }) => name);
+}
+
+/** The name of the node whose process runs this user. Any other name stands for itself. */
+export function machineNameOf(name: string, { scenario, system }: Pick<RunOptions, 'scenario' | 'system'>): string {
+  const topology = topologyOf(scenario, system);
+  const { nodes } = buildNodeLayout(system, topology, scenario.limits.handlerMs, namedMachinesOf(scenario));
+  const { runsOn = 0 } = nodes.find((node) => node.name === name) ?? {};
+  return nodes[runsOn - 1]?.name ?? name;
 }

@@ -91,6 +91,12 @@ describe('the plan', () => {
     expect((await tutti(folderOf('', { count: 3 }), ['plan'])).out).not.toContain('crowd');
   });
 
+  it('has a crowd if no copy is a sender', async () => {
+    const scenario = crowd('', { users: 12 }, { chaos: [], workload: { senders: ['c10'] } });
+    const { out } = await tutti(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), ['plan']);
+    expect(out).toContain('a-crowd-is-present');
+  });
+
   it.each([
     ['batch-skips', 'a-crowd-is-present', 24],
     ['storm-sheds-catch-up', 'a-crowd-reconnects-at-once', 24],
@@ -106,5 +112,9 @@ it('a finding in a crowd shows the connection of its victim, and shrinks to the 
   const run = simulate(crowd('batch-skips', { users: 40, count: 1 }, { workload: { ...workload, broadcasts: 1 } }));
   expect(run.violations[0]?.description).toMatch(/^c\d+ never got c1-1/);
   expect(run.timeline.map(({ text }) => text).join('\n')).toMatch(/c1 sends c1-1 to server/);
-  expect(shrink(run, { runs: 10 }).scenario.topology).toMatchObject({ clients: 21 });
+  const saved: unknown[] = [];
+  shrink(run, { runs: 14, progress: ({ failure }) => saved.push(failure().scenario.topology) });
+  // An interrupt would keep each of these.
+  expect(saved.length).toBeGreaterThan(1);
+  expect(saved.at(-1)).toMatchObject({ clients: 21 });
 });
