@@ -13,6 +13,7 @@ import type { ProgramNodeSpec, RunCost, SystemLayout, SystemUnderTest } from '..
 import { Accounts, defaultAccount } from './accounts.ts';
 import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
+import { trimCache } from './images/cache.ts';
 import type { Image } from './images/image.ts';
 import { type PackageFiles, packageFilesOf } from './linux/files/debian-packages.ts';
 import { imageLayer, systemLayer } from './linux/files/system-layer.ts';
@@ -80,6 +81,7 @@ export function programSystem(
     ...programOf(plan, scenarioFolder),
     next: nextProgramOf(plan, scenarioFolder),
   }));
+  if (programs.some(({ unpacked }) => unpacked !== undefined)) trimCache();
   const setups = new Map(
     place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
       copy.name,

@@ -97,6 +97,23 @@ describeLinux('images', [...imageTools, 'skopeo', 'docker-registry', 'zstd'], ()
     expect([code, err]).toEqual([2, expect.stringContaining('may not use the image')]);
   });
 
+  it('are evicted after a rebuild, unless another process uses them', async () => {
+    const scenario = { programs: { main: { image: { build: '.' }, exec: 'true' } }, workload: { broadcasts: 0 } };
+    const folder = busyboxContext('', { 'tutti.yaml': JSON.stringify(scenario) });
+    const entries = () => readdirSync(`${cache}/tutti/images`).filter((name) => name.startsWith('sha256-'));
+    const rebuild = async () => {
+      appendFileSync(join(folder, 'Dockerfile'), 'ENV A=1\n');
+      await tutti(folder, ['run'], { environment: { ...process.env, TUTTI_CACHE_SIZE: '1MB' } });
+      return entries();
+    };
+    imageOf({ build: '.' }, folder);
+    const [used] = entries();
+    const [first, second] = [await rebuild(), await rebuild()];
+    expect([first.length, second.length]).toEqual([2, 2]);
+    expect(first.filter((entry) => second.includes(entry))).toEqual([used]);
+    expect(readdirSync(`${cache}/tutti/images/aliases`)).toHaveLength(2);
+  });
+
   it('report why a build failed', () => {
     const build = busyboxContext('RUN seq 50 >&2\nRUN echo $((6 * 111)); false');
     expect(() => imageOf({ build }, '.')).toThrow(/666/);

@@ -1,10 +1,12 @@
 /**
  * The unpacked images in the user's cache folder, by digest. An entry is built in a work folder and appears by one
- * rename, so processes need no lock, and a killed one leaves only its work folder.
+ * rename, so processes need no lock, and a killed one leaves only its work folder. The least recently used entries
+ * are evicted beyond a limit.
  */
 import { createHash } from 'node:crypto';
 import {
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -17,23 +19,30 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { defined } from '../../base/assert.ts';
+import { memory, readQuantity } from '../../values/units.ts';
 import { cacheFolder } from '../cache-folder.ts';
 import { orUndefined } from '../machine/files/source-tree.ts';
 import type { PackedImage } from './formats.ts';
-import type { Image } from './image.ts';
+import { type Image, ImageError } from './image.ts';
+import { closeIfUnused, lastUseMs, takeLease } from './leases.ts';
 import { unpack } from './unpacker.ts';
+
+const defaultLimit = '5GB';
 
 /** By the folder of the entry. */
 const loaded = new Map<string, Image>();
 
 export const imagesFolder = (): string => cacheFolder('images');
 const entryOf = (digest: string) => join(imagesFolder(), digest.replace(':', '-'));
-const aliasFile = (alias: string) => join(imagesFolder(), 'aliases', createHash('sha256').update(alias).digest('hex'));
+const leasesOf = (entry: string) => join(entry, 'leases');
+const aliasesFolder = () => join(imagesFolder(), 'aliases');
+const aliasFile = (alias: string) => join(aliasesFolder(), createHash('sha256').update(alias).digest('hex'));
 
+/** The image stays in the cache until this process ends. */
 export function cachedImage(digest: string): Image | undefined {
   const entry = entryOf(digest);
   const root = join(entry, 'root');
-  if (!existsSync(root)) return undefined;
+  if (!takeLease(leasesOf(entry)) || !existsSync(root)) return undefined;
   const image = loaded.get(entry) ?? orUndefined(() => ({ ...deserialize(readFileSync(join(entry, 'image'))), root }));
   if (image !== undefined) loaded.set(entry, image);
   return image;
@@ -47,7 +56,7 @@ export function imageWithAlias(alias: string): Image | undefined {
 
 export function setAlias(alias: string, image: Image): Image {
   inWorkFolder((work) => {
-    mkdirSync(join(imagesFolder(), 'aliases'), { recursive: true });
+    mkdirSync(aliasesFolder(), { recursive: true });
     writeFileSync(join(work, 'alias'), image.digest);
     renameSync(join(work, 'alias'), aliasFile(alias));
   });
@@ -61,9 +70,12 @@ export function addToCache({ digest, config, layers }: PackedImage, label: strin
   inWorkFolder((work) => {
     const draft = join(work, 'entry');
     const entry = entryOf(digest);
-    mkdirSync(draft);
+    mkdirSync(leasesOf(draft), { recursive: true });
     const files = unpack(layers, work, label).writeTo(join(draft, 'root'));
     writeFileSync(join(draft, 'image'), serialize({ digest, config, files }));
+    writeFileSync(join(draft, 'size'), String(diskUsage(join(draft, 'root'), files.keys())));
+    // The lease moves with the entry, so no other process evicts it before its first use.
+    takeLease(leasesOf(draft));
     // Only a damaged entry is replaced: another process may use a sound one.
     if (existsSync(entry) && cachedImage(digest) === undefined) orUndefined(() => renameSync(entry, join(work, 'old')));
     try {
@@ -73,6 +85,56 @@ export function addToCache({ digest, config, layers }: PackedImage, label: strin
     }
   });
   return defined(cachedImage(digest), 'the image that was just stored');
+}
+
+/** In bytes. Hard links count once. */
+function diskUsage(root: string, paths: Iterable<string>): number {
+  const statuses = Array.from(paths, (path) => lstatSync(root + path));
+  const blocksByInode = new Map(statuses.map(({ ino, blocks }) => [ino, blocks]));
+  return 512 * [...blocksByInode.values()].reduce((sum, blocks) => sum + blocks, 0);
+}
+
+/** In bytes. @throws ImageError */
+export function cacheLimit(): number {
+  const read = readQuantity(memory, process.env.TUTTI_CACHE_SIZE || defaultLimit);
+  if ('value' in read) return read.value * 2 ** 20;
+  throw new ImageError(`TUTTI_CACHE_SIZE: ${read.problem}`, 'write it as 800MB or 20GB');
+}
+
+/**
+ * Evicts the least recently used images until the rest fits the limit. An image that a live process uses stays, even
+ * beyond the limit. Call it when all images of a scenario are loaded, so that none evicts the next.
+ */
+export function trimCache(): void {
+  const entries = readdirSync(imagesFolder())
+    .filter((name) => name.startsWith('sha256-'))
+    .map((name) => usageOf(join(imagesFolder(), name)))
+    .sort((a, b) => a.usedMs - b.usedMs);
+  let excessBytes = entries.reduce((sum, { bytes }) => sum + bytes, 0) - cacheLimit();
+  for (const { entry, bytes, usedMs } of entries) {
+    const isDue = excessBytes > 0 || usedMs === 0;
+    if (!isDue || !closeIfUnused(leasesOf(entry))) continue;
+    // Another process may evict the same entry, or the cache may be read-only.
+    orUndefined(() => evict(entry));
+    excessBytes -= bytes;
+  }
+}
+
+/** `usedMs` is 0 for an entry whose eviction was interrupted. */
+function usageOf(entry: string) {
+  const bytes = Number(orUndefined(() => readFileSync(join(entry, 'size'), 'utf8'))) || 0;
+  return { entry, bytes, usedMs: lastUseMs(leasesOf(entry)) ?? 0 };
+}
+
+function evict(entry: string): void {
+  inWorkFolder((work) => {
+    // Checked again, because another process may have replaced the closed entry.
+    if (!existsSync(leasesOf(entry))) renameSync(entry, join(work, 'old'));
+  });
+  for (const name of readdirSync(aliasesFolder())) {
+    const file = join(aliasesFolder(), name);
+    if (entryOf(readFileSync(file, 'utf8')) === entry) rmSync(file);
+  }
 }
 
 export function inWorkFolder<T>(use: (folder: string) => T): T {

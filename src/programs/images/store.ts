@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { addToCache, cachedImage, imagesFolder, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
+import { addToCache, cachedImage, cacheLimit, imagesFolder, imageWithAlias, inWorkFolder, setAlias } from './cache.ts';
 import { readDockerArchive, readOciLayout } from './formats.ts';
 import { DamagedImage, type Image, type ImageBuild, ImageError, type ImageSource } from './image.ts';
 import { builtImage, imageNamed } from './tools.ts';
@@ -26,6 +26,8 @@ export function imageOf(source: ImageSource, folder: string): Image {
   const key = `tutti image ${identityOf(source, folder)}`;
   const label = labelOf(source);
   try {
+    // A wrong limit fails before a long download.
+    cacheLimit();
     const digest = getEnvironmentData(key);
     const image = (typeof digest === 'string' && cachedImage(digest)) || fetchImage(originOf(source, folder), label);
     setEnvironmentData(key, image.digest);

@@ -1,19 +1,23 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import {
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   readlinkSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { trimCache } from '../../../src/programs/images/cache.ts';
 import { type Image, ImageError } from '../../../src/programs/images/image.ts';
 import { imageOf } from '../../../src/programs/images/store.ts';
 import { craftedImage, digestOf, isolateImages, Layout, type TarEntry, tarOf } from '../../support/images.ts';
@@ -196,5 +200,63 @@ describe('the store', () => {
       mkdirSync(join(cache, 'work', hostname(), `${pid}-x/entry`), { recursive: true });
     unpacked([file('a')]);
     expect(workFolders()).toEqual([`${process.ppid}-x`]);
+  });
+});
+
+describe('the limit of the cache', () => {
+  const dayMs = 24 * 60 * 60 * 1_000;
+  const ago = (days: number) => new Date(Date.now() - days * dayMs);
+  const leasesOf = ({ root }: Image) => join(root, '../leases');
+  const isCached = ({ root }: Image) => existsSync(root);
+
+  /** An image of 400 kB. `holder` gets the name of our lease, and gives the name of the lease that stays. */
+  function usedImage(name: string, daysAgo: number, holder?: (own: string) => string): Image {
+    const image = unpacked([file(name, 'x'.repeat(400_000)), hardLink('link', name)]);
+    const leases = leasesOf(image);
+    const [own = ''] = readdirSync(leases);
+    if (holder === undefined) rmSync(join(leases, own));
+    else renameSync(join(leases, own), join(leases, holder(own)));
+    for (const path of [...readdirSync(leases), '.']) utimesSync(join(leases, path), ago(daysAgo), ago(daysAgo));
+    return image;
+  }
+  const ofProcess = (pid: number) => (own: string) => own.replace(/\d+$/, String(pid));
+
+  it('evicts the least recently used images, and only as many as it must', () => {
+    vi.stubEnv('TUTTI_CACHE_SIZE', '1MB');
+    const images = [usedImage('a', 1), usedImage('b', 4), usedImage('c', 2), usedImage('d', 3)];
+    trimCache();
+    expect(images.map(isCached)).toEqual([true, false, true, false]);
+    expect(workFolders()).toEqual([]);
+  });
+
+  it('spares each image that a live process may use', () => {
+    vi.stubEnv('TUTTI_CACHE_SIZE', '0');
+    const images = {
+      ours: usedImage('a', 9, ofProcess(process.pid)),
+      live: usedImage('b', 9, ofProcess(process.ppid)),
+      killed: usedImage('c', 0, ofProcess(spawnSync('true').pid)),
+      otherContainer: usedImage('d', 1, () => 'other-1'),
+      expired: usedImage('e', 9, () => 'other-1'),
+    };
+    trimCache();
+    expect(Object.entries(images).flatMap(([name, image]) => (isCached(image) ? name : []))).toEqual([
+      'ours',
+      'live',
+      'otherContainer',
+    ]);
+  });
+
+  it('finishes an eviction that was interrupted, and never serves that image', () => {
+    const abandoned = usedImage('a', 0);
+    const needed = usedImage('b', 0);
+    for (const image of [abandoned, needed]) rmSync(leasesOf(image), { recursive: true });
+    unpacked([file('b', 'x'.repeat(400_000)), hardLink('link', 'b')]);
+    trimCache();
+    expect([abandoned, needed].map(isCached)).toEqual([false, true]);
+  });
+
+  it('is an amount with a unit', () => {
+    vi.stubEnv('TUTTI_CACHE_SIZE', 'plenty');
+    expect(() => unpacked([file('a')])).toThrow(/TUTTI_CACHE_SIZE: .*plenty/);
   });
 });
