@@ -115,7 +115,7 @@ function describeRange({ after, by }: NonNullable<Replay['divergence']>): string
     : `between events ${formatCount(after)} and ${formatCount(by)}`;
 }
 
-function replayHeadline(replay: Replay, colors: Colors): string {
+export function replayHeadline(replay: Replay, colors: Colors): string {
   const [mark, colour] = markOf(replay, colors);
   const words = [mark, describeOutcome(replay)].map((word) => colour(word));
   return [...words, runTitle(replay.result, colors)].join('  ');
@@ -146,7 +146,7 @@ function countsText({ failed, counted }: VariationCounts): string {
   return `${failed} of ${counted}`;
 }
 
-function variationLines({ variations, failure }: Replay): string[] {
+export function variationLines({ variations, failure }: Replay): string[] {
   if (variations === undefined) return [];
   const { whyNotCounted, tried, counted } = variations;
   const before = failure.variations === undefined ? '' : `${countsText(failure.variations)} failed before, `;

@@ -1,119 +1,131 @@
-/** `tutti tour`, which `npm start` runs: shows in half a minute what tutti does, with real runs. */
+/** `tutti tour`, which `npm start` runs: finds a bug in a Node service, proves its fix, and runs a large room. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { type Run, simulate } from '../../api/simulate.ts';
-import { createFolder, writeAtomically } from '../../files/write.ts';
-import { runOptionsOf } from '../../harness/prepare.ts';
-import { formatCount, pluralize, shortDuration, violationLines } from '../../report/index.ts';
-import { signatureOf } from '../../run/index.ts';
-import { formatError } from '../../scenario/index.ts';
-import { fileProblem } from '../errors.ts';
+import { replay } from '../../api/failures.ts';
+import { prepareScenario } from '../../api/inputs.ts';
+import { simulate } from '../../api/simulate.ts';
+import { defined } from '../../base/assert.ts';
+import type { Failure } from '../../failures/failure.ts';
+import { withVariationCounts } from '../../failures/variations.ts';
+import { Deadline } from '../../harness/deadline.ts';
+import { shippedPath } from '../../installation/shipped-files.ts';
+import {
+  findingLines,
+  formatCount,
+  replayHeadline,
+  resultTable,
+  shortDuration,
+  tableText,
+  variationLines,
+} from '../../report/index.ts';
+import { defaultOptions, explore } from '../../search/explore.ts';
+import { summarize } from '../../search/summary.ts';
 import { ExitCode } from '../exit-codes.ts';
-import { defaultFolder, defineCommand } from '../options.ts';
-import { runPage } from '../pictures.ts';
+import { defineCommand } from '../options.ts';
+import { failureToDraw, runPage } from '../pictures.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** People talk. A server loses power right after it has applied the 20th message. */
-const powerLoss = {
-  name: 'tour',
-  summary: 'A server loses power while people talk.',
-  topology: { clients: 4, rooms: 1 },
-  workload: { broadcasts: 100, every: '5ms..15ms' },
-  faults: [{ after: { observed: 'applied' }, nth: 20, 'power-loss': 'it', restart: '10ms..30ms' }],
+const chatScenario = `name: chat
+programs:
+  server: { run: ./server.mjs, restart: 1s }
+  client: { run: ./client.mjs, role: client, count: 2, after: [server] }
+chaos: [disconnects, crashes, power-loss]
+`;
+
+/** The plan's first run adds four more. */
+const situations = ['loses-power-in-traffic'];
+
+const fix = {
+  before: 'appendFileSync(log, record);',
+  after: 'appendFileSync(log, record, { flush: true });',
 };
 
 const largeRoom = {
   name: 'large-room',
-  summary: 'A leader crashes while 10,000 people are in one room.',
   protocol: 'rooms',
   topology: { gateways: 10, clients: 10_000, rooms: 1 },
   workload: { broadcasts: 100, every: '10ms' },
   faults: [{ at: '500ms', crash: 'leader', restart: '1s' }],
 };
 
-const maxSeeds = 100;
-
 export const tourCommand = defineCommand({
   arguments: [],
   options: {},
   example: 'tutti tour',
   action: async (_options, terminal) => {
-    await showLostMessage(terminal);
-    await showSameFaults(terminal);
+    const folder = writeChat();
+    const failure = await showPlan(folder, terminal);
+    await showFix(folder, failure, terminal);
     await showLargeRoom(terminal);
     terminal.print(nextSteps);
     return ExitCode.asExpected;
   },
 });
 
-async function showLostMessage(terminal: Terminal): Promise<void> {
+/** Returns a new folder. It stays, so that the user can read it. */
+function writeChat(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'tutti-tour-'));
+  const files = {
+    'package.json': '{}\n',
+    'tutti.yaml': chatScenario,
+    'server.mjs': readFileSync(shippedPath('scenarios/programs/http-chat/server-with-log.mjs')),
+    'client.mjs': readFileSync(shippedPath('scenarios/libraries/clients/sse.mjs')),
+  };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  return folder;
+}
+
+async function showPlan(folder: string, terminal: Terminal): Promise<Failure> {
   const { colors } = terminal;
-  terminal.print(
-    colors.strong('1. A chat server confirms messages before they are on its disk. Then the power fails.'),
+  await showTitle('1. An ordinary Node chat server runs on a simulated machine. What does it survive?', terminal);
+  const prepared = prepareScenario(join(folder, 'tutti.yaml'), {});
+  const { tables, failures } = summarize(
+    await explore(
+      { regressions: [], scenarios: [{ input: prepared.input, prepared }] },
+      { ...defaultOptions, situations, shrinkRuns: 0, deadline: new Deadline() },
+    ),
   );
+  const { report, file } = defined(failures[0], 'the lost message of the tour');
+  const { failure } = file.recorded;
+  const table = resultTable(defined(tables[0], 'the plan of the tour'), folder, new Set([file.name]));
+  const page = join(folder, 'lost.html');
+  writeFileSync(page, runPage(failureToDraw(failure, prepared, 'tutti tour')));
+  terminal.print(tableText({ ...table, facts: [], advice: [] }, colors));
+  terminal.print([...findingLines(report, colors), '', `  See this run in a browser: ${page}`, ''].join('\n'));
   await nextTurn();
-  const scenario = { ...powerLoss, protocol: 'chat-server', mutant: 'ack-before-sync' };
-  let run: Run;
-  let seed = 0;
-  do run = simulate(scenario, { seed: ++seed });
-  while (run.violations.length === 0 && seed < maxSeeds);
-  if (run.violations.length === 0) throw new Error('the chat server of the tour lost no message');
-  terminal.print(
-    [
-      '',
-      ...violationLines(run, colors).map((line) => (line === '' ? '' : ` ${line}`)),
-      '',
-      `   Found with seed ${seed}. The same seed always gives the same run.`,
-      `   ${writeReport(run)}`,
-      '',
-    ].join('\n'),
-  );
+  return withVariationCounts(failure, prepared, {});
 }
 
-/** Returns a sentence for the user. The tour goes on if the folder cannot be written. */
-function writeReport(run: Run): string {
-  const file = `${defaultFolder}/tour.html`;
-  const options = runOptionsOf(run.prepared, run.schedule);
-  try {
-    createFolder(defaultFolder);
-    // The page replays the run, and must get the same signature.
-    writeAtomically(file, [runPage({ options, folder: '.', signature: signatureOf(run), involvedNodes: [] })]);
-    return `See it: open ${file} in a browser.`;
-  } catch (error) {
-    return formatError(fileProblem(error));
-  }
-}
-
-async function showSameFaults(terminal: Terminal): Promise<void> {
-  terminal.print(terminal.colors.strong('2. The same power loss, on servers that sync first.'));
-  terminal.print('');
-  for (const protocol of ['chat-server', 'rooms']) {
-    await nextTurn();
-    const run = simulate({ ...powerLoss, protocol });
-    terminal.print(
-      `   ${outcomeOf(run, terminal)}  ${pluralize(run.faults.get('power-loss') ?? 0, 'power loss', 'power losses')}`,
-    );
-  }
-  terminal.print('');
+async function showFix(folder: string, failure: Failure, terminal: Terminal): Promise<void> {
+  const { colors } = terminal;
+  await showTitle('2. Now the server syncs each message. The failure is replayed, also with other timing.', terminal);
+  const server = join(folder, 'server.mjs');
+  writeFileSync(server, readFileSync(server, 'utf8').replace(fix.before, fix.after));
+  terminal.print(`  ${colors.bad(`- ${fix.before}`)}\n  ${colors.good(`+ ${fix.after}`)}\n`);
+  await nextTurn();
+  const replayed = replay(failure);
+  terminal.print(`  ${replayHeadline(replayed, colors)}\n     variations: ${variationLines(replayed).join('; ')}\n`);
 }
 
 async function showLargeRoom(terminal: Terminal): Promise<void> {
-  terminal.print(terminal.colors.strong('3. 10,000 people in one room. The leader of its replicas crashes.'));
-  terminal.print('');
-  await nextTurn();
+  const { colors } = terminal;
+  await showTitle("3. A chat on Raft, written against tutti's API, has 10,000 members. Its leader crashes.", terminal);
   const startedMs = performance.now();
-  const run = simulate(largeRoom);
-  const seconds = shortDuration((performance.now() - startedMs) * 1_000);
-  terminal.print(`   ${outcomeOf(run, terminal)}  in ${seconds}`);
-  terminal.print('');
+  const { verdict, deliveries } = simulate(largeRoom);
+  const duration = shortDuration((performance.now() - startedMs) * 1_000);
+  const outcome = verdict === 'held' ? colors.good('✓  held') : colors.bad(`✗  ${verdict}`);
+  terminal.print(`  ${outcome}  ${formatCount(deliveries)} deliveries checked in ${duration}\n`);
 }
 
-/** `✓ held  rooms        1,234 deliveries checked` */
-function outcomeOf({ verdict, protocol, deliveries }: Run, { colors }: Terminal): string {
-  const mark = verdict === 'held' ? colors.good('✓') : colors.bad('✗');
-  return `${mark} ${verdict}  ${protocol.padEnd(11)}  ${formatCount(deliveries).padStart(9)} deliveries checked`;
+/** Runs are synchronous, so the title must reach a pipe first. */
+async function showTitle(title: string, terminal: Terminal): Promise<void> {
+  terminal.print(`${terminal.colors.strong(title)}\n`);
+  await nextTurn();
 }
 
 const nextSteps = `Next:
-  npx tutti init --program my-chat      your own Node service, from a working example
-  npx tutti run scenarios               every shipped scenario: what fails on purpose, and what must hold
-  npx tutti explore scenarios --for 1m  many seeds on all cores; failures become small files`;
+  npx tutti init                    beside a compose file: a scenario and a client for your own services
+  npx tutti init --program my-chat  a Node service and its scenario, to try all of this
+  scenarios/manual/tutorial.md      from a compose file to a proven fix and a regression`;
