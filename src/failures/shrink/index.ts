@@ -94,7 +94,10 @@ function shrinkRun(given: PreparedScenario, failure: Failure, settings: ShrinkSe
       failure: () => failureOf(run),
     });
   if (smallerCrowd !== undefined) onImprovement(smallerCrowd);
-  for (first of crowds) onImprovement(first);
+  for (const smaller of crowds) {
+    first = smaller;
+    onImprovement(smaller);
+  }
   const shrinker = new Shrinker(first, trials, onImprovement);
   const isMinimal = shrinker.run();
   const run = isEndless ? withOwnTimeLimit(shrinker.best, failure, settings) : shrinker.best;
