@@ -12,7 +12,7 @@ const faults = [
 ];
 const outages = { workload: { broadcasts: 20, every: '100ms' }, faults };
 
-describe.each(['sse', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
+describe.each(['sse', 'polling', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
   const chat = (STORE: string) => ({
     summary: 'Two people chat in two rooms.',
     programs: {
@@ -31,7 +31,13 @@ describe.each(['sse', 'websocket', 'socketio'])('the client %s', (PROTOCOL) => {
     expect(simulate({ ...chat('unsynced'), ...outages }).violations.map(({ kind }) => kind)).toContain('lost');
   });
 
-  it('holds the guarantees that it states for a relay', () => {
+  it.runIf(PROTOCOL === 'polling')('finds the gap of a server that answers with its newest page', () => {
+    const scenario = { ...chat('synced'), workload: { broadcasts: 20, every: '20ms' } };
+    expect(outcomeOf(simulate(scenario))).toBe('held');
+    expect(outcomeOf(simulate(scenario, { set: ['programs.server.env.PAGE=newest'] }))).toBe('lost');
+  });
+
+  it.skipIf(PROTOCOL === 'polling')('holds the guarantees that it states for a relay', () => {
     const guarantees = { to: 'connected', order: 'per-sender', persisted: false };
     expect(outcomeOf(simulate({ ...chat('none'), ...outages, guarantees }))).toBe('held');
   });
