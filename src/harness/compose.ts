@@ -1,7 +1,7 @@
 /** Has Docker Compose parse compose files, and translates the result. Compose needs no container engine for this. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { itemAt } from '../base/lists.ts';
@@ -9,6 +9,7 @@ import { kindOf } from '../files/read.ts';
 import { isInProjectOf } from '../programs/index.ts';
 import type { Place } from '../scenario/compose/draft.ts';
 import type { ComposeRequest } from '../scenario/compose/merge.ts';
+import { originsIn } from '../scenario/compose/origin.ts';
 import { type Project, parseProject } from '../scenario/compose/project.ts';
 import { type Translation, translate } from '../scenario/compose/translate.ts';
 import type { Issue } from '../values/units.ts';
@@ -42,14 +43,17 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
     const isInProject = [dirname(itemAt(files, 0)), folder].some((start) => isInProjectOf(start, real));
     return { path: relative(realpathSync(folder), target) || '.', isInProject, kind };
   };
-  const textOf = (path: string) => {
-    try {
-      return readFileSync(join(realpathSync(folder), path), 'utf8');
-    } catch {
-      return undefined;
-    }
-  };
-  return translate(itemAt(stated, 0), { ...reading, placeOf, textOf, leftOut, composeFiles: files });
+  const textOf = (path: string) => textIfReadable(join(realpathSync(folder), path));
+  const originOf = originsIn(stated, textIfReadable);
+  return translate(stated.join(', '), { ...reading, placeOf, textOf, originOf, leftOut, composeFiles: files });
+}
+
+function textIfReadable(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined;
+  }
 }
 
 const overrideNames = ['compose', 'docker-compose'].flatMap((name) => [
@@ -85,12 +89,26 @@ function read(files: readonly string[]): Reading | Issue {
   if (status !== 0) {
     const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !line.includes('level=warning'));
     const reason = lines.map((line) => line.trim()).join(' ') || error?.message;
-    const action = unsetVariables.length > 0 ? `set ${unsetVariables.join(', ')} in .env, or correct it` : 'correct it';
-    const remedy = `${action} until this passes: ${compose.join(' ')} config`;
+    const copies = missingCopiesIn(dirname(itemAt(files, 0)));
+    const settings = unsetVariables.length > 0 ? [`set ${unsetVariables.join(', ')} in .env`] : [];
+    const actions = [...(copies.length > 0 ? copies : settings), 'correct it'];
+    const remedy = `${actions.join(', or ')} until this passes: ${compose.join(' ')} config`;
     return { problem: `Compose cannot read the file: ${reason}`, remedy };
   }
   const envFiles = [join(dirname(itemAt(files, 0)), '.env'), ...envFilesOf(compose)];
   return { project: parseProject(stdout), envFiles, unsetVariables };
+}
+
+/** Many projects ship their `.env` or their override only as an example, which each user must copy. */
+function missingCopiesIn(folder: string): readonly string[] {
+  return readdirSync(folder)
+    .sort()
+    .flatMap((example) => {
+      const name = example.replace(/[._-](example|sample|template|dist)\b|^(example|sample|template)(?=\.env$)/, '');
+      const copy = name === 'env' ? '.env' : name;
+      const isNeeded = name !== example && /\benv\b|\.override\./.test(copy) && !existsSync(join(folder, copy));
+      return isNeeded ? `copy ${example} to ${copy} and fill it in` : [];
+    });
 }
 
 const config = ['config', '--format', 'json'];

@@ -159,6 +159,24 @@ describeLinux('a compose file', [...imageTools, ...(hasPlugin ? [] : ['docker-co
     expect((await run('replay', 'failure.json')).err).toContain('key.txt');
   }, 300_000);
 
+  it('gets each error once, with the file that causes it', async () => {
+    const folder = temporaryFolder({
+      'tutti.yaml': 'compose: [first.yaml, second.yaml, third.yaml]',
+      'first.yaml': 'include: [sub/part.yaml]\nservices: { a: { image: a, volumes: ["/etc/ssl:/ssl"] } }',
+      'second.yaml': 'services: { b: &b { image: b, pid: host }, c: { <<: *b }, a: { volumes: [/data] } }',
+      'third.yaml': 'services: { b: { user: me }, e: { extends: { file: sub/base.yaml, service: base } } }',
+      'sub/part.yaml': 'services: { d: { image: d, uts: host } }',
+      'sub/base.yaml': 'services: { base: { image: e, ipc: host } }',
+    });
+    const { err } = await tutti(folder, ['run', 'tutti.yaml']);
+    expect(err.match(/^\S+: [^:]+/gm)).toEqual([
+      'first.yaml: service a',
+      'second.yaml: services b, c',
+      'sub/part.yaml: service d',
+      'sub/base.yaml: service e',
+    ]);
+  });
+
   it('gets the error of Compose', async () => {
     const files = { 'tutti.yaml': 'compose: compose.yaml', 'compose.yaml': 'services: { a: { imgae: b } }' };
     const { code, err } = await tutti(temporaryFolder(files), ['run', 'tutti.yaml']);

@@ -18,7 +18,7 @@ export interface ComposeRequest {
 export type ComposeReader = (request: ComposeRequest) => Translation | Issue;
 
 /** `source` must have no aliases. */
-export function addServices(source: SourceDocument, { file, programs }: Translation): readonly ScenarioError[] {
+export function addServices(source: SourceDocument, { programs }: Translation): readonly ScenarioError[] {
   const errors = programs
     .filter(({ name, service }) => name !== service && source.has(['programs', service]))
     .map(({ name, service }) => {
@@ -27,7 +27,7 @@ export function addServices(source: SourceDocument, { file, programs }: Translat
     });
   errors.push(...resolveReferences(source, programs));
   const services = new YAMLMap<string, Node>();
-  for (const { name, service, keys } of programs) {
+  for (const { name, service, file, keys } of programs) {
     const node = source.document.createNode(keys, { aliasDuplicateObjects: false });
     setOrigin(source, node, `${file}: service ${service}`);
     services.set(name, node);

@@ -24,7 +24,8 @@ export interface Service {
   readonly env_file?: readonly (string | { readonly path: string })[];
   /** `NAME=ADDRESS`, or `NAME:ADDRESS` in older versions. */
   readonly extra_hosts?: readonly string[];
-  readonly ports?: readonly { readonly target: number }[];
+  readonly ports?: readonly Port[];
+  readonly labels?: ByName<string>;
   readonly expose?: readonly string[];
   readonly user?: string;
   readonly working_dir?: string;
@@ -54,6 +55,13 @@ export interface Build {
   readonly dockerfile?: string;
   readonly target?: string;
   readonly args?: ByName<string | null>;
+}
+
+export interface Port {
+  /** The port inside the container. */
+  readonly target: number;
+  readonly protocol?: string;
+  readonly app_protocol?: string;
 }
 
 export interface Attachment {

@@ -100,7 +100,8 @@ export const serviceRules: Rules<Service> = {
   // These concern the real machine and the tools of the engine.
   ports: ignore,
   expose: ignore,
-  ...ignored(`labels annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
+  labels: ignore,
+  ...ignored(`annotations logging attach develop pull_policy pull_refresh_after stdin_open tty init
     dns dns_opt dns_search domainname mac_address cgroup cgroup_parent isolation userns_mode storage_opt`),
   // Limits of resources and of privileges are not simulated.
   ...ignored(`cpus cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpuset mem_limit

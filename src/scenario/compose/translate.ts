@@ -1,8 +1,11 @@
 /** Translates the services of a compose project into the keys of programs. It runs nothing, and reads files only through its context. */
 
+import { getOrCreate } from '../../base/maps.ts';
 import { sortedEntries, sortedKeys } from '../../values/fields.ts';
+import type { Issue } from '../../values/units.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
 import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
+import type { OriginOf, Part } from './origin.ts';
 import { type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
 import { type Settings, settingsOf } from './settings.ts';
@@ -11,14 +14,14 @@ export interface TranslatedService {
   /** The name of its program. */
   readonly name: string;
   readonly service: string;
+  /** The compose files that have the service, for messages. */
+  readonly file: string;
   readonly definition: Service;
   readonly keys: ProgramKeys;
   settings(): Settings;
 }
 
 export interface Translation {
-  /** The compose file, for messages. */
-  readonly file: string;
   /** All that were merged, as absolute paths. */
   readonly composeFiles: readonly string[];
   /** They may hold secrets, so they are never saved. */
@@ -36,8 +39,17 @@ interface Input extends Context {
   readonly envFiles: readonly string[];
   readonly composeFiles?: readonly string[];
   readonly unsetVariables: readonly string[];
+  readonly originOf?: OriginOf;
 }
 
+/** An error or a warning of a service, with the key that causes it. */
+interface Remark<Content> {
+  readonly service: string;
+  readonly part?: Part;
+  readonly content: Content;
+}
+
+/** `file` stands in the messages that belong to no particular file. */
 export function translate(file: string, input: Input): Translation {
   const { project: whole, placeOf, textOf, leftOut, envFiles, unsetVariables } = input;
   const services = sortedEntries(whole.services).filter(
@@ -45,29 +57,50 @@ export function translate(file: string, input: Input): Translation {
   );
   const project = { ...whole, services: Object.fromEntries(services) };
   const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf, textOf }));
+  const fileOf = (service: string, part?: Part) => input.originOf?.(service, part) ?? file;
+  const remarks = drafts.map(applyServiceRules);
   const warnings = [
-    ...unsetVariables.map((name) => `the variable ${name} is not set, so Compose leaves it empty`),
-    ...networkWarnings(project),
-    ...drafts.flatMap((draft) => draft.warnings),
+    ...unsetVariables.map((name) => `${file}: the variable ${name} is not set, so Compose leaves it empty`),
+    ...networkWarnings(project).map((warning) => `${file}: ${warning}`),
+    ...remarks
+      .flatMap(({ warnings }) => warnings)
+      .map(({ service, part, content }) => `${fileOf(service, part)}: ${content}`),
   ];
+  const issues = remarks.flatMap(({ issues }) => issues);
   const secrets = sortedEntries(project.secrets).flatMap(([, { file }]) => file ?? []);
   const secretFiles = [...envFiles, ...secrets].map(placeOf).flatMap(({ kind, path }) => (kind ? path : []));
   return {
-    file,
     composeFiles: input.composeFiles ?? [],
     programs: drafts.map((draft) => ({
       name: programNameOf(draft.name),
       service: draft.name,
+      file: fileOf(draft.name),
       definition: draft.service,
       keys: keysOf(draft),
       settings: () => settingsOf(draft),
     })),
     secretFiles: [...new Set(secretFiles)].sort(),
-    warnings: [...new Set(warnings)].map((warning) => `${file}: ${warning}`),
-    errors: drafts.flatMap(({ name, issues }) =>
-      issues.map(({ problem, remedy }) => errorAt({ file, line: 0, column: 0 }, `service ${name}: ${problem}`, remedy)),
-    ),
+    warnings: [...new Set(warnings)],
+    errors: errorsOf(issues, fileOf),
   };
+}
+
+/** Services with the same problem in the same file get one error. */
+function errorsOf(
+  issues: readonly Remark<Issue>[],
+  fileOf: (service: string, part?: Part) => string,
+): readonly ScenarioError[] {
+  const groups = new Map<string, { file: string; issue: Issue; services: Set<string> }>();
+  for (const { service, part, content: issue } of issues) {
+    const file = fileOf(service, part);
+    getOrCreate(groups, `${file} ${issue.problem}`, () => ({ file, issue, services: new Set<string>() })).services.add(
+      service,
+    );
+  }
+  return [...groups.values()].map(({ file, issue, services }) => {
+    const subject = `${services.size === 1 ? 'service' : 'services'} ${[...services].join(', ')}`;
+    return errorAt({ file, line: 0, column: 0 }, `${subject}: ${issue.problem}`, issue.remedy);
+  });
 }
 
 /** `My_db` → `my-db`, and `2fa` → `service-2fa`. In faults, `it` is a keyword. */
@@ -85,16 +118,37 @@ function draftOf(name: string, service: Service, context: Context): Draft {
     issues: [],
     warnings: [],
   };
-  const draft: Draft = { ...context, ...lists, name, service, keys: {}, files: {}, mounts: {} };
-  applyRules(draft, service, serviceRules);
-  const twin = sortedKeys(context.project.services ?? {}).find(
-    (other) => other < name && programNameOf(other) === programNameOf(name),
+  return { ...context, ...lists, name, service, keys: {}, files: {}, mounts: {} };
+}
+
+function applyServiceRules(draft: Draft): { issues: Remark<Issue>[]; warnings: Remark<string>[] } {
+  const { name: service, project } = draft;
+  const issues: Remark<Issue>[] = [];
+  const warnings: Remark<string>[] = [];
+  for (const { section, ...part } of partsOf(draft.service)) {
+    applyRules(draft, section, serviceRules);
+    issues.push(...draft.issues.splice(0).map((content) => ({ service, part, content })));
+    warnings.push(...draft.warnings.splice(0).map((content) => ({ service, part, content })));
+  }
+  const twin = sortedKeys(project.services ?? {}).find(
+    (other) => other < service && programNameOf(other) === programNameOf(service),
   );
   if (twin !== undefined) {
-    const problem = `its program would have the same name as that of ${twin}, ${programNameOf(name)}`;
-    draft.issues.push({ problem, remedy: 'rename one of the services' });
+    const problem = `its program would have the same name as that of ${twin}, ${programNameOf(service)}`;
+    issues.push({ service, content: { problem, remedy: 'rename one of the services' } });
   }
-  return draft;
+  return { issues, warnings };
+}
+
+/** The pieces of a service that may come from different files. */
+function partsOf(service: Service): readonly (Part & { readonly section: Service })[] {
+  return sortedKeys(service).flatMap<Part & { section: Service }>((key) => {
+    if (key === 'volumes')
+      return (service.volumes ?? []).map((mount) => ({ key, entry: mount.target, section: { volumes: [mount] } }));
+    if (key === 'configs' || key === 'secrets')
+      return (service[key] ?? []).map((use) => ({ key, entry: use.source, section: { [key]: [use] } }));
+    return { key, section: { [key]: Reflect.get(service, key) } };
+  });
 }
 
 const conditions = {
