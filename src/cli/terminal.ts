@@ -1,6 +1,7 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
+import { isatty } from 'node:tty';
 import chalk from 'chalk';
 import { Deadline } from '../harness/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
@@ -20,6 +21,8 @@ export interface Terminal {
   write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
   /** Shows a progress line on stderr. The next output replaces it. Without a terminal it is printed once a minute. */
   progress(text: string): void;
+  /** Returns the line that the user types. It is absent if nobody can answer. */
+  ask?(question: string): Promise<string>;
 }
 
 /** Uses the streams of the process, and the environment variables for colours. */
@@ -62,9 +65,20 @@ export function processTerminal(): Terminal {
       process.stderr.write(text.slice(0, (process.stderr.columns || 80) - 1));
       hasProgress = true;
     },
+    ...(isInteractive && isatty(0) && { ask }),
   };
   subscribe('tutti:progress', (text) => terminal.progress(String(text)));
   return terminal;
+}
+
+/** The terminal itself edits the line, so Ctrl-C ends the process as usual. The end of the input is an empty answer. */
+async function ask(question: string): Promise<string> {
+  const { createInterface } = await import('node:readline');
+  process.stderr.write(question);
+  const lines = createInterface({ input: process.stdin, terminal: false });
+  const { value = '' } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return value;
 }
 
 /** How often progress is printed if there is no terminal to show it. */

@@ -61,6 +61,31 @@ describeLinux('init with a compose file', ['docker-compose'], () => {
     expect(JSON.parse(read('tutti/package.json')).devDependencies).toHaveProperty([library]);
   });
 
+  it.each<[string, string[], Record<string, string>, Record<string, string>]>([
+    ['-f', ['-f', 'compose.yaml', '-f', 'ports.yaml'], {}, {}],
+    ['COMPOSE_FILE', [], { COMPOSE_FILE: 'compose.yaml:ports.yaml' }, {}],
+    ['.env', [], {}, { '.env': 'COMPOSE_FILE="compose.yaml,ports.yaml"\nCOMPOSE_PATH_SEPARATOR=,' }],
+  ])('takes several files from %s, and writes a valid scenario', async (_, options, environment, files) => {
+    const root = temporaryFolder({
+      'compose.yaml': 'services: { chat: { image: chat, links: [db] }, db: { image: postgres } }',
+      'compose.override.yaml': 'services: { chat: { pid: host } }',
+      'ports.yaml': 'services: { chat: { ports: [8065] }, client: { image: pages, ports: [80], pid: host } }',
+      ...files,
+    });
+    const { out } = await tutti(root, ['init', '--client', 'polling', ...options], { environment });
+    expect(out).toMatch(/The application is chat.*chat:8065.*Left out: client/s);
+    const file = join(root, 'tutti/tutti.yaml');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^todo.*/m, ''));
+    const { scenario } = scenariosIn(join(root, 'tutti'))[0]!;
+    expect(scenario.programs?.map(({ name }) => name)).toEqual(['chat', 'db', 'tutti-client']);
+  });
+
+  it('names the example of a missing file', async () => {
+    const files = { 'compose.yaml': 'services: { a: { image: a, env_file: .env.live } }', '.env.live.sample': '' };
+    const { code, err } = await tutti(temporaryFolder(files), ['init']);
+    expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('copy .env.live.sample to .env.live ') });
+  });
+
   const application = { api: { build: '.', ports: ['80:8000'] }, cache: { image: 'redis' } };
 
   it("does not run a skeleton, and leaves the project's files alone", async () => {

@@ -1,15 +1,16 @@
 import { dirname, join, relative } from 'node:path';
 import { exists } from '../../files/read.ts';
 import { createFolder, removeIfPossible, writeAtomically } from '../../files/write.ts';
-import { shellQuoted } from '../../report/command.ts';
+import { optionFlag, shellQuoted } from '../../report/command.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { pickOne, usageError } from '../errors.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { skeletons } from '../init/clients.ts';
-import { composeFileIn, composeStart } from '../init/compose-start.ts';
+import { composeFilesFor } from '../init/compose-files.ts';
+import { composeStart } from '../init/compose-start.ts';
 import { type Start, shippedText, type Template } from '../init/template.ts';
 import { githubWorkflow } from '../init/workflow.ts';
-import { defineCommand } from '../options.ts';
+import { conflictError, defineCommand } from '../options.ts';
 import type { Terminal } from '../terminal.ts';
 
 const chaosHint = `# Lets \`npx tutti explore\` choose the faults; \`npx tutti plan\` lists what it tries.
@@ -130,6 +131,13 @@ function programStart(folder: string): Start {
 }
 
 const initOptions = {
+  file: {
+    short: 'f',
+    value: 'file',
+    isList: true,
+    help: 'a compose file (repeatable; default: COMPOSE_FILE, or else compose.yaml with its override)',
+  },
+  service: { value: 'name', help: 'with a compose file, the service that the client talks to' },
   client: {
     value: 'name',
     help: `with a compose file, the client: ${Object.keys(skeletons).join(', ')}, or a server such as redis`,
@@ -144,15 +152,23 @@ export const initCommand = defineCommand({
   ],
   options: initOptions,
   example: 'tutti init --program my-chat',
-  action(given, { client, program, ci }, terminal) {
+  async action(given, options, terminal) {
+    const { file, service, client, program, ci } = options;
     if (ci !== undefined) pickOne('--ci', ci, ['github']);
-    const compose = program ? undefined : (composeFileIn(given) ?? composeFileIn('.'));
-    if (client !== undefined && compose === undefined)
-      throw InputError.of('--client', 'this option needs a compose file', 'run init in the folder of compose.yaml');
-    const folder = compose !== undefined && relative(given, dirname(compose)) === '' ? join(given, 'tutti') : given;
+    const compose = program ? undefined : composeFilesFor(given, file);
+    const needsCompose = (['file', 'service', 'client'] as const).find((name) => options[name] !== undefined);
+    if (needsCompose !== undefined && compose === undefined) {
+      const flag = optionFlag(needsCompose);
+      if (program) throw conflictError(flag, '--program');
+      throw InputError.of(flag, 'this option needs a compose file', 'run init beside compose.yaml, or name it with -f');
+    }
+    const projectFolders = compose === undefined ? [] : ['.', ...[compose].flat().map((path) => dirname(path))];
+    const folder = projectFolders.some((each) => relative(given, each) === '') ? join(given, 'tutti') : given;
     let start: Start = { templates: [], next: 'Commit it, with package-lock.json and the archive of tutti.' };
     if (ci === undefined || !exists(join(folder, 'tutti.yaml')))
-      start = compose ? composeStart(compose, folder, client) : (program ? programStart : protocolStart)(folder);
+      start = compose
+        ? await composeStart(compose, folder, { service, client }, terminal)
+        : (program ? programStart : protocolStart)(folder);
     const isGo = client === 'go' || exists(join(folder, 'client.go'));
     const workflow = ci === undefined ? [] : [githubWorkflow(folder, isGo ? skeletons.go?.build : undefined)];
     writeTemplates([...start.templates, ...workflow], terminal);

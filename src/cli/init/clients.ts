@@ -32,7 +32,7 @@ export interface Server extends Pick<Client, 'packages'> {
   readonly chaos: readonly FaultClass[];
 }
 
-const except = (...others: readonly FaultClass[]) => faultClasses.filter((name) => !others.includes(name));
+export const except = (...others: readonly FaultClass[]) => faultClasses.filter((name) => !others.includes(name));
 
 /** The part of a URL between `//` and the path. */
 function authority(host: string, port: string, user?: string, password?: string): string {
@@ -139,6 +139,7 @@ export function nodeClient(name: string, packages: Client['packages']): Client {
 /** The user adapts these to an application. The first is the default. */
 export const skeletons: Readonly<Record<string, Client>> = {
   sse: nodeClient('sse', {}),
+  polling: nodeClient('polling', {}),
   websocket: nodeClient('websocket', { ws: '8.23.4' }),
   socketio: nodeClient('socketio', { 'socket.io-client': '4.8.4' }),
   python: {

@@ -3,41 +3,29 @@
  * project's `package.json` would become part of the project's images.
  */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { defined } from '../../base/assert.ts';
-import { exists, kindOf, readText } from '../../files/read.ts';
+import { exists, readText } from '../../files/read.ts';
 import { readCompose } from '../../harness/compose.ts';
 import { shippedFolder } from '../../installation/shipped-scenarios.ts';
 import { shellQuoted } from '../../report/command.ts';
-import type { TranslatedService } from '../../scenario/compose/translate.ts';
-import { InputError } from '../../scenario/errors.ts';
+import type { Translation } from '../../scenario/compose/translate.ts';
+import { formatError, InputError } from '../../scenario/errors.ts';
 import { faultClasses } from '../../scenario/index.ts';
-import { pickOne } from '../errors.ts';
-import { type Client, nodeClient, type Server, servers, skeletons } from './clients.ts';
-import { applicationOf, endpointOf, portOf, serverOf } from './services.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Client } from './clients.ts';
+import type { ComposeFiles } from './compose-files.ts';
+import { type Plan, planOf, type Wishes } from './plan.ts';
+import { servicesOf } from './services.ts';
 import { type Start, shippedText, type Template } from './template.ts';
 
-/** In the order in which Compose tries them. */
-const composeNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-
-export function composeFileIn(folder: string): string | undefined {
-  return composeNames.map((name) => join(folder, name)).find((path) => kindOf(path) === 'file');
-}
-
-/** What the client talks to, and what the system claims. */
-interface Plan extends Pick<Server, 'guarantees' | 'chaos'> {
-  readonly client: Client;
-  readonly about: string;
-  readonly targets: readonly TranslatedService[];
-  readonly url: string;
-  readonly todo: string | undefined;
-}
-
-/** `wanted` is the value of `--client`. */
-export function composeStart(compose: string, folder: string, wanted: string | undefined): Start {
-  const translation = readCompose({ compose, leftOut: [] }, '.');
-  if ('problem' in translation) throw InputError.of(compose, translation.problem, translation.remedy);
-  const { programs } = translation;
-  const plan = planOf(programs, wanted);
+export async function composeStart(
+  compose: ComposeFiles,
+  folder: string,
+  wishes: Wishes,
+  terminal: Terminal,
+): Promise<Start> {
+  const plan = await planOf(servicesOf(translated(compose, []).programs), wishes, terminal);
+  const leftOut = plan.leftOut.map(({ service }) => service.name);
+  const { programs, errors } = translated(compose, leftOut);
   const { files, packages, build } = plan.client;
   const contexts = new Set(programs.flatMap(({ definition }) => definition.build?.context ?? []));
   const ignoreFiles = [...contexts].flatMap((context) => dockerignoreOf(context, folder));
@@ -45,7 +33,7 @@ export function composeStart(compose: string, folder: string, wanted: string | u
   const templates = [
     own(
       'tutti.yaml',
-      scenarioOf(relative(folder, compose), programs, plan),
+      scenarioOf(composeValue(compose, folder), plan),
       'a scenario: your services, and what goes wrong',
     ),
     ...Object.entries(files).map(([name, path], nth) =>
@@ -61,83 +49,53 @@ export function composeStart(compose: string, folder: string, wanted: string | u
   ];
   const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore'];
   const next = [
+    ...plan.explanation,
+    ...plan.leftOut.map(({ service, reason }) => `Left out: ${service.name}, ${reason}.`),
+    '',
     ...ignoreFiles
       .filter(({ path, text }) => exists(path) && !readText(path).split(/\r?\n/).includes(text.trim()))
       .map(({ path, text }) => `Add the line ${text.trim()} to ${path}.`),
+    ...errors.map((error) => `To do: ${formatError(error)}`),
     ...(plan.todo === undefined ? [] : [`To do: ${plan.todo}. Then delete the line todo in tutti.yaml.`]),
     `See what your system survives:\n  ${commands.flat().join(' && ')}`,
   ];
   return { templates, next: next.join('\n') };
 }
 
-function planOf(programs: readonly TranslatedService[], wanted: string | undefined): Plan {
-  const present = Object.keys(servers).filter((name) => programs.some((program) => serverOf(program) === name));
-  const application = applicationOf(programs);
-  const choices = [...(application === undefined ? [] : Object.keys(skeletons)), ...present];
-  const [preferred] = choices;
-  if (preferred === undefined) throw InputError.of('tutti init', 'the compose file has no services', 'add one');
-  const name = pickOne('--client', wanted ?? preferred, choices);
-  const others = choices.filter((choice) => choice !== name);
-  const plan = present.includes(name)
-    ? serverPlan(
-        name,
-        programs.filter((program) => serverOf(program) === name),
-      )
-    : applicationPlan(
-        defined(skeletons[name], 'the chosen skeleton'),
-        defined(application, 'the application'),
-        present.map((key) => defined(servers[key], 'a known server')),
-      );
-  return others.length === 0 ? plan : { ...plan, about: `${plan.about} (${name}; --client has ${others.join(', ')})` };
+function translated(compose: ComposeFiles, leftOut: readonly string[]): Translation {
+  const translation = readCompose({ compose, leftOut }, '.');
+  if ('problem' in translation) throw InputError.of('tutti init', translation.problem, translation.remedy);
+  return translation;
 }
 
-function serverPlan(name: string, members: readonly TranslatedService[]): Plan {
-  const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[name], 'the chosen server');
-  // A replica depends on its primary.
-  const primary = members.find(({ definition }) => !members.some(({ service }) => definition.depends_on?.[service]));
-  const targets = takesList ? members : [defined(primary, 'the primary')];
-  const endpoints = targets.map(endpointOf);
-  return {
-    client: nodeClient(name, packages),
-    about: `a user of ${targets.map((target) => target.name).join(', ')}, complete`,
-    targets,
-    url: endpoints.map(url).join(','),
-    todo: todo?.(defined(endpoints[0], 'the first endpoint')),
-    guarantees,
-    chaos,
-  };
+function composeValue(compose: ComposeFiles, folder: string): string {
+  const written = (file: string) => yamlText(relative(folder, file));
+  return typeof compose === 'string' ? written(compose) : `[${compose.map(written).join(', ')}]`;
 }
 
-function applicationPlan(client: Client, application: TranslatedService, behind: readonly Server[]): Plan {
-  const port = portOf(application);
-  const task = `adapt ${Object.keys(client.files)[0]} to the API of ${application.name}`;
-  return {
-    client,
-    about: `a user of ${application.name}, to adapt`,
-    targets: [application],
-    url: `http://${application.name}:${port ?? 80}`,
-    todo: port === undefined ? `${task}, and correct the port in SERVER` : task,
-    chaos: faultClasses.filter((name) => behind.every(({ chaos }) => chaos.includes(name))),
-  };
+function yamlText(text: string): string {
+  return /^[\w./-]+$/.test(text) ? text : JSON.stringify(text);
 }
 
-function scenarioOf(compose: string, programs: readonly TranslatedService[], plan: Plan): string {
-  const { client, targets, url, todo, guarantees, chaos } = plan;
-  const unsupervised = programs.filter((program) => serverOf(program) !== undefined && !program.keys.restart);
+function scenarioOf(compose: string, plan: Plan): string {
+  const { client, after, kept, leftOut, url, todo, guarantees, chaos } = plan;
+  const unsupervised = kept.filter(({ server, keys }) => server !== undefined && !keys.restart);
+  const names = [...kept, ...leftOut.map(({ service }) => service)].map(({ name }) => name);
   const lines = [
     '# yaml-language-server: $schema=node_modules/tutti/scenarios/scenario.schema.json',
     todo === undefined ? [] : `todo: ${JSON.stringify(todo)}`,
-    `compose: ${/^[\w./-]+$/.test(compose) ? compose : JSON.stringify(compose)}`,
+    `compose: ${compose}`,
     'programs:',
     '  # Each service is a program. Add keys to it here, or leave it out with `count: 0`.',
+    leftOut.map(({ service, reason }) => `  ${service.name}: { count: 0 }  # ${reason}`),
     chaos.includes('disk-errors')
       ? unsupervised.map(({ name }) => `  ${name}: { restart: 1s }  # it exits on a disk error, by design`)
       : [],
-    '  client:',
+    `  ${names.includes('client') ? 'tutti-client' : 'client'}:`,
     Object.entries(client.start).map(([key, value]) => `    ${key}: ${value}`),
     '    role: client',
     '    count: 2',
-    `    after: [${targets.map(({ name }) => name).join(', ')}]`,
+    `    after: [${after.map(({ name }) => name).join(', ')}]`,
     '    env:',
     `      SERVER: ${url}`,
     'topology: { rooms: [general] }',
@@ -148,7 +106,7 @@ function scenarioOf(compose: string, programs: readonly TranslatedService[], pla
       : '# guarantees: { to: connected, delivery: at-least-once, order: per-sender, persisted: false }',
     '# If a new client gets only the newest messages, add `history: 100` or `history: 1d` to the guarantees.',
     '',
-    '# The faults that its servers claim to survive, in their safest settings. `everything` has all classes.',
+    '# The faults that it should survive, with its servers in their safest settings. `everything` has all classes.',
     `chaos: ${chaos.length === faultClasses.length ? 'everything' : `[${chaos.join(', ')}]`}`,
   ];
   return `${lines.flat().join('\n')}\n`;

@@ -1,0 +1,36 @@
+/** Finds the compose files of a project, by the rules of Compose. */
+import { delimiter, isAbsolute, join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { kindOf, readText } from '../../files/read.ts';
+import { InputError } from '../../scenario/errors.ts';
+
+/** As the key `compose` of a scenario: one path gets its override, and a list is complete. */
+export type ComposeFiles = string | readonly string[];
+
+/** In the order in which Compose tries them. */
+const defaultNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+/** `stated` has the values of `-f`. Without them, it looks in `folder`, and then in the working directory. */
+export function composeFilesFor(folder: string, stated: readonly string[] | undefined): ComposeFiles | undefined {
+  if (stated !== undefined) return existing('--file', stated);
+  return namedBy(process.env, '.') ?? filesIn(folder) ?? filesIn('.');
+}
+
+function filesIn(folder: string): ComposeFiles | undefined {
+  const envFile = join(folder, '.env');
+  const named = kindOf(envFile) === 'file' ? namedBy(parseEnv(readText(envFile)), folder) : undefined;
+  return named ?? defaultNames.map((name) => join(folder, name)).find((path) => kindOf(path) === 'file');
+}
+
+function namedBy(variables: Readonly<NodeJS.Dict<string>>, folder: string): readonly string[] | undefined {
+  if (!variables.COMPOSE_FILE) return undefined;
+  const separator = process.env.COMPOSE_PATH_SEPARATOR || variables.COMPOSE_PATH_SEPARATOR || delimiter;
+  const paths = variables.COMPOSE_FILE.split(separator).map((path) => (isAbsolute(path) ? path : join(folder, path)));
+  return existing('COMPOSE_FILE', paths);
+}
+
+function existing(source: string, paths: readonly string[]): readonly string[] {
+  const missing = paths.find((path) => kindOf(path) !== 'file');
+  if (missing !== undefined) throw InputError.of(source, `there is no file ${missing}`, 'name a compose file');
+  return paths;
+}

@@ -1,0 +1,211 @@
+/** The choices of `tutti init`. The services are in a short form of the output of Compose. */
+import { describe, expect, it } from 'vitest';
+import { planOf, type Wishes } from '../../../src/cli/init/plan.ts';
+import { servicesOf } from '../../../src/cli/init/services.ts';
+import { translate } from '../../../src/scenario/compose/translate.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+interface Keys {
+  readonly ports?: readonly (number | object)[];
+  readonly needs?: readonly string[];
+  /** The text of a mounted configuration file. */
+  readonly config?: string;
+  readonly [key: string]: unknown;
+}
+type Services = Readonly<Record<string, Keys>>;
+
+function plan(services: Services, wishes: Wishes = {}, answers?: string[]) {
+  const complete = Object.entries(services).map(([name, { ports, needs, config, ...keys }]) => [
+    name,
+    {
+      image: `${name}-maker/${name}`,
+      ...(ports && { ports: ports.map((port) => (typeof port === 'number' ? { target: port } : port)) }),
+      ...(needs && { depends_on: Object.fromEntries(needs.map((other) => [other, { condition: 'service_started' }])) }),
+      ...(config && { volumes: [{ type: 'bind', source: temporaryFolder({ 'site.conf': config }), target: '/etc' }] }),
+      ...keys,
+    },
+  ]);
+  const { programs } = translate('compose.yaml', {
+    project: { services: Object.fromEntries(complete) },
+    placeOf: (path) => ({ path, isInProject: true, kind: 'folder' }),
+    textOf: () => undefined,
+    leftOut: [],
+    envFiles: [],
+    unsetVariables: [],
+  });
+  const terminal = {
+    log() {},
+    ...(answers && { ask: async () => answers.shift() ?? expect.fail('a needless question') }),
+  };
+  return planOf(servicesOf(programs), wishes, terminal);
+}
+
+async function choice(...input: Parameters<typeof plan>) {
+  const { url, leftOut } = await plan(...input);
+  return [url, ...leftOut.map(({ service }) => `-${service.name}`)].join(' ');
+}
+
+const db = { image: 'postgres:17' };
+const redis = { image: 'redis:7' };
+const chat = { ports: [3000], needs: ['db'] };
+const built = { build: { context: '/missing' } };
+const check = (command: string) => ({ healthcheck: { test: ['CMD-SHELL', command] } });
+const engine = { volumes: [{ type: 'bind', source: '/var/run/docker.sock', target: '/sock' }] };
+const shared = { image: 'maker/talk', environment: { MODE: 'production' } };
+
+describe('without a question, init chooses', () => {
+  it.each<[string, string, Services]>([
+    ['a published image before its store', 'http://chat:3000', { chat, db: { ...db, ports: [5432] }, redis }],
+    ['an application that names no store', 'http://talk:80', { talk: {}, redis }],
+    [
+      'an application that is named after its store',
+      'http://talk:6060',
+      { talk: { image: 'maker/talk-postgres', ports: [6060], needs: ['db'] }, db },
+    ],
+    ['an application that is named like a UI', 'http://chat-ui:3000', { 'chat-ui': chat, db }],
+    ['a built application that is named like a tool', 'http://admin:3000', { admin: { ...chat, ...built }, db }],
+    [
+      'the web server, with its streaming server, workers and jobs',
+      'http://web:3000',
+      {
+        web: { ...shared, ...chat },
+        events: { image: 'maker/talk-events', ports: [4000], needs: ['db'] },
+        queue: { ...shared, command: ['work'], needs: ['db'] },
+        migrate: { needs: ['db'] },
+        relay: { ports: [6001], environment: { REDIS_HOST: 'redis' } },
+        db,
+        redis,
+      },
+    ],
+    [
+      'no template',
+      'http://rails:3000 -base',
+      { base: shared, rails: { ...shared, ...chat, command: ['serve'] }, queue: { ...shared, command: ['work'] }, db },
+    ],
+    [
+      'no tools, and nothing that only they need',
+      'http://chat:3000 -backup -certbot -graphs -mail -pgadmin -scraper -updater',
+      {
+        chat,
+        db,
+        pgadmin: { ports: [80], needs: ['db'] },
+        backup: { ...db, needs: ['db'] },
+        certbot: {},
+        scraper: { ports: [9090], config: 'scrape_configs:\n- targets: [chat:3000]' },
+        graphs: { ports: [3000], needs: ['scraper'] },
+        mail: { ports: [8025] },
+        updater: engine,
+      },
+    ],
+    [
+      'the services that only a variable or a file names',
+      'http://chat:3000 -other',
+      {
+        chat: {
+          ...chat,
+          environment: { FILES: 'http://a:b@files/x', USER: 'other' },
+          config: 'host: mail\n# host: other',
+        },
+        db,
+        files: { ports: [9000] },
+        mail: { ports: [8025] },
+        other: { ports: [9001] },
+      },
+    ],
+    ['a plain proxy', 'http://edge:80', { edge: { ports: [80], needs: ['chat'] }, chat: { needs: ['db'] }, db }],
+    [
+      'the port behind a proxy with TLS',
+      'http://chat:8065 -edge',
+      { edge: { ports: [443, 80], config: 'proxy_pass http://chat:8065;' }, chat: { needs: ['db'] }, db },
+    ],
+    [
+      'a proxy with TLS before FastCGI',
+      'http://edge:80',
+      { edge: { ports: [443, 80], config: 'fastcgi_pass php:9000;' }, php: { needs: ['db'] }, db },
+    ],
+    [
+      'the port in a label, if the proxy needs the engine',
+      'http://chat:81 -edge',
+      { edge: { ...engine, ports: [80] }, chat: { labels: { 'edge.server.port': '81' } } },
+    ],
+    [
+      'the API behind a frontend',
+      'http://api:8000 -frontend',
+      { frontend: { ...built, ports: [80], needs: ['api'] }, api: { ...built, expose: ['8000'], needs: ['db'] }, db },
+    ],
+    [
+      'a broker without its admin UI, but with its helpers',
+      'kafka://kafka:9092 -ui',
+      {
+        kafka: { needs: ['zookeeper'] },
+        zookeeper: { ports: [2181] },
+        'init-topics': { image: 'kafka-maker/kafka', needs: ['kafka'] },
+        ui: { image: 'other/kafka-ui', ports: [8080], needs: ['kafka'] },
+      },
+    ],
+    ['the primary', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main:6379'] }, main: redis }],
+  ])('%s', async (_, expected, services) => {
+    expect(await choice(services, {}, [])).toBe(expected);
+  });
+
+  it.each<[number, Keys]>([
+    [80, { ports: [25, 443, 80] }],
+    [8065, { ports: [8444, { target: 8444, protocol: 'udp' }, 8065] }],
+    [7001, { ports: [7000, 7001], ...check('wget -q --spider localhost:7001/health || exit 1') }],
+    [8080, { ports: [8080], ...check('curl http://127.0.0.1:9000/health') }],
+    [7001, { ports: [3000, { target: 7001, app_protocol: 'http' }] }],
+    [7001, { command: ['serve', '--bind', '0.0.0.0:7001'] }],
+    [7001, { environment: { DB_PORT: '7000', PORT: '7001' } }],
+  ])('the port %i of %j', async (port, keys) => {
+    expect(await choice({ chat: keys })).toBe(`http://chat:${port}`);
+  });
+});
+
+describe('in doubt', () => {
+  const twins = { one: chat, two: chat, db };
+
+  it('init asks until it gets an answer', async () => {
+    expect(await choice(twins, {}, ['7', '2'])).toBe('http://two:3000');
+    expect(await choice(twins, {}, [''])).toBe('http://one:3000');
+    const viewer = { browse: { ports: [9000], needs: ['redis'] }, redis: { ...redis, ports: [6379] } };
+    expect(await choice(viewer, {}, ['2'])).toBe('redis://redis:6379 -browse');
+  });
+
+  it('without a terminal, init names the other choice', async () => {
+    expect((await plan(twins)).explanation.join()).toMatch(/guess.*--service two/);
+  });
+});
+
+describe('the options', () => {
+  const services = { chat, db, edge: { ports: [80], needs: ['chat'] } };
+
+  it.each<[Wishes, string]>([
+    [{ service: 'chat' }, 'http://chat:3000 -edge'],
+    [{ service: 'edge' }, 'http://edge:80'],
+    [{ client: 'postgres' }, 'postgres://postgres@db:5432/postgres -chat -edge'],
+    [{ service: 'chat', client: 'mqtt' }, 'mqtt://chat:1883 -edge'],
+  ])('%j give %s', async (wishes, expected) => {
+    expect(await choice(services, wishes, [])).toBe(expected);
+  });
+
+  it('call no client complete that bypasses the application', async () => {
+    expect((await plan(services, { service: 'db' })).about).toBe('a user of db, which bypasses chat');
+    expect((await plan({ db })).about).toBe('a user of db, complete');
+  });
+
+  it('allow a skeleton for a server alone, and reject an unknown service', async () => {
+    expect((await plan({ db }, { client: 'websocket' })).todo).toContain('adapt');
+    await expect(plan(services, { service: 'chta' })).rejects.toThrow('chat');
+  });
+});
+
+it('the first scenario of an application has no disk errors and no POSIX power loss', async () => {
+  expect((await plan({ chat, db })).chaos).toEqual([
+    'network',
+    'disconnects',
+    'deploys',
+    'crashes',
+    'power-loss',
+    'clocks',
+  ]);
+});
