@@ -5,7 +5,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { servers } from './clients.ts';
 import { httpPortOf, isTlsPort } from './ports.ts';
-import { type ComposeService, haveOneMaker, needsEngine, usedBy, usualHttpPorts } from './services.ts';
+import {
+  type ComposeService,
+  haveOneMaker,
+  isForeignUi,
+  needsEngine,
+  shareVolume,
+  usedBy,
+  usualHttpPorts,
+} from './services.ts';
 
 type Services = readonly ComposeService[];
 
@@ -18,9 +26,11 @@ export function candidatesOf(all: Services): Services {
     .map((service) => ({ service, score: scoreOf(service, all) }))
     .sort((one, other) => other.score - one.score);
   const close = ranked.filter(({ score }) => score > (ranked[0]?.score ?? 0) - 2).map(({ service }) => service);
-  // Beside one published server, a foreign image may be an application or an admin UI.
+  // Beside a published server, a foreign image may be an application or an admin UI.
   const mayBeTool = known.length === 1 && close.every(({ definition }) => !definition.build && !definition.volumes);
-  return mayBeTool ? [...close, ...known.filter(({ published }) => published.length > 0)] : close;
+  return mayBeTool || close.some(isForeignUi)
+    ? [...close, ...known.filter(({ published }) => published.length > 0)]
+    : close;
 }
 
 function mayBeApplication(service: ComposeService, all: Services): boolean {
@@ -53,11 +63,16 @@ function scoreOf(service: ComposeService, all: Services): number {
   const users = all.filter(({ uses }) => uses.includes(name));
   const isHelper = users.some(
     (user) =>
-      user.role === 'backend' && !used.includes(user) && usedBy(user, all).some(isStore) && isReachable(user, all),
+      user.role === 'backend' &&
+      !haveOneMaker(user, service) &&
+      !used.includes(user) &&
+      usedBy(user, all).some(isStore) &&
+      isReachable(user, all),
   );
   const evidence: readonly (readonly [weight: number, holds: boolean])[] = [
     [2, used.some(isStore)],
     [2, neededBy([service], all).some(isStore)],
+    [1, used.filter(isStore).length > 2],
     [2, definition.build !== undefined],
     [2, port !== undefined],
     [2, published.length > 0 || users.some((user) => ['proxy', 'frontend'].includes(user.role))],
@@ -73,7 +88,8 @@ function scoreOf(service: ComposeService, all: Services): number {
   return evidence.reduce((sum, [weight, holds]) => (holds ? sum + weight : sum), 0);
 }
 
-function isReachable({ name, published }: ComposeService, all: Services): boolean {
+/** From outside, directly or through a proxy. */
+export function isReachable({ name, published }: ComposeService, all: Services): boolean {
   return published.length > 0 || all.some(({ role, uses }) => role === 'proxy' && uses.includes(name));
 }
 
@@ -144,9 +160,8 @@ function whyNotWithServer(service: ComposeService, kept: Services): string | und
   return isMember || supports || preparesVolume(service, kept) ? undefined : 'which the client does not reach';
 }
 
-function preparesVolume({ role, definition }: ComposeService, kept: Services): boolean {
-  const sources = kept.flatMap((other) => other.definition.volumes ?? []).flatMap(({ source }) => source ?? []);
-  return role === 'job' && (definition.volumes ?? []).some(({ source = '' }) => sources.includes(source));
+function preparesVolume(service: ComposeService, kept: Services): boolean {
+  return service.role === 'job' && kept.some((other) => shareVolume(service, other));
 }
 
 function whyNotWithApplication(service: ComposeService, kept: Services, all: Services): string | undefined {
@@ -160,9 +175,12 @@ function whyNotWithApplication(service: ComposeService, kept: Services, all: Ser
   const used = usedBy(service, kept);
   const users = all.filter((other) => other.uses.includes(name));
   const isOwn = kept.some((other) => other.role !== 'store' && haveOneMaker(service, other));
+  if (role === 'backend' && !isOwn && isForeignUi(service)) return forOperators;
+  if (used.some((other) => other.role === 'store')) return undefined;
+  if (role === 'job' && users.length > 0) return 'a job for a service that is left out';
   const sharesProxy = users.some((user) => user.role === 'proxy') && used.length === uses.length;
   const mayPush = /stream|socket|push|realtime|(^|-)ws($|-)/.test(name);
-  if (isOwn || sharesProxy || mayPush || used.some((other) => other.role === 'store')) return undefined;
+  if (isOwn || sharesProxy || mayPush) return undefined;
   // Only other services can reach one without ports.
   const isInternal = published.length === 0 && (used.length > 0 || uses.length + users.length === 0);
   return isInternal ? undefined : 'which no needed service names';

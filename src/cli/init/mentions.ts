@@ -1,6 +1,7 @@
 /** Finds the host names that a service mentions in its variables, its command and its configuration files. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { readFolder, readText } from '../../files/read.ts';
 import type { Build } from '../../scenario/compose/project.ts';
 import type { TranslatedService } from '../../scenario/compose/translate.ts';
 
@@ -18,7 +19,9 @@ export function linesOf({ definition, keys }: TranslatedService): readonly strin
     [...(entrypoint ?? []), ...(command ?? [])].join(' '),
     ...Object.values(keys.files ?? {}),
     // A folder with a Dockerfile is source code, whose files also describe other services.
-    ...mounted.flatMap((path) => configsAt(path, path === build?.context ? serverConfig : anyConfig)),
+    ...mounted.flatMap((path) =>
+      path === build?.context ? configsAt(path, serverConfig) : configsAt(path, anyConfig, 2),
+    ),
     ...(build === undefined ? [] : configsAt(build.context, serverConfig)),
   ];
   return texts.flatMap((text) => text.split('\n')).filter((line) => !/^\s*(#|\/\/|;)/.test(line));
@@ -29,16 +32,19 @@ const anyConfig = new RegExp(
   `${serverConfig.source}|^(?!.*compose).*\\.(ya?ml|toml|h?json|ini|properties|env|template)$`,
 );
 const maxConfigBytes = 200_000;
-const maxConfigs = 50;
+const maxEntries = 20;
 
-/** The text of a file, or those of the files in a folder that have such a name. A data folder may be unreadable. */
-function configsAt(path: string, names = anyConfig): readonly string[] {
+/** The text of a file, or those of the files in a folder that have such a name. `depth` counts subfolders. */
+function configsAt(path: string, names = anyConfig, depth = 0): readonly string[] {
   try {
     const stats = statSync(path);
-    if (stats.isFile()) return stats.size > maxConfigBytes ? [] : [readFileSync(path, 'utf8')];
-    const files = readdirSync(path, { withFileTypes: true }).filter((file) => file.isFile() && names.test(file.name));
-    return files.slice(0, maxConfigs).flatMap(({ name }) => configsAt(join(path, name)));
+    if (stats.isFile()) return stats.size > maxConfigBytes ? [] : [readText(path)];
+    const entries = readFolder(path).filter((entry) =>
+      entry.isDirectory() ? depth > 0 && !/^(\.|node_modules$)/.test(entry.name) : names.test(entry.name),
+    );
+    return entries.slice(0, maxEntries).flatMap(({ name }) => configsAt(join(path, name), names, depth - 1));
   } catch {
+    // The path may be missing, or a data folder of another user.
     return [];
   }
 }
@@ -52,9 +58,9 @@ export function mentionsOf(hosts: readonly string[], lines: readonly string[]): 
   const withPort = String.raw`(?<![\w.-])${name}:(\d{2,5})(?![\w.]|[^\s/]*@)`;
   const bare = String.raw`(?://|@|${hostKey})${name}(?![\w.-]|:[/\d]|[^\s/]*@)`;
   const pattern = new RegExp(`${withPort}|${bare}`, 'gi');
-  // `bare` can take quadratic time, so it sees only the lines with a name.
+  // The pattern can take quadratic time, and a long line is data.
   return lines
-    .filter((line) => hosts.some((host) => line.includes(host)))
+    .filter((line) => line.length < 5000 && hosts.some((host) => line.includes(host)))
     .flatMap((line) =>
       Array.from(line.matchAll(pattern), ([, port]) => ({ port: port === undefined ? undefined : Number(port), line })),
     );

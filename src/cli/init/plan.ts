@@ -4,7 +4,7 @@ import { itemAt } from '../../base/lists.ts';
 import { InputError } from '../../scenario/errors.ts';
 import { pickOne } from '../errors.ts';
 import type { Terminal } from '../terminal.ts';
-import { candidatesOf, membersOf, type Omission, omissionsFor, proxyOf } from './application.ts';
+import { candidatesOf, isReachable, membersOf, type Omission, omissionsFor, proxyOf } from './application.ts';
 import { type Client, except, nodeClient, type Server, servers, skeletons } from './clients.ts';
 import { httpPortOf, isTlsPort } from './ports.ts';
 import { type ComposeService, endpointOf } from './services.ts';
@@ -123,6 +123,12 @@ function skeletonPlan(name: string, target: ComposeService, proxy: ComposeServic
     ...(port === undefined ? ['correct the port in SERVER'] : []),
   ];
   const place = port === undefined ? `${entry.name}, whose HTTP port the compose file does not show` : url;
+  // A client may need them too, for example to receive.
+  const others = selection.kept.flatMap((service) => {
+    const isOpen = service !== target && service.role === 'backend' && isReachable(service, all);
+    const otherPort = httpPortOf(service);
+    return proxy === undefined && isOpen && otherPort ? `${service.name}:${otherPort}` : [];
+  });
   return {
     ...selection,
     client,
@@ -133,6 +139,9 @@ function skeletonPlan(name: string, target: ComposeService, proxy: ComposeServic
     chaos: except('posix-power-loss', 'disk-errors').filter((each) =>
       behind.every(({ chaos }) => chaos.includes(each)),
     ),
-    explanation: [`The application is ${target.name}. The client talks to ${proxy ? 'its proxy, ' : ''}${place}.`],
+    explanation: [
+      `The application is ${target.name}. The client talks to ${proxy ? 'its proxy, ' : ''}${place}.`,
+      ...(others.length > 0 ? [`Users also reach ${others.join(', ')}.`] : []),
+    ],
   };
 }

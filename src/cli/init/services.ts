@@ -41,7 +41,7 @@ const storeWords = wordsOf(
   `[a-z]*(db|sql|cached?|search|keeper|bouncer|pool) database storage s3 broker sentinel registry`,
 );
 const jobWords = wordsOf(
-  'init[a-z]* [a-z]*setup migrat[a-z]* seed(er)? create[a-z]* bootstrap provision[a-z]* prepare',
+  'init[a-z]* [a-z]*setup migrat[a-z]* seed(er)? create[a-z]* bootstrap provision[a-z]* prepare permissions?',
 );
 const workerWords = wordsOf('[a-z]*workers? jobs? consumer scheduler cron');
 const toolWords = wordsOf(`[a-z]*(admin|backup|exporter)[a-z]* monitor(ing)? metrics cert(s|bot)? acme letsencrypt
@@ -66,7 +66,12 @@ export function servicesOf(programs: readonly TranslatedService[]): readonly Com
 }
 
 function factsOf(programs: readonly TranslatedService[]): readonly Facts[] {
-  const read = programs.map((program) => ({ ...program, lines: linesOf(program) }));
+  // A job may write the configuration of a service into their volume.
+  const writersFor = (program: TranslatedService) =>
+    programs.filter(
+      (job) => jobWords.test(job.name) && program.definition.depends_on?.[job.service] && shareVolume(job, program),
+    );
+  const read = programs.map((program) => ({ ...program, lines: [program, ...writersFor(program)].flatMap(linesOf) }));
   const mentionsIn = (lines: readonly string[], { name, keys }: TranslatedService) =>
     mentionsOf([name, keys.hostname ?? [], keys.aliases ?? []].flat().map(String), lines);
   return read.map((program) => {
@@ -82,6 +87,12 @@ function factsOf(programs: readonly TranslatedService[]): readonly Facts[] {
         .map(({ name }) => name),
     };
   });
+}
+
+export function shareVolume(one: TranslatedService, other: TranslatedService): boolean {
+  const sourcesOf = ({ definition: { volumes = [] } }: TranslatedService) =>
+    volumes.flatMap(({ source }) => (source === undefined || source.startsWith('/etc/') ? [] : source));
+  return sourcesOf(one).some((source) => sourcesOf(other).includes(source));
 }
 
 function repositoryOf(image: string): string {
@@ -112,6 +123,7 @@ function looksLikeStore(service: Facts): boolean {
   if (serverOf(service) !== undefined) return true;
   if (definition.build !== undefined) return /^(db|database)$/.test(name);
   if (toolWords.test(labelOf(service)) || pageWords.test(labelOf(service))) return false;
+  if (namesServer(name) && published.length + service.uses.length === 0) return true;
   return (
     storeWords.test(labelOf(service)) || (published.length > 0 && published.every((port) => storePorts.includes(port)))
   );
@@ -163,6 +175,10 @@ export function needsEngine({ definition: { volumes = [] } }: Facts): boolean {
   return volumes.some(({ source }) => source?.endsWith('/docker.sock'));
 }
 
+export function isForeignUi(service: Facts): boolean {
+  return service.definition.build === undefined && pageWords.test(labelOf(service));
+}
+
 /** `kafka-ui` and `mongo-express` are, but `chat-ui` may be an application. */
 function isUiOfStore(service: Facts, stores: readonly Facts[]): boolean {
   const label = labelOf(service);
@@ -177,8 +193,8 @@ export function usedBy<Service extends Facts>({ uses }: Facts, all: readonly Ser
 /** Both are built here, or their images come from one account of a registry. */
 export function haveOneMaker(one: Facts, other: Facts): boolean {
   const makerOf = ({ definition, origin }: Facts) =>
-    definition.build === undefined ? (/([^/]+)\/[^/]+$/.exec(origin)?.[1] ?? origin) : '.';
-  return makerOf(one) === makerOf(other) && (makerOf(one) !== 'library' || one.origin === other.origin);
+    definition.build === undefined ? (/(?:^|\/)(?!library\/)([^/.:]+)\/[^/]+$/.exec(origin)?.[1] ?? origin) : '.';
+  return makerOf(one) === makerOf(other);
 }
 
 export function endpointOf({ name: host, settings }: TranslatedService): Endpoint {

@@ -21,7 +21,9 @@ function plan(services: Services, wishes: Wishes = {}, answers?: string[]) {
       image: `${name}-maker/${name}`,
       ...(ports && { ports: ports.map((port) => (typeof port === 'number' ? { target: port } : port)) }),
       ...(needs && { depends_on: Object.fromEntries(needs.map((other) => [other, { condition: 'service_started' }])) }),
-      ...(config && { volumes: [{ type: 'bind', source: temporaryFolder({ 'site.conf': config }), target: '/etc' }] }),
+      ...(config && {
+        volumes: [{ type: 'bind', source: temporaryFolder({ 'sites/one.conf': config }), target: '/etc' }],
+      }),
       ...keys,
     },
   ]);
@@ -51,6 +53,7 @@ const chat = { ports: [3000], needs: ['db'] };
 const built = { build: { context: '/missing' } };
 const check = (command: string) => ({ healthcheck: { test: ['CMD-SHELL', command] } });
 const engine = { volumes: [{ type: 'bind', source: '/var/run/docker.sock', target: '/sock' }] };
+const settings = { volumes: [{ type: 'volume', source: 'settings', target: '/etc' }] };
 const shared = { image: 'maker/talk', environment: { MODE: 'production' } };
 
 describe('without a question, init chooses', () => {
@@ -84,13 +87,14 @@ describe('without a question, init chooses', () => {
     ],
     [
       'no tools, and nothing that only they need',
-      'http://chat:3000 -backup -certbot -graphs -mail -pgadmin -scraper -updater',
+      'http://chat:3000 -backup -certbot -console -graphs -mail -pgadmin -scraper -updater',
       {
         chat,
         db,
         pgadmin: { ports: [80], needs: ['db'] },
         backup: { ...db, needs: ['db'] },
         certbot: {},
+        console: { ports: [9002], needs: ['db'] },
         scraper: { ports: [9090], config: 'scrape_configs:\n- targets: [chat:3000]' },
         graphs: { ports: [3000], needs: ['scraper'] },
         mail: { ports: [8025] },
@@ -119,6 +123,18 @@ describe('without a question, init chooses', () => {
       { edge: { ports: [443, 80], config: 'proxy_pass http://chat:8065;' }, chat: { needs: ['db'] }, db },
     ],
     [
+      'no job that only configures a bypassed proxy',
+      'http://chat:3000 -edge -edge-init -graphs -logs',
+      {
+        edge: { ...settings, image: 'docker.io/edge', ports: [80, 443], needs: ['edge-init'] },
+        'edge-init': { ...settings, command: ['write', 'http://chat:3000', 'http://graphs:3000'] },
+        graphs: { image: 'docker.io/graphs', ports: [3000], config: 'url: http://logs:3100' },
+        logs: {},
+        chat: { ...chat, image: 'docker.io/chat' },
+        db,
+      },
+    ],
+    [
       'a proxy with TLS before FastCGI',
       'http://edge:80',
       { edge: { ports: [443, 80], config: 'fastcgi_pass php:9000;' }, php: { needs: ['db'] }, db },
@@ -142,6 +158,11 @@ describe('without a question, init chooses', () => {
         'init-topics': { image: 'kafka-maker/kafka', needs: ['kafka'] },
         ui: { image: 'other/kafka-ui', ports: [8080], needs: ['kafka'] },
       },
+    ],
+    [
+      'a service that another of its maker uses',
+      'http://web:3000',
+      { web: { ...shared, ...chat }, peer: { ...shared, ports: [3001], needs: ['db', 'web'] }, db },
     ],
     ['the primary', 'redis://main:6379', { copy: { ...redis, command: ['--replicaof', 'main:6379'] }, main: redis }],
   ])('%s', async (_, expected, services) => {
@@ -173,6 +194,7 @@ describe('in doubt', () => {
 
   it('without a terminal, init names the other choice', async () => {
     expect((await plan(twins)).explanation.join()).toMatch(/guess.*--service two/);
+    expect((await plan(twins)).explanation).toContain('Users also reach two:3000.');
   });
 });
 
