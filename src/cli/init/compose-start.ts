@@ -13,7 +13,7 @@ import { faultClasses } from '../../scenario/index.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Client } from './clients.ts';
 import type { ComposeFiles } from './compose-files.ts';
-import { type Plan, planOf, type Wishes } from './plan.ts';
+import { type Proposal, proposalFor, type Wishes } from './proposal.ts';
 import { servicesOf } from './services.ts';
 import { type Start, shippedText, type Template } from './template.ts';
 
@@ -23,21 +23,21 @@ export async function composeStart(
   wishes: Wishes,
   terminal: Terminal,
 ): Promise<Start> {
-  const plan = await planOf(servicesOf(translated(compose, []).programs), wishes, terminal);
-  const leftOut = plan.leftOut.map(({ service }) => service.name);
+  const proposal = await proposalFor(servicesOf(translated(compose, []).programs), wishes, terminal);
+  const leftOut = proposal.leftOut.map(({ service }) => service.name);
   const { programs, errors } = translated(compose, leftOut);
-  const { files, packages, build } = plan.client;
+  const { files, packages, build } = proposal.client;
   const contexts = new Set(programs.flatMap(({ definition }) => definition.build?.context ?? []));
   const ignoreFiles = [...contexts].flatMap((context) => dockerignoreOf(context, folder));
   const own = (name: string, text: string, about: string) => ({ path: join(folder, name), text, about });
   const templates = [
     own(
       'tutti.yaml',
-      scenarioOf(composeValue(compose, folder), plan),
+      scenarioOf(composeValue(compose, folder), proposal),
       'a scenario: your services, and what goes wrong',
     ),
     ...Object.entries(files).map(([name, path], nth) =>
-      own(name, shippedText(path), nth === 0 ? plan.about : 'for the client'),
+      own(name, shippedText(path), nth === 0 ? proposal.about : 'for the client'),
     ),
     own('package.json', manifestOf(folder, packages), 'the packages to install'),
     own(
@@ -49,14 +49,14 @@ export async function composeStart(
   ];
   const commands = [`cd ${shellQuoted(folder)}`, 'npm install', build ?? [], 'npx tutti explore'];
   const next = [
-    ...plan.explanation,
-    ...plan.leftOut.map(({ service, reason }) => `Left out: ${service.name}, ${reason}.`),
+    ...proposal.explanation,
+    ...proposal.leftOut.map(({ service, reason }) => `Left out: ${service.name}, ${reason}.`),
     '',
     ...ignoreFiles
       .filter(({ path, text }) => exists(path) && !readText(path).split(/\r?\n/).includes(text.trim()))
       .map(({ path, text }) => `Add the line ${text.trim()} to ${path}.`),
     ...errors.map((error) => `To do: ${formatError(error)}`),
-    ...(plan.todo === undefined ? [] : [`To do: ${plan.todo}. Then delete the line todo in tutti.yaml.`]),
+    ...(proposal.todo === undefined ? [] : [`To do: ${proposal.todo}. Then delete the line todo in tutti.yaml.`]),
     `See what your system survives:\n  ${commands.flat().join(' && ')}`,
   ];
   return { templates, next: next.join('\n') };
@@ -77,8 +77,8 @@ function yamlText(text: string): string {
   return /^[\w./-]+$/.test(text) ? text : JSON.stringify(text);
 }
 
-function scenarioOf(compose: string, plan: Plan): string {
-  const { client, after, kept, leftOut, url, todo, guarantees, chaos } = plan;
+function scenarioOf(compose: string, proposal: Proposal): string {
+  const { client, after, kept, leftOut, url, todo, guarantees, chaos } = proposal;
   const unsupervised = kept.filter(({ server, keys }) => server !== undefined && !keys.restart);
   const names = [...kept, ...leftOut.map(({ service }) => service)].map(({ name }) => name);
   const lines = [

@@ -17,7 +17,7 @@ export interface Wishes {
   readonly client?: string | undefined;
 }
 
-export interface Plan extends Pick<Server, 'guarantees' | 'chaos'> {
+export interface Proposal extends Pick<Server, 'guarantees' | 'chaos'> {
   readonly client: Client;
   /** Completes a line that begins with the client's file. */
   readonly about: string;
@@ -31,7 +31,11 @@ export interface Plan extends Pick<Server, 'guarantees' | 'chaos'> {
   readonly explanation: readonly string[];
 }
 
-export async function planOf(all: Services, wishes: Wishes, terminal: Pick<Terminal, 'ask' | 'log'>): Promise<Plan> {
+export async function proposalFor(
+  all: Services,
+  wishes: Wishes,
+  terminal: Pick<Terminal, 'ask' | 'log'>,
+): Promise<Proposal> {
   if (all.length === 0) throw InputError.of('tutti init', 'the compose file has no services', 'add one');
   const clients = [...Object.keys(skeletons), ...Object.keys(servers)];
   const wanted = wishes.client === undefined ? undefined : pickOne('--client', wishes.client, clients);
@@ -41,15 +45,16 @@ export async function planOf(all: Services, wishes: Wishes, terminal: Pick<Termi
   const target = answer ?? itemAt(candidates, 0);
   const client = wanted ?? target.server ?? itemAt(clients, 0);
   const proxy = wishes.service === undefined && target.server === undefined ? proxyOf(target, all) : undefined;
-  const plan = client in servers ? serverPlan(client, target, all) : skeletonPlan(client, target, proxy, all);
+  const proposal =
+    client in servers ? serverProposal(client, target, all) : skeletonProposal(client, target, proxy, all);
   const doubts = answer === undefined ? candidates.slice(1).map(({ service }) => `--service ${service}`) : [];
   const otherwise = `To choose otherwise, delete these files, and repeat the command with`;
   const explanation = [
-    ...plan.explanation,
+    ...proposal.explanation,
     doubts.length > 0 ? `This is a guess. ${otherwise} ${doubts.join(' or ')}.` : `${otherwise} --service NAME.`,
     ...(wanted === undefined && client in skeletons ? [`--client has ${Object.keys(skeletons).join(', ')}.`] : []),
   ];
-  return { ...plan, explanation };
+  return { ...proposal, explanation };
 }
 
 function serviceNamed(word: string, all: Services): ComposeService {
@@ -79,12 +84,12 @@ async function askFor(
   }
 }
 
-function selectionFor(targets: Services, all: Services): Pick<Plan, 'after' | 'kept' | 'leftOut'> {
+function selectionFor(targets: Services, all: Services): Pick<Proposal, 'after' | 'kept' | 'leftOut'> {
   const leftOut = omissionsFor(targets, all);
   return { after: targets, leftOut, kept: all.filter((each) => !leftOut.some(({ service }) => service === each)) };
 }
 
-function serverPlan(name: string, target: ComposeService, all: Services): Plan {
+function serverProposal(name: string, target: ComposeService, all: Services): Proposal {
   const { takesList, packages, url, todo, guarantees, chaos } = defined(servers[name], 'the chosen server');
   const isKnown = target.server === name;
   const targets = takesList && isKnown ? membersOf(name, all) : [target];
@@ -109,7 +114,12 @@ function serverPlan(name: string, target: ComposeService, all: Services): Plan {
   };
 }
 
-function skeletonPlan(name: string, target: ComposeService, proxy: ComposeService | undefined, all: Services): Plan {
+function skeletonProposal(
+  name: string,
+  target: ComposeService,
+  proxy: ComposeService | undefined,
+  all: Services,
+): Proposal {
   const client = defined(skeletons[name], 'the chosen skeleton');
   const entry = proxy ?? target;
   const port = httpPortOf(entry);

@@ -1,6 +1,6 @@
 /** The choices of `tutti init`. The services are in a short form of the output of Compose. */
 import { describe, expect, it } from 'vitest';
-import { planOf, type Wishes } from '../../../src/cli/init/plan.ts';
+import { proposalFor, type Wishes } from '../../../src/cli/init/proposal.ts';
 import { servicesOf } from '../../../src/cli/init/services.ts';
 import { translate } from '../../../src/scenario/compose/translate.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -14,7 +14,7 @@ interface Keys {
 }
 type Services = Readonly<Record<string, Keys>>;
 
-function plan(services: Services, wishes: Wishes = {}, answers?: string[]) {
+function proposal(services: Services, wishes: Wishes = {}, answers?: string[]) {
   const complete = Object.entries(services).map(([name, { ports, needs, config, ...keys }]) => [
     name,
     {
@@ -39,11 +39,11 @@ function plan(services: Services, wishes: Wishes = {}, answers?: string[]) {
     log() {},
     ...(answers && { ask: async () => answers.shift() ?? expect.fail('a needless question') }),
   };
-  return planOf(servicesOf(programs), wishes, terminal);
+  return proposalFor(servicesOf(programs), wishes, terminal);
 }
 
-async function choice(...input: Parameters<typeof plan>) {
-  const { url, leftOut } = await plan(...input);
+async function choice(...input: Parameters<typeof proposal>) {
+  const { url, leftOut } = await proposal(...input);
   return [url, ...leftOut.map(({ service }) => `-${service.name}`)].join(' ');
 }
 
@@ -193,8 +193,8 @@ describe('in doubt', () => {
   });
 
   it('without a terminal, init names the other choice', async () => {
-    expect((await plan(twins)).explanation.join()).toMatch(/guess.*--service two/);
-    expect((await plan(twins)).explanation).toContain('Users also reach two:3000.');
+    expect((await proposal(twins)).explanation.join()).toMatch(/guess.*--service two/);
+    expect((await proposal(twins)).explanation).toContain('Users also reach two:3000.');
   });
 });
 
@@ -211,18 +211,18 @@ describe('the options', () => {
   });
 
   it('call no client complete that bypasses the application', async () => {
-    expect((await plan(services, { service: 'db' })).about).toBe('a user of db, which bypasses chat');
-    expect((await plan({ db })).about).toBe('a user of db, complete');
+    expect((await proposal(services, { service: 'db' })).about).toBe('a user of db, which bypasses chat');
+    expect((await proposal({ db })).about).toBe('a user of db, complete');
   });
 
   it('allow a skeleton for a server alone, and reject an unknown service', async () => {
-    expect((await plan({ db }, { client: 'websocket' })).todo).toContain('adapt');
-    await expect(plan(services, { service: 'chta' })).rejects.toThrow('chat');
+    expect((await proposal({ db }, { client: 'websocket' })).todo).toContain('adapt');
+    await expect(proposal(services, { service: 'chta' })).rejects.toThrow('chat');
   });
 });
 
 it('the first scenario of an application has no disk errors and no POSIX power loss', async () => {
-  expect((await plan({ chat, db })).chaos).toEqual([
+  expect((await proposal({ chat, db })).chaos).toEqual([
     'network',
     'disconnects',
     'deploys',
