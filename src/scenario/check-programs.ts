@@ -37,7 +37,10 @@ export function checkPrograms(
   source: SourceDocument,
 ): readonly ScenarioError[] {
   if (programs === undefined) return [];
-  const errors = programs.flatMap((program) => checkAfter(program, programs, source));
+  const errors = programs.flatMap((program) => [
+    ...checkAfter(program, programs, source),
+    ...checkVolumesFrom(program, programs, source),
+  ]);
   const addError = (path: Path, message: string, remedy?: string) =>
     errors.push(errorAt(source.locationOf(path), message, remedy));
   const countRemedy = '`count` of a program sets the number of its copies';
@@ -94,6 +97,20 @@ function checkAfter({ name, after }: ProgramPlan, programs: Programs, source: So
     // Each cycle is reported once, at its first program.
     if (chain === undefined || chain.some((member) => member < name)) return [];
     return errorAt(location, `${name} can never start: ${[name, ...chain].join(' after ')}`, 'remove one `after`');
+  });
+}
+
+function checkVolumesFrom(program: ProgramPlan, programs: Programs, source: SourceDocument): ScenarioError[] {
+  const others = programs.filter((other) => other !== program).map(({ name }) => name);
+  return program['volumes-from'].flatMap((entry, index) => {
+    const name = entry.replace(/:ro$/, '');
+    if (others.includes(name)) return [];
+    const location = source.locationOf(['programs', program.name, 'volumes-from', index]);
+    return errorAt(
+      location,
+      `there is no other program "${name}"${didYouMean(name, others)}`,
+      'write PROGRAM or PROGRAM:ro',
+    );
   });
 }
 

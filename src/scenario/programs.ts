@@ -79,6 +79,18 @@ const imageSource = oneOf<string | z.output<typeof imageBuild>>([imageName, imag
   isMapping(value) ? imageBuild : imageName,
 );
 
+const volumeUse = mapping({
+  volume: text().describe('The name of the volume.'),
+  subpath: textMatching('a path within the volume, such as a/b', /^(?!(.*\/)?\.\.(\/|$))[^/]/)
+    .optional()
+    .describe('The folder of the volume to mount. Default: all of it.'),
+  nocopy: flag().optional().describe("true: the volume does not begin with this program's files."),
+});
+const volumeName = text().transform((volume) => ({ volume }));
+const sharedVolume = oneOf<z.output<typeof volumeUse>>([volumeName, volumeUse], (value) =>
+  isMapping(value) ? volumeUse : volumeName,
+);
+
 const commandLine = command();
 const request = scalar<undefined>(() => ({ value: undefined }), { const: 'request' });
 const lineOrRequest = oneOf<readonly string[] | undefined>([commandLine, request], (value) =>
@@ -176,6 +188,14 @@ const programSchema = mapping({
   volumes: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
     .describe("With image: folders that exist at the start, and keep the image's files also inside one of the mounts."),
+  shared: mapOf('volumes', sharedVolume)
+    .prefault({})
+    .describe(
+      'Volumes that programs and their copies share, as { /path/in/machine: NAME }. Each begins with the files of the first program that has any at its path.',
+    ),
+  'volumes-from': list('programs', text())
+    .prefault([])
+    .describe('Shares the volumes and mounts of these programs, at the same paths. PROGRAM:ro makes them read-only.'),
   tmpfs: list('paths', textMatching('an absolute path such as /data', absolutePath))
     .prefault([])
     .describe('With exec or image: folders in memory. They have no disk faults, and are empty after each restart.'),
@@ -304,8 +324,10 @@ function commandProblem(
   const { run, exec, image, mounts, tmpfs, commands } = program;
   const badName = sortedKeys(commands).find((name) => !commandNamePattern.test(name));
   if (badName !== undefined) return `commands: expected a name of the form [a-z][a-z0-9-]*, found "${badName}"`;
-  const badPath = sortedKeys(mounts).find((path) => !absolutePath.test(path));
-  if (badPath !== undefined) return `mounts: expected an absolute path such as /data, found "${badPath}"`;
+  for (const key of ['mounts', 'shared'] as const) {
+    const badPath = sortedKeys(program[key]).find((path) => !absolutePath.test(path));
+    if (badPath !== undefined) return `${key}: expected an absolute path such as /data, found "${badPath}"`;
+  }
   if (image === undefined && program.volumes.length > 0) return 'volumes needs image; files makes an empty folder';
   if (run === undefined) return (exec ?? image) === undefined ? '"run", "exec" or "image" is missing' : undefined;
   const other = (['exec', 'image'] as const).find((key) => program[key] !== undefined);

@@ -34,6 +34,8 @@ export function simulatedProgram(
     files: [],
     mounts: {},
     volumes: [],
+    shared: {},
+    'volumes-from': [],
     'read-only': [],
     tmpfs: [],
     addons: [],

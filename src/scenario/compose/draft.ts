@@ -32,10 +32,18 @@ export interface Draft extends Context {
   readonly files: Record<string, string>;
   readonly mounts: Record<string, string>;
   readonly volumes: string[];
+  readonly shared: Record<string, object>;
+  readonly volumesFrom: string[];
   readonly tmpfs: string[];
   readonly readOnly: string[];
   readonly issues: Issue[];
   readonly warnings: string[];
+}
+
+/** `My_db` → `my-db`, and `2fa` → `service-2fa`. In faults, `it` is a keyword. */
+export function programNameOf(service: string): string {
+  const name = service.toLowerCase().replace(/[^a-z0-9-]/g, '-');
+  return /^[a-z]/.test(name) && name !== 'it' ? name : `service-${name}`;
 }
 
 /** `key` is the whole path of the key in its service, such as `build.ssh`. */

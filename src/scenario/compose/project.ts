@@ -43,6 +43,7 @@ export interface Service {
   readonly stop_signal?: string;
   readonly stop_grace_period?: string;
   readonly volumes?: readonly Mount[];
+  readonly volumes_from?: readonly string[];
   /** `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
   readonly read_only?: boolean;
@@ -80,6 +81,7 @@ export interface Mount {
   readonly source?: string;
   readonly target: string;
   readonly read_only?: boolean;
+  readonly volume?: { readonly subpath?: string; readonly nocopy?: boolean };
 }
 
 export interface Volume {

@@ -5,7 +5,7 @@ import { sortedEntries } from '../../values/fields.ts';
 import { formatDuration } from '../../values/units.ts';
 import { applyRules, type Draft, ignore, ignored, leaveOut, type Rules, unsupported } from './draft.ts';
 import type { Attachment, Build, Deploy, Service } from './project.ts';
-import { addFile, addMount } from './storage.ts';
+import { addFile, addMount, addVolumesFrom } from './storage.ts';
 
 const copyTo = (key: string) => (draft: Draft, value: unknown) => {
   draft.keys[key] = value;
@@ -78,6 +78,9 @@ export const serviceRules: Rules<Service> = {
   volumes(draft, mounts) {
     for (const mount of mounts) addMount(draft, mount);
   },
+  volumes_from(draft, entries) {
+    for (const entry of entries) addVolumesFrom(draft, entry);
+  },
   tmpfs: (draft, entries) => draft.tmpfs.push(...entries.map((entry) => entry.replace(/:.*/, ''))),
   read_only(draft, isReadOnly) {
     if (isReadOnly) draft.readOnly.push('/');
@@ -123,7 +126,6 @@ export const serviceRules: Rules<Service> = {
   ipc: ownMachine,
   pid: ownMachine,
   uts: ownMachine,
-  volumes_from: ownMachine,
   post_start: unsupported('move the command into the entrypoint, or into a service of its own'),
   pre_stop: unsupported('handle the stop signal in the entrypoint'),
 };

@@ -1,10 +1,10 @@
 /**
- * Translates volumes, bind mounts, configs and secrets. Each program has a disk of its own, which outlives its
- * processes. So a volume is a folder on that disk, and no two programs share one.
+ * Translates volumes, bind mounts, configs and secrets. A volume or bind mount of one container is a folder on its
+ * program's own disk. A source that several containers mount becomes a shared volume.
  */
 
 import { sortedEntries } from '../../values/fields.ts';
-import { type Draft, leaveOut } from './draft.ts';
+import { type Draft, leaveOut, programNameOf } from './draft.ts';
 import { type FileSource, type FileUse, type Mount, type Project, replicasOf } from './project.ts';
 
 /** Every machine is in UTC. */
@@ -20,60 +20,90 @@ export function addMount(draft: Draft, mount: Mount): void {
   else draft.issues.push({ problem: `a mount of type ${type} is not supported`, remedy: 'use a bind mount' });
 }
 
-function addVolume(draft: Draft, mount: Mount): void {
-  const { source, target } = mount;
-  const volume = source === undefined ? undefined : draft.project.volumes?.[source];
+/** `entry` is `SERVICE` or `container:NAME`, and may end with `:ro` or `:rw`. */
+export function addVolumesFrom(draft: Draft, entry: string): void {
+  const [service = '', mode] = entry.replace(/^service:/, '').split(':');
+  if (draft.project.services?.[service] !== undefined) {
+    draft.volumesFrom.push(programNameOf(service) + (mode === 'ro' ? ':ro' : ''));
+    return;
+  }
+  const problem = `volumes_from names ${entry}, which is no service of this run`;
+  draft.issues.push({ problem, remedy: 'mount its volumes by name, under `volumes`' });
+}
+
+function addVolume(draft: Draft, { source, target, volume: options = {} }: Mount): void {
+  const { project } = draft;
+  draft.volumes.push(target);
+  if (source === undefined) return;
+  const volume = project.volumes?.[source];
   if (volume?.external || volume?.driver_opts) {
     const problem = `the volume ${source} has its data outside of the project`;
     draft.issues.push({ problem, remedy: 'use a plain volume, or a bind mount of a folder in the project' });
   }
-  const users = sharersOf(draft, mount);
-  if (users !== undefined) {
-    const problem = `${users} share the volume ${source}, but each program has a disk of its own`;
-    draft.issues.push({ problem, remedy: 'give each a volume of its own, or an anonymous one' });
-  }
-  draft.volumes.push(target);
+  // Two keys of `volumes` may name the same volume.
+  const nameOf = (key: string) => project.volumes?.[key]?.name ?? key;
+  const uses = usesOf(project, 'volume').filter((use) => nameOf(use.source) === nameOf(source));
+  if (uses.length === 1 && uses[0]?.replicas === 1) return;
+  draft.shared[target] = { volume: uses[0]?.source, subpath: options.subpath, nocopy: options.nocopy };
 }
 
-function addBindMount(draft: Draft, mount: Mount): void {
-  const { source = '', target } = mount;
+function addBindMount(draft: Draft, { source = '', target }: Mount): void {
   const { path, isInProject, kind } = draft.placeOf(source);
   if (source.endsWith('/docker.sock')) {
     draft.issues.push({ problem: `it mounts ${source}, but a simulation has no container engine`, remedy: leaveOut });
   } else if (!isInProject) {
     const problem = `it mounts ${source}, which is outside of the project`;
     draft.issues.push({ problem, remedy: `use a volume, or copy the files into the project, or ${leaveOut}` });
-  } else if (kind !== undefined) {
-    draft.mounts[target] = path;
   } else {
     // Docker creates a missing source as a folder.
-    draft.files[`${target.replace(/\/+$/, '')}/`] = '';
+    if (kind === undefined) draft.volumes.push(target);
+    else draft.mounts[target] = path;
+    shareBindMount(draft, source, target);
   }
-  const users = sharersOf(draft, mount);
-  if (users === undefined || !isInProject) return;
-  const problem = `${users} mount ${path}, but none sees what another writes there`;
-  // Services often share their source code or a configuration file without `:ro`.
-  const isSource = `${draft.service.build?.context}/`.startsWith(`${source}/`);
-  if (isSource || kind === 'file') draft.warnings.push(problem);
-  else draft.issues.push({ problem, remedy: 'add `:ro` if none writes there, or give each a folder of its own' });
 }
 
-/** The containers that mount the same source, in words. Undefined if there is only one, or none may write. */
-function sharersOf({ project }: Draft, mount: Mount): string | undefined {
-  if (mount.source === undefined) return undefined;
-  const uses = sortedEntries(project.services).flatMap(([name, service]) =>
-    (service.volumes ?? [])
-      .filter((other) => identityOf(other, project) === identityOf(mount, project))
-      .map((other) => ({ name, replicas: replicasOf(service), mayWrite: !other.read_only })),
+/** The volume is the outermost shared folder that contains the source. */
+function shareBindMount(draft: Draft, source: string, target: string): void {
+  const uses = usesOf(draft.project, 'bind').filter((use) => draft.placeOf(use.source).isInProject);
+  const shared = uses.filter((use) => uses.some((other) => seesChangesOf(use, other) || seesChangesOf(other, use)));
+  if (!shared.some((use) => use.service === draft.name && use.source === source)) return;
+  const [root = source] = shared
+    .flatMap((use) => (isWithin(source, use.source) ? use.source : []))
+    .sort((a, b) => a.length - b.length);
+  const { path, kind } = draft.placeOf(root);
+  draft.shared[target] = {
+    // The name of a volume cannot start with a dot.
+    volume: /^\.\.?(\/|$)/.test(path) ? path : `./${path}`,
+    subpath: source.slice(root.length).replace(/^\//, '') || undefined,
+    nocopy: kind === undefined || undefined,
+  };
+}
+
+interface Use {
+  readonly service: string;
+  readonly replicas: number;
+  readonly source: string;
+  readonly mayWrite: boolean;
+}
+
+function usesOf({ services }: Project, type: 'volume' | 'bind'): readonly Use[] {
+  return sortedEntries(services).flatMap(([name, service]) =>
+    (service.volumes ?? []).flatMap(({ source, ...mount }) =>
+      mount.type === type && source !== undefined
+        ? { service: name, replicas: replicasOf(service), source, mayWrite: !mount.read_only }
+        : [],
+    ),
   );
-  const isShared = uses.length > 1 || uses.some(({ replicas }) => replicas > 1);
-  if (!isShared || !uses.some(({ mayWrite }) => mayWrite)) return undefined;
-  return uses.map(({ name, replicas }) => (replicas > 1 ? `the replicas of ${name}` : name)).join(' and ');
 }
 
-/** Two keys of `volumes` may name the same volume. */
-function identityOf({ type, source }: Mount, { volumes }: Project): string | undefined {
-  return (type === 'volume' && source !== undefined ? volumes?.[source]?.name : undefined) ?? source;
+/** Only from one container to another. */
+function seesChangesOf(reader: Use, writer: Use): boolean {
+  const overlaps = isWithin(reader.source, writer.source) || isWithin(writer.source, reader.source);
+  return writer.mayWrite && overlaps && (reader.service !== writer.service || writer.replicas > 1);
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(folder.replace(/\/?$/, '/'));
 }
 
 const defaultFolders = { configs: '', secrets: '/run/secrets' };

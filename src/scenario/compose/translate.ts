@@ -4,7 +4,7 @@ import { getOrCreate } from '../../base/maps.ts';
 import { sortedEntries, sortedKeys } from '../../values/fields.ts';
 import type { Issue } from '../../values/units.ts';
 import { errorAt, type ScenarioError } from '../errors.ts';
-import { applyRules, type Context, type Draft, type ProgramKeys } from './draft.ts';
+import { applyRules, type Context, type Draft, type ProgramKeys, programNameOf } from './draft.ts';
 import type { OriginOf, Part } from './origin.ts';
 import { type Project, replicasOf, type Service } from './project.ts';
 import { serviceRules } from './service-keys.ts';
@@ -103,22 +103,17 @@ function errorsOf(
   });
 }
 
-/** `My_db` → `my-db`, and `2fa` → `service-2fa`. In faults, `it` is a keyword. */
-function programNameOf(service: string): string {
-  const name = service.toLowerCase().replace(/[^a-z0-9-]/g, '-');
-  return /^[a-z]/.test(name) && name !== 'it' ? name : `service-${name}`;
-}
-
 function draftOf(name: string, service: Service, context: Context): Draft {
   const lists = {
     aliases: [name, ...linksTo(name, context.project)],
     volumes: [],
+    volumesFrom: [],
     tmpfs: [],
     readOnly: [],
     issues: [],
     warnings: [],
   };
-  return { ...context, ...lists, name, service, keys: {}, files: {}, mounts: {} };
+  return { ...context, ...lists, name, service, keys: {}, files: {}, mounts: {}, shared: {} };
 }
 
 function applyServiceRules(draft: Draft): { issues: Remark<Issue>[]; warnings: Remark<string>[] } {
@@ -171,6 +166,8 @@ function keysOf({ name, service, project, keys, files, mounts, volumes, tmpfs, .
     files,
     mounts,
     volumes,
+    shared: draft.shared,
+    'volumes-from': draft.volumesFrom,
     tmpfs,
     'read-only': draft.readOnly,
   });

@@ -105,7 +105,16 @@ describe('a service', () => {
       },
       {},
     ],
-    [bind('/shop/missing'), { files: { '/mnt/': '' } }],
+    [bind('/shop/missing'), { volumes: ['/mnt'] }],
+    [
+      { ...volume('data', { volume: { subpath: 'a', nocopy: true } }), scale: 2 },
+      {
+        volumes: ['/data'],
+        shared: { '/data': { volume: 'data', subpath: 'a', nocopy: true } },
+        count: 2,
+        balance: 'dns',
+      },
+    ],
     [{ tmpfs: ['/run:size=1m'], volumes: [{ type: 'tmpfs', target: '/tmp' }] }, { tmpfs: ['/run', '/tmp'] }],
     [{ configs: [{ source: 'inline' }] }, { files: { '/inline': 'cost=$5' } }],
     [
@@ -132,14 +141,13 @@ describe('a service', () => {
     [{ build: { context: 'https://example.com/shop.git' } }, 'remote'],
     [{ networks: { lan: { ipv4_address: '10.0.0.2' } } }, 'networks.lan.ipv4_address'],
     [{ extra_hosts: ['db=127.0.0.1'] }, 'extra_hosts'],
-    [{ ...bind('/shop/uploads'), scale: 2 }, 'replicas'],
     [{ network_mode: 'host' }, 'network_mode'],
     [{ platform: 'windows/amd64' }, 'windows/amd64'],
     [{ entrypoint: [] }, 'entrypoint'],
     [bind('/var/run/docker.sock'), 'container engine'],
     [bind('/etc/ssl'), 'outside'],
     [volume('old'), 'outside'],
-    [{ ...volume('data'), scale: 2 }, 'replicas'],
+    [{ volumes_from: ['container:old'] }, 'container:old'],
     [{ secrets: [{ source: 'ssh' }] }, 'outside'],
     [{ secrets: [{ source: 'vault' }] }, 'external'],
   ])('with %j is an error with a remedy', (service, word) => {
@@ -174,17 +182,35 @@ describe('several services', () => {
     expect(translated({ a_b: {}, 'a-b': {} }).errors).toHaveLength(1);
   });
 
-  it('share a volume only if none may write', () => {
-    const reader = volume('data', { read_only: true });
-    expect(translated({ a: reader, b: reader }, sections).errors).toEqual([]);
-    expect(translated({ a: volume(), b: volume() }, sections).errors).toEqual([]);
-    expect(translated({ a: reader, b: volume('same') }, sections).errors[0]?.message).toContain('a and b');
+  const ro = { read_only: true };
+
+  it.each<[object, object, object?, object?]>([
+    [volume('data', ro), volume('same'), { '/data': { volume: 'data' } }, { '/data': { volume: 'data' } }],
+    [volume(), volume()],
+    [bind('/shop/src', ro), bind('/shop/src', ro)],
+    [bind('/shop/src'), bind('/shop/src2')],
+    [{ volumes: [...bind('/shop').volumes, ...bind('/shop/src', { target: '/src' }).volumes] }, {}],
+    [{ ...bind('/shop/test/data'), scale: 2 }, {}, { '/mnt': { volume: './data' } }],
+    [
+      bind('/shop/src/a/b', ro),
+      bind('/shop'),
+      { '/mnt': { volume: '..', subpath: 'src/a/b' } },
+      { '/mnt': { volume: '..' } },
+    ],
+    [{ ...bind('/shop/missing'), scale: 2 }, {}, { '/mnt': { volume: '../missing', nocopy: true } }],
+  ])('with %j and %j share what one may change for the other', (a, b, ofA = undefined, ofB = undefined) => {
+    const { programs, errors, warnings } = translated({ a, b }, sections);
+    expect([...errors, ...warnings]).toEqual([]);
+    expect(programs.map(({ keys }) => keys.shared)).toEqual([ofA, ofB]);
+  });
+
+  it('get the volumes of another', () => {
+    const { programs } = valid({ a: { volumes_from: ['My_db:ro', 'b:rw'] }, b: {}, My_db: {} }).scenario;
+    expect(programs?.[0]?.['volumes-from']).toEqual(['my-db:ro', 'b']);
   });
 
   it.each<[Services, string]>([
     [{ a: { networks: { front: null } }, b: { networks: { back: null } } }, 'back, front'],
-    [{ a: { ...bind('/shop/src'), build: { context: '/shop/src' }, scale: 2 } }, '../src'],
-    [{ a: bind('/shop/app.conf'), b: bind('/shop/app.conf') }, '../app.conf'],
     [{ a: { cap_add: ['NET_ADMIN'] } }, 'cap_add'],
   ])('like %j get one warning', (services, word) => {
     expect(translated(services)).toMatchObject({ errors: [], warnings: [expect.stringContaining(word)] });
