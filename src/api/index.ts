@@ -63,6 +63,7 @@ export type {
   ScheduledOperation,
   WorkloadDecision,
 } from '../simulator/random/index.ts';
+export type { SparedVolume } from '../simulator/system.ts';
 export { type Exploration, type ExploredPlan, type ExploreOptions, explore } from './explore.ts';
 export { type FailureOptions, loadFailure, replay, shrink } from './failures.ts';
 export {

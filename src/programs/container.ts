@@ -1,6 +1,6 @@
 /**
  * Starts a program from its image, as a container engine does: the program's keys override the image's configuration.
- * Volumes are plain directories on the machine's one disk.
+ * A volume that no other container mounts is a plain directory on the machine's one disk.
  */
 import { constants } from 'node:os';
 import { posix } from 'node:path';

@@ -22,6 +22,7 @@ import { processor } from './linux/processor/index.ts';
 import { unpinTracer } from './linux/tracer/affinity.ts';
 import { Diagnostics } from './machine/diagnostics.ts';
 import { findFileTree } from './machine/files/file-tree.ts';
+import type { Share } from './machine/files/mount.ts';
 import { type DiskImage, realFiles } from './machine/files/overlay.ts';
 import { find } from './machine/files/resolve-path.ts';
 import {
@@ -43,6 +44,7 @@ import { locate, mountsOf, type ProgramPaths } from './project.ts';
 import { programReadBack } from './read-back.ts';
 import type { Setup } from './setup/run-setup.ts';
 import { cachedSetupResult, type SetupResult } from './setup/setup-cache.ts';
+import { changesSharedFiles, SharedVolumes, type VolumeUse, volumeUsesOf } from './shared-volumes.ts';
 import { sometimesNamesOf } from './sometimes-names.ts';
 
 interface Program extends ProgramPlan {
@@ -63,6 +65,7 @@ interface Copy extends Placed<Program> {
   readonly savedOfNext?: SetupResult | undefined;
   /** Shared by all copies of a run. */
   readonly filesRead?: Set<string>;
+  readonly shares?: readonly Share[];
 }
 
 /** A run takes about a second, and some milliseconds for each further user. `limits.events` could take days. */
@@ -85,7 +88,7 @@ export function programSystem(
   const setups = new Map(
     place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
       copy.name,
-      { saved: filesAfterSetup(copy), savedOfNext: filesOfNextContainer(copy) },
+      { saved: filesAfterSetup(copy, volumeUsesOf(copy.program, programs)), savedOfNext: filesOfNextContainer(copy) },
     ]),
   );
   const system: SystemUnderTest = {
@@ -125,6 +128,10 @@ function layoutOf(
   const shared = { hosts, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
   const setupResults = [...setups.values()].flatMap(({ saved, savedOfNext }) => [saved, savedOfNext]);
   const filesRead = new Set(setupResults.flatMap((result) => [...(result?.filesRead ?? [])]));
+  const volumes = new SharedVolumes(programs, (program) => {
+    const name = itemAt(program.nodes, 0);
+    return versionOf({ id: 1, name, program, isFinalReader: false, ...setups.get(name), filesRead }).diskImage;
+  });
   const machines = new Map(
     copies.map((copy) => {
       const { id, name, program } = copy;
@@ -133,10 +140,8 @@ function layoutOf(
       // A user with a machine of its own gets the disk of the first copy.
       const setup = setups.get(name) ?? setups.get(itemAt(program.nodes, 0));
       const users = new Map<NodeId, UserAdapter>();
-      return [
-        id,
-        { status, users, spec: nodeOf({ ...copy, ...setup, filesRead }, status, copies, { ...shared, users }) },
-      ];
+      const complete = { ...copy, ...setup, filesRead, shares: volumes.sharesOf(program, name) };
+      return [id, { status, users, spec: nodeOf(complete, status, copies, { ...shared, users }) }];
     }),
   );
   const machineOf = ({ id, runsOn = id }: Placed<Program>) => defined(machines.get(runsOn), 'the machine of a node');
@@ -154,6 +159,7 @@ function layoutOf(
       return runsOn === undefined ? machineOf(node).spec : { ...machineOf(node).spec, name, runsOn };
     }),
     finalReaders,
+    sparedVolumes: () => volumes.spared(),
     readBack: programReadBack(nodes, finalReaders),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders),
   };
@@ -191,10 +197,11 @@ function programOf(plan: ProgramPlan, scenarioFolder: string, paths = locate(pla
 }
 
 /** `setup` may create any path. @throws ProgramError */
-function checkReadOnly({ name, setup, 'read-only': paths }: Program, disk: DiskImage): void {
+function checkReadOnly({ name, setup, shared, 'read-only': paths }: Program, disk: DiskImage): void {
   if (setup !== undefined) return;
   const tree = new SourceTree(realFiles, disk.sourceRoot, disk.mountPoint, disk.system);
   const exists = (path: string) =>
+    Object.keys(shared).some((each) => posix.resolve(each) === posix.resolve(path)) ||
     find(tree, path, true) instanceof SourceNode ||
     disk.initialFiles.some(([file]) => `${file}/`.startsWith(posix.join(path, '/')));
   const missing = paths.find((path) => !exists(path));
@@ -217,10 +224,9 @@ function diskImageOf(program: Program, processSpec: MachineOptions['processSpec'
   return { sourceRoot, mountPoint, initialFiles, mountModes, system: system && { ...system, volumes: mountTable } };
 }
 
-/** Outer ones first. An empty folder of `files` counts, because it stands for a bind mount without a source. */
-function mountPathsOf({ mountTable, files, unpacked }: Program): readonly string[] {
-  const folders = files.filter(([path]) => path.endsWith('/'));
-  const paths = [...(unpacked?.config.volumes ?? []), ...[...mountTable, ...folders].map(([path]) => path)];
+/** Outer ones first. */
+function mountPathsOf({ mountTable, unpacked }: Program): readonly string[] {
+  const paths = [...(unpacked?.config.volumes ?? []), ...mountTable.map(([path]) => path)];
   return paths.sort((a, b) => a.length - b.length);
 }
 
@@ -297,30 +303,28 @@ function readyCheckOf({ ready, hostname }: Program, node: string): ReadyCheck | 
   return ready ? checkOnHost(ready, hostname ?? node) : undefined;
 }
 
-function filesAfterSetup({ id, name, program }: Copy): SetupResult | undefined {
-  const { setup, paths } = program;
-  const firstStart = firstStartOf(program, name);
+/** The program runs alone, so it has only its own files at the paths of shared volumes. */
+function filesAfterSetup({ id, name, program }: Copy, uses: readonly VolumeUse[]): SetupResult | undefined {
+  const { setup, paths, mounts } = program;
+  const isBindMount = ({ path }: VolumeUse) => Object.keys(mounts).some((each) => posix.resolve(each) === path);
+  const firstStart = uses.every(isBindMount) ? firstStartOf(program, name) : undefined;
   if (setup === undefined && firstStart === undefined) return undefined;
   const command = setup && {
     exec: setup,
     args: [],
     paths: { ...paths, file: defined(paths.setupFile, 'the binary of setup') },
   };
-  return cachedSetupResult({
-    program: program.name,
-    node: name,
-    id,
-    firstStart,
-    ...withUser(program, processSpecOf({ ...program, ...command }, name, id)),
-    createGuest: guestOf(program, name),
-  });
+  const machine = withUser(program, processSpecOf({ ...program, ...command }, name, id));
+  const createGuest = guestOf(program, name);
+  const result = cachedSetupResult({ program: program.name, node: name, id, firstStart, ...machine, createGuest });
+  return firstStart && result.tree && changesSharedFiles(result.tree, machine.diskImage, uses) ? undefined : result;
 }
 
 /** A new container has no first start: its volumes are those of the old one. */
 function filesOfNextContainer(copy: Copy): SetupResult | undefined {
   const { next } = copy.program;
   if (next?.unpacked === undefined || next.setup === undefined) return undefined;
-  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }));
+  return blamingUpgrade(() => filesAfterSetup({ ...copy, program: next }, []));
 }
 
 /** An image that declares a volume usually fills it at its first start, which can take longer than the rest of a run. */
@@ -335,13 +339,14 @@ function firstStartOf(program: Program, node: string): Setup['firstStart'] {
   };
 }
 
-function versionOf({ id, name, program, saved, filesRead }: Copy): Version {
+function versionOf({ id, name, program, saved, filesRead, shares = [] }: Copy): Version {
   const { processSpec, diskImage } = withUser(program, processSpecOf(program, name, id));
   // `setup` is like a step of the image's build. A first start belongs to the first container.
-  const container = program.unpacked && { mounts: mountPathsOf(program), keepsSaved: program.setup !== undefined };
+  const ownMounts = mountPathsOf(program);
+  const container = program.unpacked && { mounts: ownMounts, keepsSaved: program.setup !== undefined };
   return {
     processSpec,
-    diskImage: { ...diskImage, saved: saved?.tree, container, filesRead },
+    diskImage: { ...diskImage, saved: saved?.tree, container, filesRead, shares, ownMounts },
     stopSignal: program['stop-signal'],
     readyCheck: readyCheckOf(program, name),
   };

@@ -233,6 +233,11 @@ const runSchema = z.strictObject({
       isHistoryPartial: z.literal(true).optional().describe("a new client's list had only the newest messages"),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
       notRestarted: z.array(z.string()).readonly(),
+      sparedVolumes: z
+        .array(z.strictObject({ name: z.string(), writers: z.array(z.string()).readonly() }))
+        .readonly()
+        .optional()
+        .describe('shared volumes with several writers: they had no disk faults, so their persistence is not tested'),
     })
     .nullable()
     .describe('null for a protocol, and for a run that had failed before its audit'),

@@ -172,6 +172,7 @@ function auditLines(runs: readonly RunResult[]): string[] {
   const inRuns = uncheckedCount === runs.length ? '' : ` in ${uncheckedCount} of ${runs.length} runs`;
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
+    ...sparedVolumeLines(runs),
     uncheckedCount > 0 ? `history not checked${inRuns}: a new client got no old message` : '',
     audits.some(({ isHistoryPartial }) => isHistoryPartial)
       ? "older messages not checked: a new client's list had only the newest; load all pages and report `fromStart`, or claim `history: N`"
@@ -187,6 +188,15 @@ function untestedServersText(runs: readonly RunResult[]): string {
     (name) => !tested.includes(name),
   );
   return others.length === 0 ? '' : ` only for ${tested.join(', ')}: ${others.join(', ')} did not restart`;
+}
+
+function sparedVolumeLines(runs: readonly RunResult[]): string[] {
+  const claiming = runs.filter(({ persistence }) => persistence !== 'not-claimed');
+  const spared = claiming.flatMap(({ audit }) => audit?.sparedVolumes ?? []);
+  return uniqueTexts(spared.map(({ name }) => name)).map((volume) => {
+    const writers = uniqueTexts(spared.flatMap(({ name, writers }) => (name === volume ? writers : [])));
+    return `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so no disk fault reaches it`;
+  });
 }
 
 /** Under `chaos`, each seed may have its own deadline. */

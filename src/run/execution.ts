@@ -12,6 +12,7 @@ import {
   type EndReason,
   retryOnSpuriousTimeout,
   Simulator,
+  type SparedVolume,
   type TraceEntry,
   type Tracer,
 } from '../simulator/index.ts';
@@ -81,6 +82,7 @@ export interface Execution {
   readonly diagnosis: Diagnosis;
   /** The real paths of the user's files that programs have read. */
   readonly filesRead: ReadonlySet<string>;
+  sparedVolumes(): readonly SparedVolume[];
   readonly scenario: Scenario;
   /** All planned operations, whether or not the run got to them. Of situations, only the performed ones. */
   readonly operations: readonly TimedOperation[];
@@ -200,7 +202,7 @@ export function executeOnce(
   const clock = new RunClock();
   const setup = setUpRun({ ...options, isolateProcesses }, { ...executionOptions, nowUs: clock.nowUs });
   const { system, scenario, layout, operations, chaosEndUs } = setup;
-  const { diagnosis, readBack } = layout;
+  const { diagnosis, readBack, filesRead, sparedVolumes } = layout;
   const statistics = new Statistics(clock.nowUs);
   const checking = createChecker(setup, {
     clock,
@@ -266,7 +268,7 @@ export function executeOnce(
   if (phases.isFinished) recordPersistence({ simulator, readBack, phases, messages: checker.history });
   const parts = { simulator, checker, diskReaders, phases, nemesis, requests, statistics, reconnectTimes, replicas };
   const outcome = { end, operations: phases.operations, chaosEndUs: phases.chaosEndUs };
-  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario, filesRead: layout.filesRead };
+  return { ...parts, ...outcome, keepGoing, system, diagnosis, scenario, filesRead, sparedVolumes };
 }
 
 /** Whether the run has ended in the middle of an event or at a violation, so that the final checks cannot run. */

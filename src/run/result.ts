@@ -3,7 +3,7 @@ import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { MessageCounts, Persistence } from '../checker/index.ts';
 import type { Guarantees, MessageId, NodeId, Violation } from '../contract/index.ts';
-import type { NodeOutput, RealUsage, RootCause } from '../simulator/index.ts';
+import type { NodeOutput, RealUsage, RootCause, SparedVolume } from '../simulator/index.ts';
 
 /** If several apply, the verdict is the first of `violated`, `cut-short`, `stuck` and `vacuous`. */
 export type Verdict = 'held' | 'violated' | 'stuck' | 'cut-short' | 'vacuous';
@@ -180,6 +180,8 @@ export interface Audit {
   /** The servers that restarted after the first confirmation or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
   readonly notRestarted: readonly string[];
+  /** Set if there are any. Persistence is not tested for their files. */
+  readonly sparedVolumes?: readonly SparedVolume[];
 }
 
 /** A situation that has begun. */

@@ -61,6 +61,7 @@ export type {
   ReadBack,
   RunCost,
   SimNodeSpec,
+  SparedVolume,
   SystemLayout,
   SystemUnderTest,
 } from './system.ts';

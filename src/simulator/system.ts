@@ -91,8 +91,15 @@ export interface SystemLayout {
   readonly diagnosis?: Diagnosis;
   /** The real paths of the user's files that the nodes have read so far. */
   readonly filesRead?: ReadonlySet<string>;
+  sparedVolumes?(): readonly SparedVolume[];
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;
+}
+
+/** A shared volume that had several writers, and therefore no disk faults. */
+export interface SparedVolume {
+  readonly name: string;
+  readonly writers: readonly string[];
 }
 
 /** The ways to find out what a system has kept, besides the reads of its members and its disk readers. */

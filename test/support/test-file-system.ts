@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { type Failure, isFailure } from '../../src/programs/machine/failure.ts';
 import { type Answer, type FileCalls, isPending, openFlags } from '../../src/programs/machine/files/calls.ts';
 import { FileSystem } from '../../src/programs/machine/files/file-system.ts';
+import type { Share } from '../../src/programs/machine/files/mount.ts';
 import type { FileSystemModel } from '../../src/simulator/disk/context.ts';
 import type { DiskFaults } from '../../src/simulator/index.ts';
 import { hashText } from '../../src/simulator/random/index.ts';
@@ -14,10 +15,17 @@ export class TestFileSystem {
   readonly context: FakeDiskContext;
   readonly system: FileSystem;
   readonly calls: FileCalls;
+  /** The descriptions of the calls that cannot be simulated. */
+  readonly unsupported: string[] = [];
   readonly #answers = new Map<number, unknown>();
 
   /** The project is the folder of this file. Without a seed all decisions have their defaults. */
-  constructor(files: Readonly<Record<string, string>>, seed?: number, faults: Partial<DiskFaults> = {}) {
+  constructor(
+    files: Readonly<Record<string, string>>,
+    seed?: number,
+    faults: Partial<DiskFaults> = {},
+    shares: readonly Share[] = [],
+  ) {
     this.context = new FakeDiskContext(undefined, 4, faults);
     this.context.incarnation = 0;
     if (seed !== undefined) this.context.draws = (id) => hashText(`${seed} ${id}`) >>> 0;
@@ -26,7 +34,9 @@ export class TestFileSystem {
       sourceRoot: fileURLToPath(new URL('.', import.meta.url)),
       mountPoint: '/app',
       initialFiles: Object.entries(files),
+      shares,
       wallClockUs: () => this.context.nowUs,
+      reportUnsupported: (description) => void this.unsupported.push(description),
       notify: (event) => event.type === 'file-answer' && this.#answers.set(event.pending, event.result),
     });
     this.calls = this.system.calls;

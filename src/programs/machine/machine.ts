@@ -12,7 +12,7 @@ import { recordContractViolation, runUnguarded } from '../../simulator/sandbox/g
 import { callSite, displayPath } from '../../simulator/sandbox/stack-trace.ts';
 import type { Diagnostics } from './diagnostics.ts';
 import { FileSystem } from './files/file-system.ts';
-import type { DiskImage } from './files/overlay.ts';
+import type { MachineImage } from './files/mount-table.ts';
 import type {
   Exit,
   Guest,
@@ -35,7 +35,7 @@ import { Users } from './users.ts';
 /** These objects survive a power loss. */
 export interface MachineOptions {
   readonly processSpec: Omit<ProcessSpec, 'seed'>;
-  readonly diskImage: DiskImage;
+  readonly diskImage: MachineImage;
   readonly hosts: Hosts;
   /** By node id. The machine's own comes first. */
   readonly users: ReadonlyMap<NodeId, UserAdapter>;
@@ -91,6 +91,7 @@ export class ProgramMachine implements Machine<Packet> {
       disk: host.device,
       wallClockUs: host.wallClockUs,
       notify,
+      reportUnsupported: (description) => recordContractViolation('banned', description, undefined),
     });
     const { socketFiles } = this.#files;
     this.#network = new NetworkStack({ host, hosts, diagnostics, notify, socketFiles });
@@ -103,7 +104,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   startProcess(isDeploy: boolean, isUpgraded: boolean): void {
     if (isUpgraded) this.#useNextVersion();
-    if (isDeploy) this.#files.replaceContainer(this.#options.diskImage);
+    this.#files.processStarts(isDeploy ? this.#options.diskImage : undefined);
     const host = this.#host;
     const { processSpec, diagnostics, createGuest } = this.#options;
     // The node id keeps seeds distinct when shrinking sets `random` to 0, so clients still get different jitter.
@@ -178,7 +179,7 @@ export class ProgramMachine implements Machine<Packet> {
    * when a power loss comes.
    */
   endStartup(): void {
-    if (this.#options.processSpec.imageRoot !== undefined) this.#files.makeDurable();
+    this.#files.endStartup(this.#options.processSpec.imageRoot !== undefined);
   }
 
   exec(request: ExecRequest): void {
@@ -189,6 +190,7 @@ export class ProgramMachine implements Machine<Packet> {
 
   powerOff(): void {
     this.#process?.kill();
+    this.#files.detach();
     this.#network.powerLost();
     this.#options.diagnostics.hasPassedCheck = false;
     this.#options.diagnostics.connections = () => [];
@@ -301,6 +303,7 @@ export class ProgramMachine implements Machine<Packet> {
     const isDone = exit.code === 0 && this.#options.restartsOnlyOnFailure;
     const restartUs = signal?.[1] ?? (isDone ? undefined : this.#options.restartUs);
     this.#endProcess();
+    if (restartUs === undefined) this.#files.programEnded();
     if (exit.error?.printed !== undefined) host.traceOutput?.(`${exit.error.printed}\n`);
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     const where = exit.error && callSite(this.#withRealPaths(exit.error));

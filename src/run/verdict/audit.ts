@@ -2,7 +2,7 @@
 import type { Execution } from '../execution.ts';
 import type { Audit } from '../result.ts';
 
-export function auditOf({ phases: { quietUs }, checker, simulator, scenario }: Execution): Audit | null {
+export function auditOf({ phases: { quietUs }, checker, simulator, scenario, sparedVolumes }: Execution): Audit | null {
   if (quietUs === undefined) return null;
   const { messages, history } = checker;
   const isUnread = (room: string) => messages.committed(room).length > 0 && !history.finalReads.has(room);
@@ -11,6 +11,7 @@ export function auditOf({ phases: { quietUs }, checker, simulator, scenario }: E
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
+  const spared = sparedVolumes();
   return {
     quietUs,
     isHistoryUnchecked:
@@ -18,5 +19,6 @@ export function auditOf({ phases: { quietUs }, checker, simulator, scenario }: E
     ...(isHistoryPartial && { isHistoryPartial }),
     restarted: servers.filter(({ id }) => restarted.has(id)).map(({ name }) => name),
     notRestarted: others.map(({ name }) => name),
+    ...(spared.length > 0 && { sparedVolumes: spared }),
   };
 }

@@ -41,6 +41,8 @@ export interface DiskOperation<Value> {
   readonly diskArguments: readonly DiskArgument[];
   /** More arguments for the trace. They are no part of the digest. */
   readonly tracedOnly?: readonly DiskArgument[];
+  /** The file lies on another device, so the operation neither stalls nor fails. */
+  readonly isSpared?: boolean;
   /** Called at most once. */
   effect(operationId: OperationId): DiskResult<Value>;
   /** The value that goes with an error. */
@@ -108,7 +110,7 @@ export class DiskOperations {
     this.#inFlight.add(inFlight);
     const requestHash = hashAppend(series.kindHash, hashDiskValue(operation.diskArguments));
     const complete = () => {
-      if (this.#stalled !== undefined) {
+      if (this.#stalled !== undefined && !operation.isSpared) {
         this.#stalled.push(completion);
         return undefined;
       }
@@ -194,7 +196,7 @@ export class DiskOperations {
   }
 
   #perform<Value>(operation: DiskOperation<Value>, operationId: OperationId): DiskResult<Value> {
-    const mode = this.#faultInjector.drawFailure(operation.kind, operationId);
+    const mode = operation.isSpared ? 0 : this.#faultInjector.drawFailure(operation.kind, operationId);
     if (mode === 0) return operation.effect(operationId);
     if (operation.fail !== undefined) operation.fail(mode);
     else if (mode === 2) operation.effect(operationId);

@@ -6,7 +6,7 @@ import { O_ACCMODE, O_NONBLOCK, O_RDONLY, O_WRONLY, OpenDescription, POLLHUP } f
 import { Pipe, type PipeEnd } from '../descriptors/pipe.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, Result } from '../kernel/call.ts';
-import { fail } from '../kernel/errno.ts';
+import { fail, orFail } from '../kernel/errno.ts';
 import type { Blocking } from '../kernel/wait.ts';
 
 class Fifos {
@@ -15,7 +15,8 @@ class Fifos {
 
 /** Waits until the other end has been opened. Returns a descriptor. */
 export function* openFifo({ kernel, process }: Call, inode: Inode, flags: number): Blocking<Result> {
-  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode, () => new Pipe(0));
+  orFail(kernel.machine.inodes.claim(inode, 'fifo'));
+  const pipe = getOrCreate(kernel.get(Fifos).pipes, inode.original, () => new Pipe(0));
   if (flags & O_WRONLY && flags & O_NONBLOCK && !pipe.reader.isOpen) fail('ENXIO');
   const fifo = new OpenFifo(pipe, flags).retain();
   try {

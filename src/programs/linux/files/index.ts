@@ -4,6 +4,7 @@ import { attributeCalls } from './attributes.ts';
 import { contentCalls } from './content.ts';
 import { DiskRequests } from './disk.ts';
 import { inotifyCalls } from './inotify.ts';
+import { Locks } from './locks.ts';
 import { mappingCalls, PageCache } from './mappings.ts';
 import { nameCalls } from './names.ts';
 import { openCalls } from './open.ts';
@@ -20,5 +21,5 @@ export const fileCalls: CallTable = {
   ...statusCalls,
 };
 
-/** The kernel's state for files: waits for the disk, each process's working directory and umask, and mapped files. */
-export const fileSubsystems = [DiskRequests, PathContexts, PageCache];
+/** The kernel's state for files: waits for the disk, each process's working directory and umask, mapped files and locks. */
+export const fileSubsystems = [DiskRequests, PathContexts, PageCache, Locks];

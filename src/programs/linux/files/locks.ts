@@ -1,10 +1,13 @@
-/** Advisory locks: the record locks of fcntl(2), and flock(2). As on Linux, the two kinds are independent. */
+/**
+ * Advisory locks: the record locks of fcntl(2), and flock(2). As on Linux, the two kinds are independent. In a shared
+ * volume they hold across machines. Left out: the detection of a deadlock between machines.
+ */
 import { getOrCreate } from '../../../base/maps.ts';
 import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_WRONLY } from '../descriptors/description.ts';
 import type { Call, Result } from '../kernel/call.ts';
 import { fail } from '../kernel/errno.ts';
-import { Process } from '../kernel/kernel.ts';
+import { type Kernel, Process, type Subsystem } from '../kernel/kernel.ts';
 import { i32, i64, struct, u16 } from '../kernel/struct.ts';
 import { type Blocking, WaitQueue } from '../kernel/wait.ts';
 
@@ -35,6 +38,7 @@ interface LockedFile {
 }
 
 interface Lock {
+  readonly kernel: Kernel;
   readonly owner: Process | LockedFile;
   readonly type: number;
   readonly start: number;
@@ -55,9 +59,10 @@ class LockList {
   }
 
   /** Replaces the owner's locks within the range, and joins neighbors of the same type. */
-  set({ owner, type, start, end }: Lock): void {
+  set(wanted: Lock): void {
+    const { owner, type, start, end } = wanted;
     const touched = this.#locks.filter((lock) => lock.owner === owner && lock.start <= end && start <= lock.end);
-    const joined = { owner, type, start, end };
+    const joined = { ...wanted };
     this.#locks = this.#locks.filter((lock) => !touched.includes(lock));
     for (const lock of touched) {
       if (lock.type === type) {
@@ -73,35 +78,58 @@ class LockList {
     if (touched.length > 0) this.changes.wake();
   }
 
-  release(owner: Lock['owner']): void {
-    this.set({ owner, type: F_UNLCK, start: 0, end: Infinity });
+  release(isReleased: (lock: Lock) => boolean): void {
+    const { length } = this.#locks;
+    this.#locks = this.#locks.filter((lock) => !isReleased(lock));
+    if (this.#locks.length < length) this.changes.wake();
   }
 }
 
-export class Locks {
-  readonly #files = new Map<Inode, { readonly records: LockList; readonly flocks: LockList }>();
-  readonly #waiting = new Map<Lock, LockList>();
+type LockLists = Readonly<Record<'records' | 'flocks', LockList>>;
 
-  of(node: Inode) {
-    return getOrCreate(this.#files, node, () => ({ records: new LockList(), flocks: new LockList() }));
+/** By original inode, the locks of all machines. */
+const allLocks = new WeakMap<Inode, LockLists>();
+
+export class Locks implements Subsystem {
+  readonly #kernel: Kernel;
+  /** The files that this machine has locked or tested. */
+  readonly #files = new Map<Inode, LockLists>();
+  /** `wake` lets the machine run when another machine changes the list. */
+  readonly #waiting = new Map<Lock, { readonly list: LockList; readonly wake: () => void }>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  onKill(): void {
+    for (const { list, wake } of this.#waiting.values()) list.changes.remove(wake);
+    for (const { records, flocks } of this.#files.values())
+      for (const list of [records, flocks]) list.release(({ kernel }) => kernel === this.#kernel);
+  }
+
+  of({ original }: Inode): LockLists {
+    const create = () => ({ records: new LockList(), flocks: new LockList() });
+    return getOrCreate(this.#files, original, () => getOrCreate(allLocks, original, create));
   }
 
   releaseAll(node: Inode, owner: Lock['owner']): void {
-    const lists = this.#files.get(node);
-    lists?.records.release(owner);
-    lists?.flocks.release(owner);
+    const lists = this.#files.get(node.original);
+    for (const list of [lists?.records, lists?.flocks]) list?.release((lock) => lock.owner === owner);
   }
 
-  *acquire(list: LockList, lock: Lock, waits: boolean): Blocking<Result> {
+  *acquire(node: Inode, list: LockList, lock: Lock, waits: boolean): Blocking<Result> {
+    const wake = () => this.#kernel.machine.inodes.wake(node);
     try {
       for (let held = list.conflict(lock); held !== undefined; held = list.conflict(lock)) {
         if (!waits) fail('EAGAIN');
         if (lock.owner instanceof Process && this.#waitsFor(held.owner, lock.owner)) fail('EDEADLK');
-        this.#waiting.set(lock, list);
+        this.#waiting.set(lock, { list, wake });
+        if (node !== node.original) list.changes.add(wake);
         if ((yield { queues: [list.changes], interruption: 'restart' }) === 'signal') fail('EINTR');
       }
     } finally {
       this.#waiting.delete(lock);
+      list.changes.remove(wake);
     }
     list.set(lock);
     return 0;
@@ -110,7 +138,7 @@ export class Locks {
   #waitsFor(waiter: Lock['owner'], holder: Process): boolean {
     const reached = new Set<Lock['owner'] | undefined>([waiter]);
     for (const owner of reached) {
-      for (const [lock, list] of this.#waiting) if (lock.owner === owner) reached.add(list.conflict(lock)?.owner);
+      for (const [lock, { list }] of this.#waiting) if (lock.owner === owner) reached.add(list.conflict(lock)?.owner);
     }
     return reached.has(holder);
   }
@@ -130,7 +158,7 @@ export function recordLockCommand(
   if (command === F_GETLK || command === F_OFD_GETLK) return reportConflict(call, records.conflict(lock));
   const access = file.flags & O_ACCMODE;
   if ((lock.type === F_RDLCK && access === O_WRONLY) || (lock.type === F_WRLCK && access === O_RDONLY)) fail('EBADF');
-  return locks.acquire(records, lock, command === F_SETLKW || command === F_OFD_SETLKW);
+  return locks.acquire(file.node, records, lock, command === F_SETLKW || command === F_OFD_SETLKW);
 }
 
 function requestedLock(call: Call, file: LockedFile, owner: Lock['owner']): Lock {
@@ -138,7 +166,7 @@ function requestedLock(call: Call, file: LockedFile, owner: Lock['owner']): Lock
   const from = start + ([0, file.position, file.node.status.size][whence] ?? fail('EINVAL'));
   const to = length === 0 ? Infinity : from + length;
   if (type > F_UNLCK || Math.min(from, to) < 0) fail('EINVAL');
-  return { owner, type, start: Math.min(from, to), end: Math.max(from, to) };
+  return { kernel: call.kernel, owner, type, start: Math.min(from, to), end: Math.max(from, to) };
 }
 
 function reportConflict(call: Call, held: Lock | undefined): Result {
@@ -146,8 +174,9 @@ function reportConflict(call: Call, held: Lock | undefined): Result {
     call.memory.set(call.pointer(2), u16, F_UNLCK);
     return 0;
   }
-  const { owner, type, start, end } = held;
-  const pid = owner instanceof Process ? owner.pid : -1;
+  const { kernel, owner, type, start, end } = held;
+  // Linux reports 0 for a process of another PID namespace.
+  const pid = owner instanceof Process ? (kernel === call.kernel ? owner.pid : 0) : -1;
   call.memory.set(call.pointer(2), flockStruct, { type, start, length: end === Infinity ? 0 : end - start, pid });
   return 0;
 }
@@ -159,6 +188,7 @@ export function flock(call: Call, file: LockedFile): Blocking<Result> {
   const type = types[operation & ~LOCK_NB] ?? fail('EINVAL');
   const locks = call.kernel.get(Locks);
   const { flocks } = locks.of(file.node);
-  flocks.release(file);
-  return locks.acquire(flocks, { owner: file, type, start: 0, end: Infinity }, !(operation & LOCK_NB));
+  flocks.release(({ owner }) => owner === file);
+  const lock = { kernel: call.kernel, owner: file, type, start: 0, end: Infinity };
+  return locks.acquire(file.node, flocks, lock, !(operation & LOCK_NB));
 }

@@ -10,7 +10,7 @@ import type { Inode } from '../../machine/files/inode.ts';
 import { O_ACCMODE, O_RDONLY, O_RDWR, O_WRONLY } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
-import { fail, ProgramViolation } from '../kernel/errno.ts';
+import { fail, orFail, ProgramViolation } from '../kernel/errno.ts';
 import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { processor } from '../processor/index.ts';
@@ -67,7 +67,8 @@ export class PageCache implements Subsystem {
   map(file: Inode, mapRegion: (start: number) => Result): Result {
     if (file.status.size > regionBytes)
       throw new ProgramViolation('limit-exceeded', `maps a file of more than ${regionBytes / 2 ** 30} GiB`);
-    if (this.#files.includes(file)) return mapRegion(this.#files.indexOf(file) * regionBytes);
+    const index = this.#files.findIndex(({ original }) => original === file.original);
+    if (index >= 0) return mapRegion(index * regionBytes);
     const start = this.#files.length * regionBytes;
     if (start >= memoryBytes)
       throw new ProgramViolation('limit-exceeded', `maps more than ${this.#files.length} files`);
@@ -134,6 +135,7 @@ function mmap(call: Call): Result {
     return address;
   };
   if (path !== undefined) return withRealFile(call, path, (descriptor) => mapFile(descriptor, 0));
+  orFail(kernel.machine.inodes.claim(file, allowsStores ? 'writable mapping' : 'mapping'));
   const cache = kernel.get(PageCache);
   const address = cache.map(file, (start) => mapFile(cache.programDescriptor, start));
   // From now on, each sync compares the whole file with its region.

@@ -2,6 +2,7 @@
 
 import type { FileStatus } from '../../machine/files/calls.ts';
 import { Inode } from '../../machine/files/inode.ts';
+import { mountOf } from '../../machine/files/mount.ts';
 import { blockBytes, kindBits } from '../../machine/files/source-tree.ts';
 import { OpenDescription } from '../descriptors/description.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
@@ -89,7 +90,9 @@ function statusOf({ kernel, thread }: Call, target: ResolvedFile): FileStatus {
 
 function fileSystemOf(target: ResolvedFile) {
   if (!(target instanceof Inode)) return fileSystems.proc;
-  return target.isOnTmpfs ? fileSystems.tmpfs : fileSystems.overlay;
+  const system = target.isOnTmpfs ? fileSystems.tmpfs : fileSystems.overlay;
+  const volume = mountOf(target)?.share.volume;
+  return volume === undefined ? system : { ...system, device: fileSystems.proc.device + volume.number };
 }
 
 function timeOf(timeUs: number) {
@@ -132,7 +135,8 @@ function statx(call: Call): Result {
 
 /** statfs(2) */
 function statfs(call: Call, target: ResolvedFile): Result {
-  const { totalBytes, freeBytes } = orFail(call.kernel.machine.files.statfs('/'));
+  const mount = target instanceof Inode ? mountOf(target) : undefined;
+  const { totalBytes, freeBytes } = orFail(call.kernel.machine.files.statfs(mount?.root.path ?? '/'));
   const blocks = totalBytes / blockBytes;
   const freeBlocks = freeBytes / blockBytes;
   call.memory.set(call.pointer(1), statfsStruct, {

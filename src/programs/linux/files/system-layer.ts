@@ -10,7 +10,7 @@ import { basename, dirname, join } from 'node:path';
 import { getOrCreate } from '../../../base/maps.ts';
 import { shippedPath } from '../../../installation/shipped-files.ts';
 import type { Image } from '../../images/image.ts';
-import type { SystemLayer } from '../../machine/files/source-tree.ts';
+import { isWithin, type SystemLayer } from '../../machine/files/source-tree.ts';
 import type { ProcessSpec } from '../../machine/guest.ts';
 import { nameServerAddress } from '../../machine/network/addresses.ts';
 import type { PackageFiles } from './debian-packages.ts';
@@ -115,8 +115,4 @@ function machineFiles({ hostName, address }: Placement): Readonly<Record<string,
     '/proc/': '',
     '/sys/': '',
   };
-}
-
-function isWithin(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`);
 }

@@ -53,7 +53,7 @@ class UnixNames {
 function keyOf(call: Call, path: string): number | string {
   if (path.startsWith('\0')) return path;
   const file = confined(call.process, absolutePath(call.process, path), true);
-  return orFail(call.kernel.machine.files.stat({ path: file, follows: true })).ino;
+  return orFail(call.kernel.machine.inodes.findSocket(file));
 }
 
 function createSocketFile({ kernel, process, thread }: Call, path: string): void {

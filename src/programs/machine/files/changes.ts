@@ -1,9 +1,10 @@
 /**
  * The side effects of a change to a file: new timestamps in the inode, and events for its watchers (inotify(7)). The
  * disk applies changes outside any system call, so timestamps come from the last system call, and events wait for the
- * next `flush`.
+ * next `flush`. As between containers on one host, the watchers of a shared volume get the changes of all machines.
  */
 import { defined } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { FileEvent } from './calls.ts';
 import type { EntryEdit, Inode } from './inode.ts';
 
@@ -17,16 +18,26 @@ export interface InodeEvent {
 /** Serves inotify, and is called at once. Node's `fs.watch` gets a `file-change` event at the next `flush`. */
 export type InodeListener = (event: InodeEvent) => void;
 
+/** `origin` belongs to the machine that has made the change. */
+type Watcher = (event: InodeEvent, origin: ChangeNotifier) => void;
+
+/** By original inode, the watchers of all machines. */
+const watchers = new WeakMap<Inode, Set<Watcher>>();
+
+/** All inodes that the methods for changes take are originals. */
 export class ChangeNotifier {
   /** The wall clock at the last system call. */
   nowUs = 0;
   readonly #wallClockUs: () => number;
   readonly #events: FileEvent[] = [];
   readonly #notify: (event: FileEvent) => void;
-  readonly #watches = new Map<number, { readonly node: Inode; readonly listener: InodeListener | undefined }>();
+  readonly #flushSoon: (path: string) => void;
+  readonly #watches = new Map<number, { readonly node: Inode; readonly watcher: Watcher }>();
   #lastWatchId = 0;
 
-  constructor(wallClockUs: () => number, notify: (event: FileEvent) => void) {
+  /** `flushSoon` must call `flush` in an event of this machine. */
+  constructor(wallClockUs: () => number, notify: (event: FileEvent) => void, flushSoon: (path: string) => void) {
+    this.#flushSoon = flushSoon;
     this.#wallClockUs = wallClockUs;
     this.#notify = notify;
   }
@@ -44,16 +55,33 @@ export class ChangeNotifier {
   }
 
   watch(node: Inode, listener?: InodeListener): number {
-    this.#watches.set(++this.#lastWatchId, { node, listener });
-    return this.#lastWatchId;
+    const watch = ++this.#lastWatchId;
+    const watcher: Watcher = (event, origin) => {
+      listener?.(event);
+      // The two event types of Node's `fs.watch`.
+      const change = event.type === 'modify' || event.type === 'attrib' ? 'change' : 'rename';
+      this.#events.push({ type: 'file-change', watch, change, name: event.name });
+      if (origin !== this) this.#flushSoon(node.path);
+    };
+    this.#watches.set(watch, { node, watcher });
+    getOrCreate(watchers, node.original, () => new Set()).add(watcher);
+    return watch;
+  }
+
+  /** Gives the process an event of no watch, so that its runnable threads run. */
+  wake(node: Inode): void {
+    this.#events.push({ type: 'file-change', watch: 0, change: 'change', name: undefined });
+    this.#flushSoon(node.path);
   }
 
   unwatch(watch: number): void {
+    const known = this.#watches.get(watch);
+    if (known !== undefined) watchers.get(known.node.original)?.delete(known.watcher);
     this.#watches.delete(watch);
   }
 
   unwatchAll(): void {
-    this.#watches.clear();
+    for (const watch of this.#watches.keys()) this.unwatch(watch);
     this.#events.length = 0;
   }
 
@@ -85,12 +113,6 @@ export class ChangeNotifier {
   }
 
   #emit(watched: Inode, event: InodeEvent): void {
-    // The two event types of Node's `fs.watch`.
-    const change = event.type === 'modify' || event.type === 'attrib' ? 'change' : 'rename';
-    for (const [watch, { node, listener }] of this.#watches) {
-      if (node !== watched) continue;
-      listener?.(event);
-      this.#events.push({ type: 'file-change', watch, change, name: event.name });
-    }
+    for (const watcher of watchers.get(watched) ?? []) watcher(event, this);
   }
 }

@@ -19,9 +19,10 @@ import { ChangeNotifier } from './changes.ts';
 import type { Inode } from './inode.ts';
 import type { InodeCalls } from './inode-calls.ts';
 import type { MappedMemory } from './mappings.ts';
+import { mountOf } from './mount.ts';
+import { type MachineImage, MountTable } from './mount-table.ts';
 import { DirectoryCalls } from './names.ts';
 import { OpenFile } from './open-file.ts';
-import { type DiskImage, Overlay } from './overlay.ts';
 import { DiskDispatcher, DiskWork, type Plan, replanAtCompletion } from './requests.ts';
 import { find, locate } from './resolve-path.ts';
 import { saveTree } from './saved-tree.ts';
@@ -31,26 +32,32 @@ const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_DIRECTORY, O_NOFOLLOW } = 
 
 const totalBytes = 2 ** 37;
 
-interface FileSystemOptions extends DiskImage {
+interface FileSystemOptions extends MachineImage {
   readonly disk: Pick<SimDisk, 'mount'>;
   wallClockUs(): number;
   notify(event: FileEvent): void;
+  /** Fails the run: the program has used something that cannot be simulated. */
+  reportUnsupported(description: string): void;
 }
 
 export class FileSystem {
-  readonly #overlay: Overlay;
+  readonly #mounts: MountTable;
   readonly #changes: ChangeNotifier;
   readonly #directories: DirectoryCalls;
   readonly #dispatcher: DiskDispatcher;
   readonly #files = new Map<number, OpenFile>();
+  readonly #reportUnsupported: (description: string) => void;
   #opened = 0;
 
   constructor(options: FileSystemOptions) {
-    const overlay = options.disk.mount((device) => new Overlay(device, options));
-    this.#overlay = overlay;
-    this.#changes = new ChangeNotifier(options.wallClockUs, options.notify);
-    this.#directories = new DirectoryCalls(overlay, this.#changes);
-    this.#dispatcher = new DiskDispatcher(overlay, (answer) => {
+    const mounts = options.disk.mount((device) => new MountTable(device, options));
+    this.#mounts = mounts;
+    this.#changes = new ChangeNotifier(options.wallClockUs, options.notify, (path) =>
+      this.#dispatcher.poll(path, () => this.#changes.flush()),
+    );
+    this.#reportUnsupported = options.reportUnsupported;
+    this.#directories = new DirectoryCalls(mounts, this.#changes);
+    this.#dispatcher = new DiskDispatcher(mounts, (answer) => {
       this.#changes.flush();
       options.notify(answer);
     });
@@ -66,14 +73,14 @@ export class FileSystem {
     fsync: (file, isDataOnly = false) => this.#withFile(file, (open) => open.fsync(isDataOnly)),
     stat: (target) => this.#withNode(target, (node) => node.status),
     statfs: (path) =>
-      this.#withNode({ path, follows: true }, () => ({
+      this.#withNode({ path, follows: true }, (node) => ({
         totalBytes,
-        freeBytes: this.#overlay.device.isFull ? 0 : totalBytes / 2,
+        freeBytes: this.#mounts.isFullFor(node) ? 0 : totalBytes / 2,
       })),
     setAttributes: (target, attributes) => this.#withNode(target, (node) => this.#setAttributes(node, attributes)),
     readdir: (path) =>
       this.#withNode({ path, follows: true }, (node) =>
-        node.kind === 'directory' ? this.#overlay.list(node) : { errno: 'ENOTDIR' },
+        node.kind === 'directory' ? this.#mounts.list(node) : { errno: 'ENOTDIR' },
       ),
     readlink: (path) =>
       this.#withNode({ path, follows: false }, (node) => (node.kind === 'symlink' ? node.target : { errno: 'EINVAL' })),
@@ -87,19 +94,19 @@ export class FileSystem {
     watch: (path) => this.#withNode({ path, follows: true }, (node) => this.#changes.watch(node)),
     unwatch: (watch) => this.#changes.unwatch(watch),
     // The paths that may differ from the read-only folder. The set only grows, so the caller skips those that it has.
-    changedPaths: (knownCount) => [...this.#overlay.changedPaths].slice(knownCount),
-    addFileRead: (realPath) => this.#overlay.addFileRead(realPath),
+    changedPaths: (knownCount) => [...this.#mounts.own.changedPaths].slice(knownCount),
+    addFileRead: (realPath) => this.#mounts.own.addFileRead(realPath),
   };
 
   readonly inodes: InodeCalls = {
-    find: (path, follows) => find(this.#overlay, path, follows),
-    locate: (path, follows, jail) => locate(this.#overlay, path, follows, jail),
+    find: (path, follows) => find(this.#mounts, path, follows),
+    locate: (path, follows, jail) => locate(this.#mounts, path, follows, jail),
     entries: (directory) =>
-      this.#overlay
+      this.#mounts
         .list(directory)
-        .map(({ name }) => [name, defined(this.#overlay.child(directory, name), 'a listed entry')]),
-    read: (file, offset, length) => this.#overlay.read(file, offset, length),
-    open: (node, flags) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
+        .map(({ name }) => [name, defined(this.#mounts.child(directory, name), 'a listed entry')]),
+    read: (file, offset, length) => this.#mounts.read(file, offset, length),
+    open: (node, flags) => this.#register(new OpenFile(node, flags, this.#mounts, this.#changes)),
     opened: (file) => defined(this.#files.get(file), 'the open file'),
     createAnonymous: (name, owner) => this.#changes.notifyAfter(() => this.#createAnonymous(name, owner)),
     createSocket: (path, mode, owner) => this.#changes.notifyAfter(() => this.#directories.bind(path, mode, owner)),
@@ -110,31 +117,51 @@ export class FileSystem {
     syncfs: () => this.#dispatcher.answer(this.#syncAll()),
     cancel: (pending) => this.#dispatcher.cancel(pending),
     writtenBytes: () => this.#writtenBytes(),
+    claim: (node, use) => this.#claim(node, use),
+    findSocket: (path) => this.#withNode({ path, follows: true }, (node) => this.#findSocket(node)),
+    wake: (node) => this.#changes.wake(node),
     map: (file, memory) => this.#map(file, memory),
-    // From now on, writes to a shared memory mapping of the file (stores) change the file.
-    allowMappedWrites: (file) => {
-      this.#overlay.copyUp(file);
-      this.#overlay.mappings.allowMappedWrites(file);
+    allowMappedWrites: (file) => this.#allowMappedWrites(file),
+    unmapAll: () => {
+      for (const { mappings } of this.#mounts.overlays) mappings.clear(this);
     },
-    unmapAll: () => this.#overlay.mappings.clear(),
-    save: () => saveTree(this.#overlay),
+    save: () => saveTree(this.#mounts.own),
   };
 
   /** The socket files of Unix sockets. Both functions return an inode number. */
   readonly socketFiles = {
     create: (path: string) => this.#changes.notifyAfter(() => this.#directories.bind(path, 0o755)),
-    find: (path: string) => this.#withNode({ path, follows: true }, (node) => node.metadata.ino),
+    find: this.inodes.findSocket,
   };
 
-  replaceContainer(image: DiskImage): void {
-    this.#overlay.replaceContainer(image);
+  /** `newContainer` is set for a deploy. */
+  processStarts(newContainer: MachineImage | undefined): void {
+    if (newContainer !== undefined) this.#mounts.replaceContainer(newContainer);
+    this.#mounts.remount();
   }
 
   processEnded(): void {
     this.#dispatcher.abandon();
     for (const file of this.#files.keys()) this.#close(file);
+    this.detach();
+    this.#mounts.own.emptyTmpfsVolumes();
+  }
+
+  /** No process follows the one that has ended. */
+  programEnded(): void {
+    this.#mounts.stopWriting();
+  }
+
+  /** Other machines stop seeing the process. */
+  detach(): void {
     this.#changes.unwatchAll();
-    this.#overlay.emptyTmpfsVolumes();
+    this.#mounts.releaseHeld();
+  }
+
+  /** With `makesDurable`, all changes until now survive a power loss. */
+  endStartup(makesDurable: boolean): void {
+    if (makesDurable) for (const overlay of this.#mounts.overlays) overlay.makeDurable();
+    for (const volume of this.#mounts.volumes) volume.endStartup();
   }
 
   /** For calls that take a path. The path is resolved again when the disk completes the call. */
@@ -153,7 +180,7 @@ export class FileSystem {
     const node =
       typeof target === 'number'
         ? (this.#files.get(target)?.node ?? { errno: 'EBADF' })
-        : find(this.#overlay, target.path, target.follows);
+        : find(this.#mounts, target.path, target.follows);
     return isFailure(node) ? node : use(node);
   }
 
@@ -161,7 +188,7 @@ export class FileSystem {
     if (!(flags & O_CREAT)) {
       return this.#withNode({ path, follows: !(flags & O_NOFOLLOW) }, (node) => this.#openExisting(node, flags));
     }
-    const location = locate(this.#overlay, path, !(flags & (O_EXCL | O_NOFOLLOW) || path.endsWith('/')));
+    const location = locate(this.#mounts, path, !(flags & (O_EXCL | O_NOFOLLOW) || path.endsWith('/')));
     if (isFailure(location)) return location;
     if (location.hasFinalSlash) return { errno: 'EISDIR' };
     if (location.node !== undefined)
@@ -170,7 +197,7 @@ export class FileSystem {
     return this.#directories.create(
       location,
       () => this.#directories.allocate(location, 'file', mode, owner),
-      (node) => this.#register(new OpenFile(node, flags, this.#overlay, this.#changes)),
+      (node) => this.#register(new OpenFile(node, flags, this.#mounts, this.#changes)),
     );
   }
 
@@ -180,52 +207,84 @@ export class FileSystem {
     if (node.kind === 'socket') return { errno: 'ENXIO' };
     if (node.kind === 'directory' && flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) return { errno: 'EISDIR' };
     if (node.kind === 'file' && flags & (O_WRONLY | O_RDWR | O_TRUNC) && node.isReadOnly) return { errno: 'EROFS' };
-    const open = new OpenFile(node, flags, this.#overlay, this.#changes);
+    const open = new OpenFile(node, flags, this.#mounts, this.#changes);
     if (node.kind === 'file' && flags & O_TRUNC) return open.truncate(0, () => this.#register(open));
-    if (node.kind === 'file' && flags & (O_WRONLY | O_RDWR)) this.#overlay.markChanged(node);
+    if (node.kind === 'file' && flags & (O_WRONLY | O_RDWR)) this.#mounts.overlayOf(node).markChanged(node.original);
     return this.#register(open);
   }
 
   #close(file: number): void {
     const open = this.#files.get(file);
-    if (open !== undefined) this.#overlay.ext4.close(open.node);
+    if (open !== undefined) this.#mounts.overlayOf(open.node).ext4.close(open.node.original);
     this.#files.delete(file);
   }
 
   #createAnonymous(name: string, owner: Owner): Inode {
-    const node = this.#overlay.allocate('file', 0o777, this.#changes.nowUs, owner);
-    this.#withNode({ path: sharedMemoryDirectory, follows: true }, (directory) => (node.parent = directory));
-    node.name = name;
+    const node = this.#mounts.own.allocate('file', 0o777, this.#changes.nowUs, owner);
+    const directory = find(this.#mounts.own, sharedMemoryDirectory, true);
+    node.setPath(isFailure(directory) ? node : directory, name);
     return node;
   }
 
   /** A failure leaves the pages dirty, and so does a lying sync. */
   #syncAll(): DiskWork<0> {
-    const { device, mappings } = this.#overlay;
-    mappings.collectAllMappedWrites();
+    const { device, overlays } = this.#mounts;
+    for (const { mappings } of overlays) mappings.collectAllMappedWrites();
     return new DiskWork<0>('sync', ['/'], (operationId) => {
-      if (!device.faultInjector.isLyingSync(operationId)) this.makeDurable();
+      if (!device.faultInjector.isLyingSync(operationId)) for (const overlay of overlays) overlay.makeDurable();
       return 0;
     });
   }
 
-  /** Writes back all known changes, at once and without faults. */
-  makeDurable(): void {
-    const { journal, ext4, writeBack } = this.#overlay;
-    for (const file of writeBack.files) file.makeDurable(file.snapshot());
-    journal.commit(journal.lastSequence);
-    ext4.commit();
-  }
-
   #writtenBytes(): number {
-    const nodes = new Set([...this.#overlay.linkedInodes(), ...Array.from(this.#files.values(), ({ node }) => node)]);
+    const linked = this.#mounts.overlays.flatMap((overlay) => overlay.linkedInodes());
+    const nodes = new Set([...linked, ...Array.from(this.#files.values(), ({ node }) => node.original)]);
     return [...nodes].reduce((sum, { content }) => sum + (content?.writtenBytes ?? 0), 0);
   }
 
   #map(file: Inode, memory: MappedMemory): void {
-    if (file.content === undefined) memory.write(0, this.#overlay.bytesOf(file));
-    else file.content.copyTo(memory);
-    this.#overlay.mappings.add(file, memory);
+    const { original } = file;
+    const overlay = this.#mounts.overlayOf(file);
+    if (original.content === undefined) memory.write(0, overlay.bytesOf(original));
+    else original.content.copyTo(memory);
+    overlay.mappings.add(original, this, memory);
+  }
+
+  #allowMappedWrites(file: Inode): void {
+    const overlay = this.#mounts.overlayOf(file);
+    this.#mounts.addWriter(file.path);
+    overlay.copyUp(file.original);
+    overlay.mappings.allowMappedWrites(file.original);
+  }
+
+  #claim(node: Inode, use: 'fifo' | 'mapping' | 'writable mapping'): 0 | Failure {
+    const other = this.#mounts.otherHolderOf(node);
+    if (other !== undefined && use === 'fifo') {
+      this.#rejectSharing(node, `opens the FIFO ${node.path}, as ${other} does`, 'a FIFO', 'use TCP');
+      return { errno: 'ENXIO' };
+    }
+    const isWritable = use !== 'mapping' || this.#mounts.overlayOf(node).mappings.isWritable(node.original);
+    if (other !== undefined && isWritable) {
+      const remedy = 'let only one program open the file, or use it without mmap (SQLite: without WAL)';
+      this.#rejectSharing(node, `maps ${node.path}, as ${other} does`, 'shared memory', remedy);
+      return { errno: 'ENODEV' };
+    }
+    this.#mounts.hold(node);
+    return 0;
+  }
+
+  #findSocket(node: Inode): number | Failure {
+    const other = node.kind === 'socket' ? this.#mounts.otherHolderOf(node) : undefined;
+    if (other === undefined) return node.metadata.ino;
+    this.#rejectSharing(node, `connects to ${node.path}, which ${other} has bound`, 'a Unix socket', 'use TCP');
+    return { errno: 'ECONNREFUSED' };
+  }
+
+  #rejectSharing(node: Inode, action: string, feature: string, remedy: string): void {
+    const volume = mountOf(node)?.share.volume.name;
+    this.#reportUnsupported(
+      `${action}, but each program has a machine of its own, and ${feature} does not work through the shared volume ${volume}; ${remedy}`,
+    );
   }
 
   #register(open: OpenFile): number {
@@ -235,16 +294,17 @@ export class FileSystem {
 
   /** A file with several links has no single path, so the result comes from the name that was found. */
   #realpath(path: string): string | Failure {
-    const location = locate(this.#overlay, path, true);
+    const location = locate(this.#mounts, path, true);
     return isFailure(location) ? location : posix.join(location.directory.path, location.name);
   }
 
   #setAttributes(node: Inode, attributes: Partial<Attributes>): 0 | Failure {
     if (node.isReadOnly) return { errno: 'EROFS' };
     Object.assign(node.metadata, attributes);
-    this.#overlay.ext4.addAttributeChange(node);
-    this.#overlay.markChanged(node);
-    this.#changes.notifyAfter(() => this.#changes.attributesChanged(node));
+    const overlay = this.#mounts.overlayOf(node);
+    overlay.ext4.addAttributeChange(node.original);
+    overlay.markChanged(node.original);
+    this.#changes.notifyAfter(() => this.#changes.attributesChanged(node.original));
     return 0;
   }
 }

@@ -37,6 +37,15 @@ export interface InodeCalls {
   cancel(pending: number): void;
   /** The simulator's memory that holds the data written to files. */
   writtenBytes(): number;
+  /**
+   * Call this before opening a FIFO or mapping a file. It fails the run if the process of another machine uses the same
+   * file of a shared volume, in a way that needs one kernel.
+   */
+  claim(node: Inode, use: 'fifo' | 'mapping' | 'writable mapping'): 0 | Failure;
+  /** The inode number of a socket file. It fails the run if another machine has bound the socket. */
+  findSocket(path: string): number | Failure;
+  /** Another machine has made threads runnable that wait for this file. */
+  wake(node: Inode): void;
   /** Fills `memory`, and keeps it coherent with the file until `unmapAll`. */
   map(file: Inode, memory: MappedMemory): void;
   /** Stores to the memory of a mapped file change the file from now on. */

@@ -12,9 +12,6 @@ export class Inode {
   readonly metadata: { -readonly [Key in keyof FileStatus]: FileStatus[Key] };
   /** The original in the lower layer: the read-only files that the machine starts with, as in OverlayFS. */
   readonly source: SourceNode | undefined;
-  /** `parent` and `name` are those of the newest hard link. The root is its own parent. */
-  parent: Inode = this;
-  name = '';
   /** Only for a symbolic link. */
   target: string;
   /** Set once the file is on the simulated disk. */
@@ -28,12 +25,28 @@ export class Inode {
   failedSyncs = 0;
   /** Only for the root of a mount. */
   mountMode: MountMode | undefined;
+  #parent: Inode = this;
+  #name = '';
 
   constructor(status: FileStatus, source?: SourceNode) {
     this.kind = status.kind;
     this.metadata = status;
     this.source = source;
     this.target = source?.target ?? '';
+  }
+
+  /** `parent` and `name` are those of the newest hard link. The root is its own parent. */
+  get parent(): Inode {
+    return this.#parent;
+  }
+
+  get name(): string {
+    return this.#name;
+  }
+
+  /** The inode that has the content and the entries. It is another one only for a file in a shared volume. */
+  get original(): Inode {
+    return this;
   }
 
   get path(): string {
@@ -59,9 +72,13 @@ export class Inode {
   }
 
   addLink(directory: Inode, name: string): void {
-    this.parent = directory;
-    this.name = name;
+    this.setPath(directory, name);
     this.metadata.nlink++;
+  }
+
+  setPath(directory: Inode, name: string): void {
+    this.#parent = directory;
+    this.#name = name;
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/maps.ts';
 import type { FileContent, Mirror } from '../../../simulator/disk/file-content.ts';
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { Inode } from './inode.ts';
@@ -21,7 +22,8 @@ const sectorsPerComparison = 512;
 export class Mappings {
   readonly #device: Device;
   readonly #writeBack: WriteBack;
-  readonly #memories = new Map<Inode, MappedMemory>();
+  /** By file and machine. Invariant: a writable file has one memory. */
+  readonly #memories = new Map<Inode, Map<object, MappedMemory>>();
   readonly #writable = new Set<Inode>();
 
   constructor(device: Device, writeBack: WriteBack) {
@@ -30,14 +32,28 @@ export class Mappings {
   }
 
   /** `memory` must already hold the bytes of the file. */
-  add(file: Inode, memory: MappedMemory): void {
-    this.#memories.set(file, memory);
+  add(file: Inode, machine: object, memory: MappedMemory): void {
+    getOrCreate(this.#memories, file, () => new Map()).set(machine, memory);
     this.attach(file);
   }
 
   /** Call this once a file is on the simulated disk. Its `content` then copies each change to the mapped memory. */
   attach(file: Inode): void {
-    if (file.content !== undefined) file.content.mirror = this.#memories.get(file);
+    const memories = this.#memories.get(file);
+    if (file.content !== undefined) file.content.mirror = memories && mirrorOf(memories);
+  }
+
+  /** Call this after a power loss of another machine, which has replaced the cache of a shared volume. */
+  reload(): void {
+    for (const { content } of this.#memories.keys()) {
+      if (content?.mirror === undefined) continue;
+      content.mirror.clearFrom(0);
+      content.copyTo(content.mirror);
+    }
+  }
+
+  isWritable(file: Inode): boolean {
+    return this.#writable.has(file);
   }
 
   /** Call this for a writable shared mapping. The file must be on the simulated disk. */
@@ -53,7 +69,7 @@ export class Mappings {
     const { sectorBytes } = this.#device;
     const step = sectorBytes * sectorsPerComparison;
     const end = Math.min(offset + length, content.size);
-    const memory = defined(this.#memories.get(file), 'the memory of a mapped file');
+    const memory = defined(this.#memories.get(file)?.values().next().value, 'the memory of a mapped file');
     for (let from = memory.skipHole(offset); from < end; from = memory.skipHole(from + step)) {
       from -= from % sectorBytes;
       this.#compare(content, from, memory.read(from, Math.min(step, end - from)));
@@ -64,13 +80,16 @@ export class Mappings {
     for (const file of this.#writable) if (file.metadata.nlink > 0) this.collectMappedWrites(file);
   }
 
-  /** Call this when the process ends. The mapped memory is not accessed afterwards. */
-  clear(): void {
+  /** Call this when the process of the machine ends. Its mapped memory is not accessed afterwards. */
+  clear(machine: object): void {
     this.collectAllMappedWrites();
-    for (const { content } of this.#memories.keys()) if (content !== undefined) content.mirror = undefined;
-    this.#memories.clear();
-    this.#writable.clear();
-    this.#writeBack.beforeEachFlush(undefined);
+    for (const [file, memories] of this.#memories) {
+      if (!memories.delete(machine) || memories.size > 0) continue;
+      this.#memories.delete(file);
+      this.#writable.delete(file);
+      this.attach(file);
+    }
+    if (this.#writable.size === 0) this.#writeBack.beforeEachFlush(undefined);
   }
 
   #compare(content: FileContent, offset: number, mapped: Buffer): void {
@@ -84,4 +103,15 @@ export class Mappings {
       content.write(offset + start, new Uint8Array(sector), operations.nextId('write', 'mapping'));
     }
   }
+}
+
+function mirrorOf(memories: ReadonlyMap<object, Mirror>): Mirror {
+  return {
+    write(offset, bytes) {
+      for (const memory of memories.values()) memory.write(offset, bytes);
+    },
+    clearFrom(offset) {
+      for (const memory of memories.values()) memory.clearFrom(offset);
+    },
+  };
 }

@@ -1,27 +1,29 @@
 /** The system calls that change directories. They check their arguments in the order of Linux's fs/namei.c. */
 
+import { itemAt } from '../../../base/lists.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import { type FileKind, type Owner, S_ISGID } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { EntryEdit, Inode } from './inode.ts';
-import type { Overlay } from './overlay.ts';
+import { mountOf } from './mount.ts';
+import type { MountTable } from './mount-table.ts';
 import { DiskWork, type Plan } from './requests.ts';
 import { find, type Location, locate } from './resolve-path.ts';
 import { childPath } from './source-tree.ts';
 
 export class DirectoryCalls {
-  readonly #overlay: Overlay;
+  readonly #mounts: MountTable;
   readonly #changes: ChangeNotifier;
 
-  constructor(overlay: Overlay, changes: ChangeNotifier) {
-    this.#overlay = overlay;
+  constructor(mounts: MountTable, changes: ChangeNotifier) {
+    this.#mounts = mounts;
     this.#changes = changes;
   }
 
   /** A directory with the set-group-ID bit passes on its group, and to a new directory also the bit. */
   allocate({ directory }: Location<Inode>, kind: FileKind, mode: number, owner: Owner | undefined): Inode {
-    const node = this.#overlay.allocate(kind, mode, this.#changes.nowUs, owner);
+    const node = this.#mounts.overlayOf(directory).allocate(kind, mode, this.#changes.nowUs, owner);
     if (directory.metadata.mode & S_ISGID) {
       node.metadata.gid = directory.metadata.gid;
       if (kind === 'directory') node.metadata.mode |= S_ISGID;
@@ -32,10 +34,10 @@ export class DirectoryCalls {
   /** Adds a directory entry for the inode that `make` returns. The name must be unused. */
   create<Value>(location: Location<Inode>, make: () => Inode, resultOf: (node: Inode) => Value): DiskWork<Value> {
     return new DiskWork<Value>('create', [pathOf(location)], (operationId) => {
-      if (this.#overlay.isFullFor(location.directory)) return { errno: 'ENOSPC' };
+      if (this.#mounts.isFullFor(location.directory)) return { errno: 'ENOSPC' };
       const node = make();
       this.#edit(operationId, [{ ...location, node }]);
-      return resultOf(node);
+      return resultOf(mountOf(location.directory)?.inodeOf(node.original) ?? node);
     });
   }
 
@@ -71,12 +73,14 @@ export class DirectoryCalls {
     const location = this.#freeName(path);
     if (isFailure(location)) return location.errno === 'EEXIST' ? { errno: 'EADDRINUSE' } : location;
     const node = this.allocate(location, 'socket', mode, owner);
-    this.#edit(this.#overlay.device.operations.nextId('create', 'socket'), [{ ...location, node }]);
+    this.#mounts.addWriter(pathOf(location));
+    this.#edit(this.#mounts.device.operations.nextId('create', 'socket'), [{ ...location, node }]);
+    this.#mounts.hold(mountOf(location.directory)?.inodeOf(node) ?? node);
     return node.metadata.ino;
   }
 
   link(existing: string, path: string): Plan<0> {
-    const node = find(this.#overlay, existing, false);
+    const node = find(this.#mounts, existing, false);
     if (isFailure(node)) return node;
     const location = this.#freeName(path);
     if (isFailure(location)) return location;
@@ -85,7 +89,7 @@ export class DirectoryCalls {
   }
 
   unlink(path: string): Plan<0> {
-    const location = locate(this.#overlay, path, false);
+    const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node === undefined) return { errno: 'ENOENT' };
     if (location.node.kind === 'directory') return { errno: 'EISDIR' };
@@ -93,7 +97,7 @@ export class DirectoryCalls {
   }
 
   rmdir(path: string): Plan<0> {
-    const location = locate(this.#overlay, path, false);
+    const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node === undefined) return { errno: 'ENOENT' };
     if (location.name === '.') return { errno: 'EINVAL' };
@@ -101,9 +105,9 @@ export class DirectoryCalls {
   }
 
   rename(fromPath: string, toPath: string): Plan<0> {
-    const from = locate(this.#overlay, fromPath, false);
+    const from = locate(this.#mounts, fromPath, false);
     if (isFailure(from)) return from;
-    const to = locate(this.#overlay, toPath, false);
+    const to = locate(this.#mounts, toPath, false);
     if (isFailure(to)) return to;
     if (areOnDifferentMounts(from.directory, to.directory)) return { errno: 'EXDEV' };
     if ([from, to].some(({ name }) => name === '.' || name === '..')) return { errno: 'EBUSY' };
@@ -125,11 +129,11 @@ export class DirectoryCalls {
 
   #checkEmptyDirectory(node: Inode): Failure | undefined {
     if (node.kind !== 'directory') return { errno: 'ENOTDIR' };
-    return this.#overlay.list(node).length > 0 ? { errno: 'ENOTEMPTY' } : undefined;
+    return this.#mounts.list(node).length > 0 ? { errno: 'ENOTEMPTY' } : undefined;
   }
 
   #freeName(path: string): Location<Inode> | Failure {
-    const location = locate(this.#overlay, path, false);
+    const location = locate(this.#mounts, path, false);
     if (isFailure(location)) return location;
     if (location.node !== undefined) return { errno: 'EEXIST' };
     if (location.hasFinalSlash) return { errno: 'ENOENT' };
@@ -138,16 +142,24 @@ export class DirectoryCalls {
 
   #change(kind: 'remove' | 'rename', edits: readonly EntryEdit[]): Plan<0> {
     if (edits.some(({ directory }) => directory.isReadOnly)) return { errno: 'EROFS' };
-    const replaced = edits.map(({ directory, name }) => directory.entries.get(name));
+    if (edits.some(({ directory, name }) => this.#mounts.isMountPoint(directory, name))) return { errno: 'EBUSY' };
+    const replaced = edits.map(({ directory, name }) => this.#mounts.child(directory, name));
     if (replaced.some((node) => node?.source?.isTmpfs || node?.isReadOnly)) return { errno: 'EBUSY' };
     return new DiskWork<0>(kind, edits.map(pathOf), (operationId) => this.#edit(operationId, edits));
   }
 
-  #edit(operationId: OperationId, edits: readonly EntryEdit[]): 0 {
+  /** All edits lie in one mount. */
+  #edit(operationId: OperationId, visible: readonly EntryEdit[]): 0 {
+    const overlay = this.#mounts.overlayOf(itemAt(visible, 0).directory);
+    const edits = visible.map(({ directory, name, node }) => ({
+      directory: directory.original,
+      name,
+      node: node?.original,
+    }));
     const previous = edits.map(({ directory, name }) => directory.entries.get(name));
-    this.#overlay.ext4.addEdits(operationId, edits);
-    this.#overlay.edit(operationId, edits);
-    this.#overlay.writeBack.addDirectoryChange();
+    overlay.ext4.addEdits(operationId, edits);
+    overlay.edit(operationId, edits);
+    overlay.writeBack.addDirectoryChange();
     for (const [nth, edit] of edits.entries()) this.#changes.entryChanged(edit, previous[nth], edits.length > 1);
     return 0;
   }
@@ -156,7 +168,7 @@ export class DirectoryCalls {
 const succeed = (): 0 => 0;
 
 function areOnDifferentMounts(one: Inode, other: Inode): boolean {
-  return one.isOnTmpfs !== other.isOnTmpfs || one.isReadOnly !== other.isReadOnly;
+  return mountOf(one) !== mountOf(other) || one.isOnTmpfs !== other.isOnTmpfs || one.isReadOnly !== other.isReadOnly;
 }
 
 function pathOf({ directory, name }: EntryEdit): string {

@@ -8,6 +8,7 @@ import type { OperationId } from '../../../simulator/random/index.ts';
 import { openFlags } from './calls.ts';
 import type { ChangeNotifier } from './changes.ts';
 import type { Inode } from './inode.ts';
+import type { MountTable } from './mount-table.ts';
 import type { Overlay } from './overlay.ts';
 import { DiskWork, type Plan } from './requests.ts';
 
@@ -20,17 +21,21 @@ export class OpenFile {
   readonly node: Inode;
   position = 0;
   flags: number;
+  readonly #original: Inode;
+  readonly #mounts: MountTable;
   readonly #overlay: Overlay;
   readonly #changes: ChangeNotifier;
   /** How many of the file's failed syncs this description has reported to the program, or was opened after. */
   #reportedFailures: number;
 
-  constructor(node: Inode, flags: number, overlay: Overlay, changes: ChangeNotifier) {
+  constructor(node: Inode, flags: number, mounts: MountTable, changes: ChangeNotifier) {
     this.node = node;
     this.flags = flags;
-    this.#overlay = overlay;
+    this.#original = node.original;
+    this.#mounts = mounts;
+    this.#overlay = mounts.overlayOf(node);
     this.#changes = changes;
-    this.#reportedFailures = node.failedSyncs;
+    this.#reportedFailures = node.original.failedSyncs;
   }
 
   /**
@@ -44,11 +49,11 @@ export class OpenFile {
     if (node.kind === 'device') return new Uint8Array(node.name === 'zero' ? length : 0);
     const transfer = () => {
       const from = offset ?? this.position;
-      const bytes = this.#overlay.read(node, from, length);
+      const bytes = this.#mounts.read(node, from, length);
       if (offset === undefined) this.position += bytes.length;
       return bytes;
     };
-    const needsDisk = (offset ?? this.position) < (node.content?.size ?? 0);
+    const needsDisk = (offset ?? this.position) < (this.#original.content?.size ?? 0);
     return needsDisk ? new DiskWork('read', [node.path], transfer) : transfer();
   }
 
@@ -56,13 +61,13 @@ export class OpenFile {
     if (!(this.flags & (O_WRONLY | O_RDWR))) return { errno: 'EBADF' };
     const { kind, path } = this.node;
     if (kind !== 'file' || bytes.length === 0) return bytes.length;
-    const content = this.#overlay.copyUp(this.node);
+    const content = this.#overlay.copyUp(this.#original);
     // On Linux, O_APPEND overrides the offset of pwrite(2).
     const start = () => (this.flags & O_APPEND ? content.size : (offset ?? this.position));
     if (start() + bytes.length > maxFileBytes) return { errno: 'EFBIG' };
     const work = new DiskWork<number>('write', [path], (operationId) => {
       const from = start();
-      if (this.#overlay.isFullFor(this.node) && !content.isAllocated(from, bytes.length)) return { errno: 'ENOSPC' };
+      if (this.#mounts.isFullFor(this.node) && !content.isAllocated(from, bytes.length)) return { errno: 'ENOSPC' };
       this.#writeToCache(content, from, bytes, operationId);
       if (offset === undefined) this.position = from + bytes.length;
       return bytes.length;
@@ -79,13 +84,13 @@ export class OpenFile {
   }
 
   truncate<Value>(size: number, result: () => Value): DiskWork<Value> {
-    const content = this.#overlay.copyUp(this.node);
+    const content = this.#overlay.copyUp(this.#original);
     const work = new DiskWork('truncate', [this.node.path], (operationId) => {
       this.#overlay.writeBack.addFile(content);
       const oldSize = content.size;
       content.truncate(size, operationId);
-      this.#overlay.ext4.addTruncation(this.node, operationId, oldSize);
-      this.#changes.contentChanged(this.node);
+      this.#overlay.ext4.addTruncation(this.#original, operationId, oldSize);
+      this.#changes.contentChanged(this.#original);
       return result();
     });
     work.newSize = size;
@@ -97,9 +102,9 @@ export class OpenFile {
     if (!(this.flags & (O_WRONLY | O_RDWR))) return { errno: 'EBADF' };
     if (this.node.kind !== 'file') return { errno: 'ENODEV' };
     if (end > maxFileBytes) return { errno: 'EFBIG' };
-    const content = this.#overlay.copyUp(this.node);
+    const content = this.#overlay.copyUp(this.#original);
     const work = new DiskWork<0>('truncate', [this.node.path], (operationId) => {
-      if (this.#overlay.isFullFor(this.node) && !content.isAllocated(0, end)) return { errno: 'ENOSPC' };
+      if (this.#mounts.isFullFor(this.node) && !content.isAllocated(0, end)) return { errno: 'ENOSPC' };
       content.reservedBytes = Math.max(content.reservedBytes, end);
       return keepsSize || end <= content.size ? 0 : this.truncate<0>(end, () => 0).effect(operationId);
     });
@@ -113,28 +118,29 @@ export class OpenFile {
     if (node.kind === 'device') return { errno: 'EINVAL' };
     if (node.isOnTmpfs) return 0;
     // The sync also covers writes through mmap(2).
-    this.#overlay.mappings.collectMappedWrites(node);
-    if (node.kind === 'file') return node.content === undefined ? 0 : this.#syncContent<0>(node.content, isDataOnly, 0);
-    const { journal, ext4, device } = this.#overlay;
+    this.#overlay.mappings.collectMappedWrites(this.#original);
+    const { content } = this.#original;
+    if (node.kind === 'file') return content === undefined ? 0 : this.#syncContent<0>(content, isDataOnly, 0);
+    const { journal, ext4 } = this.#overlay;
     const { lastSequence } = journal;
     const commit = ext4.beginDirectorySync();
     return new DiskWork<0>('syncDirectory', [node.path], (operationId) => {
-      if (device.faultInjector.isLyingSync(operationId)) return 0;
-      journal.commit(lastSequence, node);
+      if (this.#mounts.isLyingSync(node, operationId)) return 0;
+      journal.commit(lastSequence, this.#original);
       commit();
       return 0;
     });
   }
 
   #writeToCache(content: FileContent, offset: number, bytes: Uint8Array, operationId: OperationId): void {
-    const { sectorBytes, faultInjector } = this.#overlay.device;
-    const sectors = this.node.isOnTmpfs ? 0 : Math.ceil(content.size / sectorBytes);
+    const { sectorBytes, faultInjector } = this.#mounts.device;
+    const sectors = this.#mounts.takesFaults(this.node) ? Math.ceil(content.size / sectorBytes) : 0;
     const targetSector = faultInjector.misdirectedSector(operationId, Math.floor(offset / sectorBytes), sectors);
     this.#overlay.writeBack.addFile(content);
     const oldSize = content.size;
     content.write(offset, bytes, operationId, targetSector);
-    this.#overlay.ext4.addWrite(this.node, operationId, offset, oldSize);
-    this.#changes.contentChanged(this.node);
+    this.#overlay.ext4.addWrite(this.#original, operationId, offset, oldSize);
+    this.#changes.contentChanged(this.#original);
   }
 
   /** Also fails if a concurrent sync has failed, because that sync may have dropped the same pages. */
@@ -143,17 +149,17 @@ export class OpenFile {
     const commit = this.#overlay.ext4.beginSync(content, snapshot, isDataOnly);
     const knownFailures = this.#reportedFailures;
     const work = new DiskWork<Value>('sync', [this.node.path], (operationId) => {
-      if (!this.#overlay.device.faultInjector.isLyingSync(operationId)) {
+      if (!this.#mounts.isLyingSync(this.node, operationId)) {
         content.makeDurable(snapshot);
         commit();
       }
-      this.#reportedFailures = this.node.failedSyncs;
-      return this.node.failedSyncs === knownFailures ? result : { errno: 'EIO' };
+      this.#reportedFailures = this.#original.failedSyncs;
+      return this.#original.failedSyncs === knownFailures ? result : { errno: 'EIO' };
     });
     work.fail = (variant) => {
       // A failed sync marks the dirty pages as clean. At random, they stay in the cache (1) or are evicted (2).
       content.failSync(snapshot, variant === 2);
-      this.#reportedFailures = ++this.node.failedSyncs;
+      this.#reportedFailures = ++this.#original.failedSyncs;
     };
     return work;
   }

@@ -1,5 +1,5 @@
 /**
- * The tree of inodes on a machine's disk, across all its boots. As in OverlayFS, the user's project folder is a
+ * The tree of inodes on a machine's disk or in a shared volume. As in OverlayFS, the user's project folder is a
  * read-only lower layer: a file is copied up to the simulated disk at its first change, and its old bytes are durable
  * there.
  */
@@ -14,11 +14,11 @@ import {
   realpathSync,
 } from 'node:fs';
 import { posix } from 'node:path';
-import { defined } from '../../../base/assert.ts';
+import { assert, defined } from '../../../base/assert.ts';
 import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context.ts';
 import { FileContent } from '../../../simulator/disk/file-content.ts';
 import { Journal, type Transaction } from '../../../simulator/disk/journal.ts';
-import type { Device, Volume } from '../../../simulator/disk/volume.ts';
+import type { Device } from '../../../simulator/disk/volume.ts';
 import type { OperationId } from '../../../simulator/random/index.ts';
 import type { DirectoryEntry, FileKind, Owner } from './calls.ts';
 import { Ext4Journal } from './ext4.ts';
@@ -29,6 +29,7 @@ import { restoreTree, type SavedNode } from './saved-tree.ts';
 import {
   blockBytes,
   childPath,
+  isWithin,
   orUndefined,
   type RealFiles,
   rootOwner,
@@ -52,6 +53,8 @@ export interface DiskImage {
   readonly container?: { readonly mounts: readonly string[]; readonly keepsSaved: boolean } | undefined;
   /** Owns the files of the image, except the installed files of the system. Default: root. */
   readonly owner?: Owner | undefined;
+  /** New files get the numbers after this one. Default: 1. */
+  readonly firstInodeNumber?: number;
   /** Default: `realFiles`. */
   readonly real?: RealFiles;
   /** Collects the real paths of the user's files that the machine reads. */
@@ -72,7 +75,7 @@ const noBytes = new Uint8Array(0);
 /** Stands for a change that no decision is about, such as one in a tmpfs. */
 export const offDiskOperation: OperationId = { operation: '', node: '', file: '', nth: 1 };
 
-export class Overlay implements Volume {
+export class Overlay {
   readonly device: Device;
   root: Inode;
   readonly journal = new Journal<Inode>();
@@ -83,10 +86,11 @@ export class Overlay implements Volume {
   readonly changedPaths = new Set<string>();
   #image: DiskImage;
   #source: SourceTree;
-  #lastInodeNumber = 1;
+  #lastInodeNumber: number;
 
   constructor(device: Device, image: DiskImage) {
     this.#image = image;
+    this.#lastInodeNumber = image.firstInodeNumber ?? 1;
     this.device = device;
     this.ext4 = new Ext4Journal(device);
     this.writeBack = new WriteBack(device, this.journal, this.ext4);
@@ -240,9 +244,7 @@ export class Overlay implements Volume {
   }
 
   isTmpfsPath(path: string): boolean {
-    return this.#source.tmpfsRoots.some(
-      (root) => path.startsWith(root.path) && (path[root.path.length] ?? '/') === '/',
-    );
+    return this.#source.tmpfsRoots.some((root) => isWithin(path, root.path));
   }
 
   /** As in a container, each process gets new ones. The machine's own tmpfs, the first, lasts until a power loss. */
@@ -251,10 +253,6 @@ export class Overlay implements Volume {
       const root = find(this, path, true);
       if (root instanceof Inode) root.entries = new Map(root.durableEntries);
     }
-  }
-
-  isFullFor(node: Inode): boolean {
-    return this.device.isFull && !node.isOnTmpfs;
   }
 
   copyUp(file: Inode): FileContent {
@@ -270,22 +268,11 @@ export class Overlay implements Volume {
     return path.startsWith(`${mountPoint}/`) ? path.slice(mountPoint.length + 1) : path;
   }
 
-  cached(): ReadonlyMap<string, FileContent> {
-    return this.#contents('entries');
-  }
-
-  durable(): ReadonlyMap<string, FileContent> {
-    return this.#contents('durableEntries');
-  }
-
-  /** They include any injected corruption. */
-  bytesForChecker(): ReadonlyMap<string, Uint8Array> {
-    return new Map(Array.from(this.durable(), ([name, content]) => [name, content.durableBytes()]));
-  }
-
-  /** The sectors that the file's last sync wrote. */
-  lastBatch(name: string): readonly number[] {
-    return this.durable().get(name)?.lastBatch ?? [];
+  /** Writes back these files and all names, at once and without faults. */
+  makeDurable(files = this.writeBack.files): void {
+    for (const file of files) file.makeDurable(file.snapshot());
+    this.journal.commit(this.journal.lastSequence);
+    this.ext4.commit();
   }
 
   losePower(anyLoss: PowerLoss, model: FileSystemModel): void {
@@ -303,9 +290,12 @@ export class Overlay implements Volume {
     for (const { directory, name, node } of links) node.addLink(directory, name);
   }
 
-  #contents(view: 'entries' | 'durableEntries'): ReadonlyMap<string, FileContent> {
-    const links = linksBelow(this.root, view).filter(({ path }) => !this.isTmpfsPath(path));
-    return new Map(links.flatMap(({ path, node }) => (node.content ? [[this.nameOf(path), node.content]] : [])));
+  /** A missing file is durable at once. Without `text`, it is a directory. */
+  findOrInstall(path: string, text?: string): Inode {
+    if (!(find(this, path, true) instanceof Inode)) this.#install(path, text);
+    const node = find(this, path, true);
+    assert(node instanceof Inode, 'an installed file exists');
+    return node;
   }
 
   /** Adds a file, or without `text` a directory, and the directories above it. */
@@ -353,6 +343,12 @@ function readPart(path: string, offset: number, length: number): Uint8Array {
 }
 
 type Link = EntryEdit & { readonly node: Inode; readonly path: string };
+
+/** The files on the simulated disk, by their paths if `root` is at `rootPath`. `root` may be a file. */
+export function contentsBelow(root: Inode, view: 'entries' | 'durableEntries', rootPath: string) {
+  const links = [{ path: rootPath, node: root }, ...linksBelow(root, view, rootPath)];
+  return links.flatMap(({ path, node }) => (node.content ? [[path, node.content] as const] : []));
+}
 
 /** Leaves out the parts of the lower layer that were never looked up. */
 function linksBelow(directory: Inode, view: 'entries' | 'durableEntries', prefix = '', links: Link[] = []): Link[] {

@@ -5,7 +5,8 @@ import type { DiskArgument, OperationKind } from '../../../simulator/engine/trac
 import type { OperationId } from '../../../simulator/random/index.ts';
 import { type Failure, isFailure } from '../failure.ts';
 import type { Answer, FileEvent } from './calls.ts';
-import { type Overlay, offDiskOperation } from './overlay.ts';
+import type { MountTable } from './mount-table.ts';
+import { offDiskOperation } from './overlay.ts';
 
 /** The part of a system call that needs the disk. */
 export class DiskWork<Value> {
@@ -46,24 +47,50 @@ export function replanAtCompletion<Value>(plan: () => Plan<Value>): Plan<Value> 
 /** The disk tags each operation with the incarnation of its caller. System calls carry none. */
 const noIncarnation = 0;
 
+const writingKinds: readonly OperationKind[] = ['create', 'write', 'truncate', 'rename', 'remove'];
+
 export class DiskDispatcher {
-  readonly #overlay: Overlay;
+  readonly #mounts: MountTable;
   readonly #notify: (event: FileEvent) => void;
   readonly #cancelled = new Set<number>();
   #count = 0;
+  #isPolling = false;
 
-  constructor(overlay: Overlay, notify: (event: FileEvent) => void) {
-    this.#overlay = overlay;
+  constructor(mounts: MountTable, notify: (event: FileEvent) => void) {
+    this.#mounts = mounts;
     this.#notify = notify;
   }
 
   /** The result, or a `pending` id if the call must wait for the disk. An event with that id brings the result. */
   answer<Value>(plan: Plan<Value>): Answer<Value> {
     if (!(plan instanceof DiskWork)) return plan;
-    if (plan.paths.every((path) => this.#overlay.isTmpfsPath(path))) return plan.effect(offDiskOperation);
+    if (plan.paths.every((path) => this.#mounts.isTmpfsPath(path))) return plan.effect(offDiskOperation);
+    if (writingKinds.includes(plan.kind)) for (const path of plan.paths) this.#mounts.addWriter(path);
     const pending = ++this.#count;
     this.#start(pending, plan);
     return { pending };
+  }
+
+  /**
+   * Another machine has changed a shared volume at `path`. Calls `done` in an event of this machine, once for all
+   * changes until then.
+   */
+  poll(path: string, done: () => void): void {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    const name = this.#mounts.own.nameOf(path);
+    const operation: DiskOperation<undefined> = {
+      kind: 'list',
+      maskedName: maskedNameOf(name),
+      diskArguments: [name],
+      isSpared: true,
+      valueOnError: undefined,
+      effect: () => ({ error: undefined, value: undefined }),
+    };
+    this.#mounts.device.operations.issue(noIncarnation, operation, () => {
+      this.#isPolling = false;
+      done();
+    });
   }
 
   cancel(pending: number): void {
@@ -72,23 +99,25 @@ export class DiskDispatcher {
 
   /** Each call of the ended process takes effect now or never, so none completes during the next process. */
   abandon(): void {
-    this.#overlay.device.operations.crash();
+    this.#mounts.device.operations.crash();
+    this.#isPolling = false;
   }
 
   #start<Value>(pending: number, work: DiskWork<Value>): void {
-    const names = work.paths.map((path) => this.#overlay.nameOf(path));
+    const names = work.paths.map((path) => this.#mounts.own.nameOf(path));
     const operation: DiskOperation<Value | Failure> = {
       kind: work.kind,
       // The operation's id is built from this: `log-#`, or `old>new` for a rename.
       maskedName: names.map(maskedNameOf).join('>'),
       diskArguments: [...names, ...work.tracedArguments],
       ...(work.newSize !== undefined && { tracedOnly: [work.newSize] }),
+      isSpared: work.paths.every((path) => this.#mounts.isSpared(path)),
       valueOnError: { errno: 'EIO' },
       effect: (operationId) =>
         this.#resultOf(this.#cancelled.has(pending) ? { errno: 'EINTR' } : work.effect(operationId)),
       fail: work.fail,
     };
-    this.#overlay.device.operations.issue(noIncarnation, operation, (_, value) => {
+    this.#mounts.device.operations.issue(noIncarnation, operation, (_, value) => {
       const result = isFailure(value) || work.next === undefined ? value : work.next(value);
       if (result instanceof DiskWork) return this.#start(pending, result);
       this.#notify({ type: 'file-answer', pending, result });
@@ -97,7 +126,7 @@ export class DiskDispatcher {
 
   #resultOf<Value>(value: Value | Failure): DiskResult<Value | Failure> {
     if (!isFailure(value)) return { error: undefined, value };
-    if (value.errno === 'ENOSPC') this.#overlay.device.faultInjector.countRefusedWrite();
+    if (value.errno === 'ENOSPC') this.#mounts.device.faultInjector.countRefusedWrite();
     // The disk has no codes for the other errors, so they all count as `missing`, its ENOENT.
     const code = value.errno === 'ENOSPC' ? 'full' : value.errno === 'EIO' ? 'io' : 'missing';
     return { error: { code, message: value.errno }, value };

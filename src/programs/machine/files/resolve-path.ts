@@ -12,6 +12,8 @@ interface TreeNode<Node> {
 interface Tree<Node> {
   readonly root: Node;
   child(directory: Node, name: string): Node | undefined;
+  /** The directory that `..` leads to. Default: `parent`. */
+  parentOf?(directory: Node): Node;
 }
 
 /** The final component of a path, and its directory. The name may be `.` or `..`. */
@@ -45,7 +47,7 @@ export function locate<Node extends TreeNode<Node>>(
     const name = names.shift() ?? '.';
     if (isLongerThan(name, maxNameBytes)) return { errno: 'ENAMETOOLONG' };
     const stays = name === '.' || (name === '..' && directory === jail);
-    const node = stays ? directory : name === '..' ? directory.parent : tree.child(directory, name);
+    const node = stays ? directory : name === '..' ? parentOf(tree, directory) : tree.child(directory, name);
     const isLast = names.length === 0;
     if (node?.kind === 'symlink' && (follows || !isLast)) {
       links++;
@@ -66,6 +68,10 @@ export function find<Node extends TreeNode<Node>>(tree: Tree<Node>, path: string
   const { node, hasFinalSlash } = location;
   if (node === undefined) return { errno: 'ENOENT' };
   return hasFinalSlash && node.kind !== 'directory' ? { errno: 'ENOTDIR' } : node;
+}
+
+function parentOf<Node extends TreeNode<Node>>(tree: Tree<Node>, directory: Node): Node {
+  return tree.parentOf?.(directory) ?? directory.parent;
 }
 
 /** In UTF-8, a code unit takes at most three bytes. */

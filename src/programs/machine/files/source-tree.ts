@@ -385,6 +385,11 @@ export function childPath(directory: string, name: string): string {
   return directory === '/' ? `/${name}` : `${directory}/${name}`;
 }
 
+/** Also true for the folder itself, which must not be the root. */
+export function isWithin(path: string, folder: string): boolean {
+  return path.startsWith(folder) && (path[folder.length] ?? '/') === '/';
+}
+
 /** Two FNV-1a hashes give 48 bits, so that collisions are unlikely. Numbers below 2^32 are left for new files. */
 export function inodeNumberOf(path: string): number {
   let low = 0x811c9dc5;
