@@ -71,6 +71,8 @@ function allUsesOf(program: Program, programs: readonly Program[], borrowers: re
 
 /** The shared volumes of one run. */
 export class SharedVolumes<Each extends Program> {
+  /** A node reads where another one writes. */
+  onContact: (writer: string, reader: string) => void = () => undefined;
   readonly #programs: readonly Each[];
   readonly #volumes = new Map<string, SharedVolume>();
 
@@ -87,7 +89,8 @@ export class SharedVolumes<Each extends Program> {
         ...own.flatMap(({ program, path, seeds }) => (seeds ? seedOf(imageOf(program), path) : [])),
       ];
       const subpaths = [...new Set(own.map(({ subpath }) => subpath))];
-      this.#volumes.set(name, new SharedVolume({ name, number: this.#volumes.size + 1, seeds, subpaths }));
+      const onContact = (writer: string, reader: string) => this.onContact(writer, reader);
+      this.#volumes.set(name, new SharedVolume({ name, number: this.#volumes.size + 1, seeds, subpaths, onContact }));
     }
   }
 

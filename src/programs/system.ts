@@ -160,6 +160,11 @@ function layoutOf(
     }),
     finalReaders,
     sparedVolumes: () => volumes.spared(),
+    watchVolumes(onContact) {
+      const ids = new Map(copies.map(({ name, id }) => [name, id]));
+      const idOf = (name: string) => defined(ids.get(name), 'the id of a machine');
+      volumes.onContact = (writer, reader) => onContact(idOf(writer), idOf(reader));
+    },
     readBack: programReadBack(nodes, finalReaders),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders),
   };

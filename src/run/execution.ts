@@ -232,6 +232,7 @@ export function executeOnce(
   clock.follow(simulator);
   simulator.counters.onInstantFault = (name, node) => checker.faults.struck(name, node);
   simulator.watchPackets(watchPacketFaults(checker.faults, clock.nowUs));
+  layout.watchVolumes((writer, reader) => checker.faults.packetSent(writer, reader));
 
   const requests = new Requests(simulator);
   const nemesis: Nemesis = createNemesis(schedule, { setup, replicas, simulator, needsEventNames });

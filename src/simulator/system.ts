@@ -91,6 +91,8 @@ export interface SystemLayout {
   readonly diagnosis?: Diagnosis;
   /** The real paths of the user's files that the nodes have read so far. */
   readonly filesRead?: ReadonlySet<string>;
+  /** Reports each read in a shared volume that another node writes. Like a packet, it may carry a message. */
+  watchVolumes?(onContact: (writer: NodeId, reader: NodeId) => void): void;
   sparedVolumes?(): readonly SparedVolume[];
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;

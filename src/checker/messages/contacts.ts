@@ -1,5 +1,5 @@
 /**
- * Which nodes have sent packets to each other. A client's traffic has reached its peers, and all servers that these
+ * Which nodes have sent packets or shared files to each other. A client's traffic has reached its peers, and all servers that these
  * reach through other servers. It does not pass through other clients.
  */
 import type { NodeId } from '../../contract/index.ts';

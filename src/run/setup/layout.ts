@@ -53,6 +53,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
   filesRead: new Set<string>(),
+  watchVolumes: () => undefined,
   sparedVolumes: () => [],
   newDiskReader: () => undefined,
   readBack: { finalReaders: () => [] },

@@ -144,11 +144,18 @@ export class MountTable implements Volume {
   }
 
   list(directory: Inode): readonly DirectoryEntry[] {
+    this.#addRead(directory);
     return this.overlayOf(directory).list(directory.original);
   }
 
   read(file: Inode, offset: number, length: number): Uint8Array {
+    this.#addRead(file);
     return this.overlayOf(file).read(file.original, offset, length);
+  }
+
+  #addRead(node: Inode): void {
+    const share = mountOf(node)?.share;
+    share?.volume.addRead(node.original.path, share.node);
   }
 
   isTmpfsPath(path: string): boolean {

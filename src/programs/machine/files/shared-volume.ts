@@ -32,11 +32,14 @@ interface VolumePlan {
   seeds(): readonly Seed[];
   /** The folders of the volume that some machine mounts. */
   readonly subpaths: readonly string[];
+  /** A machine reads where another one writes. */
+  onContact(writer: string, reader: string): void;
 }
 
 /** Each volume has its own range of inode numbers. */
 const inodesPerVolume = 2 ** 24;
 
+/** The paths that its methods take are those of `overlay`. */
 export class SharedVolume {
   readonly name: string;
   readonly number: number;
@@ -89,7 +92,6 @@ export class SharedVolume {
     return { ...defined(chosen, 'the seed of a volume'), device };
   }
 
-  /** All paths are those of `overlay`. */
   addWriter(path: string, writer: Mounter, device: Device): void {
     Object.assign(defined(this.#files, 'the files of a mounted volume').device, device);
     const region = this.#regionOf(path);
@@ -100,6 +102,11 @@ export class SharedVolume {
   /** No later writer may lose the changes of this one, so they become durable. */
   removeWriter(node: string): void {
     for (const writers of this.#writers.values()) if (writers.delete(node)) this.overlay.makeDurable();
+  }
+
+  addRead(path: string, reader: string): void {
+    for (const writer of this.#writers.get(this.#regionOf(path))?.keys() ?? [])
+      if (writer !== reader) this.#plan.onContact(writer, reader);
   }
 
   isOnlyWriter(node: string, path: string): boolean {
@@ -128,7 +135,7 @@ export class SharedVolume {
 
   #regionOf(path: string): string {
     const { root } = defined(this.#files, 'the files of a mounted volume');
-    const outer = this.#plan.subpaths.filter((subpath) => isWithin(path, posix.join(root.path, subpath)));
+    const outer = this.#plan.subpaths.filter((subpath) => subpath && isWithin(path, `${root.path}/${subpath}`));
     return outer.reduce((longest, each) => (each.length > longest.length ? each : longest), '');
   }
 

@@ -10,7 +10,13 @@ import { bytes } from '../../simulator/fake-disk-context.ts';
 function machines(ofB: Partial<Share> = {}, ofA: Partial<Share> = {}) {
   const image = { sourceRoot: import.meta.dirname, mountPoint: '/app', initialFiles: [['/seed/old', 'old']] as const };
   const subpaths = [ofB.subpath ?? ''];
-  const volume = new SharedVolume({ name: 'data', number: 1, seeds: () => [{ image, path: '/seed' }], subpaths });
+  const volume = new SharedVolume({
+    name: 'data',
+    number: 1,
+    seeds: () => [{ image, path: '/seed' }],
+    subpaths,
+    onContact() {},
+  });
   const machine = (node: string, path: string, keys: Partial<Share>) => {
     const share = { volume, node, copies: [node], path, subpath: '', isReadOnly: false, ...keys };
     const files = new TestFileSystem({}, undefined, {}, [share]);
