@@ -164,7 +164,7 @@ pm.max_children = 2
 const sendPhp = `<?php
 $log = fopen(__DIR__ . '/messages', 'a');
 flock($log, LOCK_EX);
-if (!fwrite($log, "\\n" . json_encode(file_get_contents('php://input'))) || !fsync($log)) http_response_code(500);
+if (!@fwrite($log, "\\n" . json_encode(file_get_contents('php://input'))) || !fsync($log)) http_response_code(500);
 `;
 
 const client = `
