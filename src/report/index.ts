@@ -22,4 +22,4 @@ export {
 export { changesSinceRecordingSection } from './sections.ts';
 export { resultTable, tableText } from './table.ts';
 export { type TraceEntry, traceEndLine, traceHeaderLine, traceLine } from './trace.ts';
-export { findingLines, violationLines } from './violation.ts';
+export { findingLines } from './violation.ts';
