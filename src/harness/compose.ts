@@ -24,7 +24,7 @@ interface Reading {
  * Paths start in `folder`, the folder of the scenario. Like an image, a project stays the same for the life of the
  * thread and of the workers that it starts.
  */
-export function readCompose({ compose, leftOut }: ComposeRequest, folder: string): Translation | Issue {
+export function readCompose({ compose, counts }: ComposeRequest, folder: string): Translation | Issue {
   const inFolder = (path: string) => (isAbsolute(path) ? path : join(folder, path));
   const missing = [compose].flat().find((path) => kindOf(inFolder(path)) !== 'file');
   if (missing !== undefined) {
@@ -45,7 +45,7 @@ export function readCompose({ compose, leftOut }: ComposeRequest, folder: string
   };
   const textOf = (path: string) => textIfReadable(join(realpathSync(folder), path));
   const originOf = originsIn(stated, textIfReadable);
-  return translate(stated.join(', '), { ...reading, placeOf, textOf, originOf, leftOut, composeFiles: files });
+  return translate(stated.join(', '), { ...reading, placeOf, textOf, originOf, counts, composeFiles: files });
 }
 
 function textIfReadable(path: string): string | undefined {

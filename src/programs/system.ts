@@ -80,11 +80,7 @@ export function programSystem(
   scenarioFolder: string,
   to: Guarantees['to'] = 'members',
 ): SystemUnderTest {
-  const programs: readonly Program[] = plans.map((plan) => ({
-    ...programOf(plan, scenarioFolder),
-    next: nextProgramOf(plan, scenarioFolder),
-  }));
-  if (programs.some(({ unpacked }) => unpacked !== undefined)) trimCache();
+  const programs = programsOf(plans, scenarioFolder);
   const setups = new Map(
     place(programs, { clients: clientCopiesOf(programs), rooms: [], to }).map((copy) => [
       copy.name,
@@ -168,6 +164,14 @@ function layoutOf(
     readBack: programReadBack(nodes, finalReaders),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders),
   };
+}
+
+function programsOf(plans: readonly ProgramPlan[], scenarioFolder: string): readonly Program[] {
+  try {
+    return plans.map((plan) => ({ ...programOf(plan, scenarioFolder), next: nextProgramOf(plan, scenarioFolder) }));
+  } finally {
+    if (plans.some(({ image }) => image !== undefined)) trimCache();
+  }
 }
 
 function nextProgramOf(plan: ProgramPlan, scenarioFolder: string): Program | undefined {

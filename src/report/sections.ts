@@ -195,7 +195,7 @@ function sparedVolumeLines(runs: readonly RunResult[]): string[] {
   const spared = claiming.flatMap(({ audit }) => audit?.sparedVolumes ?? []);
   return uniqueTexts(spared.map(({ name }) => name)).map((volume) => {
     const writers = uniqueTexts(spared.flatMap(({ name, writers }) => (name === volume ? writers : [])));
-    return `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so no disk fault reaches it`;
+    return `persistence was not tested for the volume ${volume}: it has several writers (${writers.join(', ')}), so disk faults spare it`;
   });
 }
 

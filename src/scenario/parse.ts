@@ -144,9 +144,12 @@ function applyCompose(
   source.inlineAliases();
   const { compose, programs = {} } = plain.data as Readonly<Record<string, unknown>>;
   const paths = sections.compose.safeParse(compose).data;
-  const isLeftOut = (name: string) => source.document.getIn(['programs', name, 'count']) === 0;
+  const counts = source.keysAt(['programs']).flatMap((name) => {
+    const count = source.document.getIn(['programs', name, 'count']);
+    return typeof count === 'number' ? [[name, count] as const] : [];
+  });
   const services = paths?.length
-    ? readCompose({ compose: paths, leftOut: source.keysAt(['programs']).filter(isLeftOut) })
+    ? readCompose({ compose: paths, counts: new Map(counts) })
     : { problem: 'expected the path of a compose file, or a list of paths' };
   if ('problem' in services)
     return { errors: [errorAt(source.locationOf(['compose']), services.problem, services.remedy)] };

@@ -32,7 +32,7 @@ const programs = {
 };
 
 /** A compose file has these services. */
-function readCompose({ leftOut }: ComposeRequest) {
+function readCompose({ counts }: ComposeRequest) {
   const services = {
     db: { image: 'redis', command: ['redis-server', '--requirepass', 'hunter2'] },
     adminer: { image: 'adminer', command: null },
@@ -41,7 +41,7 @@ function readCompose({ leftOut }: ComposeRequest) {
     project: parseProject(JSON.stringify({ services })),
     placeOf: (path) => ({ path, isInProject: true, kind: 'file' }),
     textOf: () => undefined,
-    leftOut,
+    counts,
     envFiles: [],
     unsetVariables: [],
   });

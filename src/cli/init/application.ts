@@ -7,21 +7,25 @@ import { servers } from './clients.ts';
 import { httpPortOf, isTlsPort } from './ports.ts';
 import {
   type ComposeService,
+  hasToolImage,
   haveOneMaker,
   isForeignUi,
   needsEngine,
   shareVolume,
+  storePorts,
   usedBy,
   usualHttpPorts,
 } from './services.ts';
 
 type Services = readonly ComposeService[];
 
+const applicationName = /(^|-)(app|api|web|server|backend|chat)\d*$/;
+
 /** The best one first. More than one means doubt. Empty only if there are no services. */
 export function candidatesOf(all: Services): Services {
   const known = Object.keys(servers).flatMap((key) => membersOf(key, all).slice(0, 1));
   const possible = all.filter((service) => mayBeApplication(service, all));
-  if (possible.length === 0 && known.length > 0) return known;
+  if (possible.length === 0 && known.length > 0) return serversAndSuspects(known, all);
   const ranked = (possible.length > 0 ? possible : all)
     .map((service) => ({ service, score: scoreOf(service, all) }))
     .sort((one, other) => other.score - one.score);
@@ -31,6 +35,15 @@ export function candidatesOf(all: Services): Services {
   return mayBeTool || close.some(isForeignUi)
     ? [...close, ...known.filter(({ published }) => published.length > 0)]
     : close;
+}
+
+/** Names mislead, so each other service that users could reach leaves a doubt, unless its image is that of a tool. */
+function serversAndSuspects(known: Services, all: Services): Services {
+  const isBuilt = ({ definition }: ComposeService) => definition.build !== undefined;
+  const isOpen = ({ published }: ComposeService) => published.some((port) => !storePorts.includes(port));
+  const suspects = all.filter((each) => !each.server && (isOpen(each) || (each.role === 'tool' && isBuilt(each))));
+  const likely = suspects.filter((service) => isBuilt(service) || applicationName.test(service.name));
+  return [...likely, ...known, ...suspects.filter((service) => !likely.includes(service) && !hasToolImage(service))];
 }
 
 function mayBeApplication(service: ComposeService, all: Services): boolean {
@@ -78,7 +91,7 @@ function scoreOf(service: ComposeService, all: Services): number {
     [2, published.length > 0 || users.some((user) => ['proxy', 'frontend'].includes(user.role))],
     [1, port !== undefined && usualHttpPorts.includes(port)],
     [1, definition.healthcheck?.test !== undefined],
-    [2, /(^|-)(app|api|web|server|backend|chat)\d*$/.test(name)],
+    [2, applicationName.test(name)],
     // Workers and jobs run in the image of the application.
     [1, all.some((other) => other !== service && other.origin === origin)],
     [-3, isHelper],
@@ -164,9 +177,17 @@ function preparesVolume(service: ComposeService, kept: Services): boolean {
   return service.role === 'job' && kept.some((other) => shareVolume(service, other));
 }
 
+/** It runs the application's code between two of its stores, as the relay of an outbox does. */
+function isOwnWorker(service: ComposeService, kept: Services): boolean {
+  const used = usedBy(service, kept);
+  const hasOwnImage = kept.some(({ role, origin }) => role !== 'store' && origin === service.origin);
+  return hasOwnImage && used.length > 1 && used.every(({ role }) => role === 'store');
+}
+
 function whyNotWithApplication(service: ComposeService, kept: Services, all: Services): string | undefined {
   const { name, role, published, uses } = service;
-  if (role === 'tool') return needsEngine(service) ? 'which needs a container engine' : forOperators;
+  if (role === 'tool' && needsEngine(service)) return 'which needs a container engine';
+  if (role === 'tool') return isOwnWorker(service, kept) ? undefined : forOperators;
   if (role === 'proxy') return 'a proxy that the client bypasses';
   if (role === 'frontend') return 'which serves pages for browsers';
   if (isTemplate(service, all)) return 'a template for other services';
@@ -175,7 +196,7 @@ function whyNotWithApplication(service: ComposeService, kept: Services, all: Ser
   const used = usedBy(service, kept);
   const users = all.filter((other) => other.uses.includes(name));
   const isOwn = kept.some((other) => other.role !== 'store' && haveOneMaker(service, other));
-  if (role === 'backend' && !isOwn && isForeignUi(service)) return forOperators;
+  if (role === 'backend' && !isOwn && isForeignUi(service) && isReachable(service, all)) return forOperators;
   if (used.some((other) => other.role === 'store')) return undefined;
   if (role === 'job' && users.length > 0) return 'a job for a service that is left out';
   const sharesProxy = users.some((user) => user.role === 'proxy') && used.length === uses.length;

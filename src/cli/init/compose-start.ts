@@ -17,6 +17,8 @@ import { type Proposal, proposalFor, type Wishes } from './proposal.ts';
 import { servicesOf } from './services.ts';
 import { type Start, shippedText, type Template } from './template.ts';
 
+const profilesNote = 'A service with a profile runs only if COMPOSE_PROFILES names it. Set that in .env, before init.';
+
 export async function composeStart(
   compose: ComposeFiles,
   folder: string,
@@ -25,7 +27,7 @@ export async function composeStart(
 ): Promise<Start> {
   const proposal = await proposalFor(servicesOf(translated(compose, []).programs), wishes, terminal);
   const leftOut = proposal.leftOut.map(({ service }) => service.name);
-  const { programs, errors } = translated(compose, leftOut);
+  const { programs, errors, composeFiles } = translated(compose, leftOut);
   const { files, packages, build } = proposal.client;
   const contexts = new Set(programs.flatMap(({ definition }) => definition.build?.context ?? []));
   const ignoreFiles = [...contexts].flatMap((context) => dockerignoreOf(context, folder));
@@ -51,6 +53,7 @@ export async function composeStart(
   const next = [
     ...proposal.explanation,
     ...proposal.leftOut.map(({ service, reason }) => `Left out: ${service.name}, ${reason}.`),
+    ...(composeFiles.some((file) => /\bprofiles:/.test(readText(file))) ? [profilesNote] : []),
     '',
     ...ignoreFiles
       .filter(({ path, text }) => exists(path) && !readText(path).split(/\r?\n/).includes(text.trim()))
@@ -63,7 +66,7 @@ export async function composeStart(
 }
 
 function translated(compose: ComposeFiles, leftOut: readonly string[]): Translation {
-  const translation = readCompose({ compose, leftOut }, '.');
+  const translation = readCompose({ compose, counts: new Map(leftOut.map((name) => [name, 0])) }, '.');
   if ('problem' in translation) throw InputError.of('tutti init', translation.problem, translation.remedy);
   return translation;
 }

@@ -94,7 +94,7 @@ function serverProposal(name: string, target: ComposeService, all: Services): Pr
   const isKnown = target.server === name;
   const targets = takesList && isKnown ? membersOf(name, all) : [target];
   const names = targets.map((each) => each.name).join(', ');
-  const application = candidatesOf(all).find(({ role }, nth) => nth === 0 && role !== 'store');
+  const application = candidatesOf(all).find(({ server }) => server === undefined);
   const bypasses = application !== undefined && application !== target;
   const task = isKnown ? todo?.(endpointOf(target)) : `check SERVER, since tutti does not know ${names} as ${name}`;
   const state = bypasses ? `which bypasses ${application.name}` : isKnown ? 'complete' : 'to check';

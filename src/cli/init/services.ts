@@ -175,6 +175,11 @@ export function needsEngine({ definition: { volumes = [] } }: Facts): boolean {
   return volumes.some(({ source }) => source?.endsWith('/docker.sock'));
 }
 
+export function hasToolImage(service: ComposeService): boolean {
+  const image = imageNameOf(service);
+  return service.role === 'tool' && (toolWords.test(image) || pageWords.test(image) || namesServer(image));
+}
+
 export function isForeignUi(service: Facts): boolean {
   return service.definition.build === undefined && pageWords.test(labelOf(service));
 }

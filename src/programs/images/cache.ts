@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { defined } from '../../base/assert.ts';
 import { memory, readQuantity } from '../../values/units.ts';
@@ -50,11 +50,17 @@ export function cachedImage(digest: string): Image | undefined {
 
 /** An alias names an image whose digest takes a download or an export to learn. */
 export function imageWithAlias(alias: string): Image | undefined {
-  const digest = orUndefined(() => readFileSync(aliasFile(alias), 'utf8'));
+  const digest = digestOfAlias(alias);
   return digest === undefined ? undefined : cachedImage(digest);
 }
 
+function digestOfAlias(alias: string): string | undefined {
+  return orUndefined(() => readFileSync(aliasFile(alias), 'utf8'));
+}
+
 export function setAlias(alias: string, image: Image): Image {
+  // A read-only cache must work.
+  if (digestOfAlias(alias) === image.digest) return image;
   inWorkFolder((work) => {
     mkdirSync(aliasesFolder(), { recursive: true });
     writeFileSync(join(work, 'alias'), image.digest);
@@ -106,6 +112,11 @@ export function cacheLimit(): number {
  * beyond the limit. Call it when all images of a scenario are loaded, so that none evicts the next.
  */
 export function trimCache(): void {
+  // The cache may be read-only, and another process may evict the same entry. A work folder sweeps abandoned ones.
+  orUndefined(() => inWorkFolder(evictExcess));
+}
+
+function evictExcess(work: string): void {
   const entries = readdirSync(imagesFolder())
     .filter((name) => name.startsWith('sha256-'))
     .map((name) => usageOf(join(imagesFolder(), name)))
@@ -114,8 +125,7 @@ export function trimCache(): void {
   for (const { entry, bytes, usedMs } of entries) {
     const isDue = excessBytes > 0 || usedMs === 0;
     if (!isDue || !closeIfUnused(leasesOf(entry))) continue;
-    // Another process may evict the same entry, or the cache may be read-only.
-    orUndefined(() => evict(entry));
+    orUndefined(() => evict(entry, work));
     excessBytes -= bytes;
   }
 }
@@ -126,11 +136,8 @@ function usageOf(entry: string) {
   return { entry, bytes, usedMs: lastUseMs(leasesOf(entry)) ?? 0 };
 }
 
-function evict(entry: string): void {
-  inWorkFolder((work) => {
-    // Checked again, because another process may have replaced the closed entry.
-    if (!existsSync(leasesOf(entry))) renameSync(entry, join(work, 'old'));
-  });
+function evict(entry: string, work: string): void {
+  renameSync(entry, join(work, basename(entry)));
   for (const name of readdirSync(aliasesFolder())) {
     const file = join(aliasesFolder(), name);
     if (entryOf(readFileSync(file, 'utf8')) === entry) rmSync(file);

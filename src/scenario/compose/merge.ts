@@ -10,8 +10,8 @@ import type { Translation } from './translate.ts';
 export interface ComposeRequest {
   /** The value of `compose:`. */
   readonly compose: string | readonly string[];
-  /** The programs with `count: 0`. */
-  readonly leftOut: readonly string[];
+  /** By program, the values of `count` that the scenario states. 0 leaves the service out. */
+  readonly counts: ReadonlyMap<string, number>;
 }
 
 /** An issue means that a file cannot be read. */

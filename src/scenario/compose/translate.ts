@@ -33,8 +33,8 @@ export interface Translation {
 }
 
 interface Input extends Context {
-  /** Names of programs. */
-  readonly leftOut: readonly string[];
+  /** By program, in place of the replicas of its service. */
+  readonly counts: ReadonlyMap<string, number>;
   /** Absolute paths. */
   readonly envFiles: readonly string[];
   readonly composeFiles?: readonly string[];
@@ -51,11 +51,16 @@ interface Remark<Content> {
 
 /** `file` stands in the messages that belong to no particular file. */
 export function translate(file: string, input: Input): Translation {
-  const { project: whole, placeOf, textOf, leftOut, envFiles, unsetVariables } = input;
+  const { project: whole, placeOf, textOf, counts, envFiles, unsetVariables } = input;
   const services = sortedEntries(whole.services).filter(
-    ([name, service]) => replicasOf(service) > 0 && !leftOut.includes(programNameOf(name)),
+    ([name, service]) => replicasOf(service) > 0 && counts.get(programNameOf(name)) !== 0,
   );
-  const project = { ...whole, services: Object.fromEntries(services) };
+  // The number of copies decides whether a volume is shared.
+  const scaled = services.map(([name, service]) => {
+    const replicas = counts.get(programNameOf(name)) ?? replicasOf(service);
+    return [name, { ...service, deploy: { ...service.deploy, replicas } }] as const;
+  });
+  const project = { ...whole, services: Object.fromEntries(scaled) };
   const drafts = services.map(([name, service]) => draftOf(name, service, { project, placeOf, textOf }));
   const fileOf = (service: string, part?: Part) => input.originOf?.(service, part) ?? file;
   const remarks = drafts.map(applyServiceRules);

@@ -31,7 +31,7 @@ function proposal(services: Services, wishes: Wishes = {}, answers?: string[]) {
     project: { services: Object.fromEntries(complete) },
     placeOf: (path) => ({ path, isInProject: true, kind: 'folder' }),
     textOf: () => undefined,
-    leftOut: [],
+    counts: new Map(),
     envFiles: [],
     unsetVariables: [],
   });
@@ -190,6 +190,22 @@ describe('in doubt', () => {
     expect(await choice(twins, {}, [''])).toBe('http://one:3000');
     const viewer = { browse: { ports: [9000], needs: ['redis'] }, redis: { ...redis, ports: [6379] } };
     expect(await choice(viewer, {}, ['2'])).toBe('redis://redis:6379 -browse');
+  });
+
+  it.each<[string, Keys, string]>([
+    ['docs', { ...chat, image: 'maker/write' }, 'a user of db, which bypasses docs'],
+    ['chatdb', { ports: [9000], needs: ['db'] }, 'a user of db, which bypasses chatdb'],
+    ['server', { ...chat, image: 'maker/helpdesk-admin' }, 'a user of server, to adapt'],
+    ['test-talk', { ...built, needs: ['db'] }, 'a user of test-talk, to adapt'],
+  ])('no client is complete beside %s, which may be the application', async (name, keys, about) => {
+    const proposed = await proposal({ [name]: keys, db });
+    expect([proposed.about, proposed.explanation.join()]).toEqual([about, expect.stringContaining('guess')]);
+  });
+
+  it('a service that may carry messages stays', async () => {
+    const relay = { image: 'chat-maker/chat', needs: ['db', 'redis'] };
+    const services = { chat, db, redis, 'outbox-exporter': relay, 'room-manager': { needs: ['db'] } };
+    expect(await choice(services)).toBe('http://chat:3000');
   });
 
   it('without a terminal, init names the other choice', async () => {

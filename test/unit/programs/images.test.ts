@@ -255,6 +255,12 @@ describe('the limit of the cache', () => {
     expect([abandoned, needed].map(isCached)).toEqual([false, true]);
   });
 
+  it('does not spare the work folder of a killed process', () => {
+    mkdirSync(join(cache, 'work', hostname(), `${spawnSync('true').pid}-x/entry`), { recursive: true });
+    trimCache();
+    expect(workFolders()).toEqual([]);
+  });
+
   it('is an amount with a unit', () => {
     vi.stubEnv('TUTTI_CACHE_SIZE', 'plenty');
     expect(() => unpacked([file('a')])).toThrow(/TUTTI_CACHE_SIZE: .*plenty/);

@@ -137,7 +137,8 @@ export class FileSystem {
   /** `newContainer` is set for a deploy. */
   processStarts(newContainer: MachineImage | undefined): void {
     if (newContainer !== undefined) this.#mounts.replaceContainer(newContainer);
-    this.#mounts.remount();
+    const problem = this.#mounts.remount();
+    if (problem !== undefined) this.#reportUnsupported(`cannot mount its volumes: ${problem}; correct the paths`);
   }
 
   processEnded(): void {

@@ -13,7 +13,7 @@ import { isFailure } from '../failure.ts';
 import type { DirectoryEntry } from './calls.ts';
 import { Inode } from './inode.ts';
 import { Mount, mountOf, type Share } from './mount.ts';
-import { contentsBelow, type DiskImage, Overlay } from './overlay.ts';
+import { contentsBelow, type DiskImage, InstallError, Overlay } from './overlay.ts';
 import { find, type Location, locate } from './resolve-path.ts';
 import type { SharedVolume } from './shared-volume.ts';
 import { childPath, isWithin } from './source-tree.ts';
@@ -37,7 +37,8 @@ export class MountTable implements Volume {
     this.device = device;
     this.own = new Overlay(device, image);
     this.#image = image;
-    this.#mountAll(image.initialFiles);
+    // The first `remount` reports a problem.
+    this.#tryMountAll(image.initialFiles);
   }
 
   get root(): Inode {
@@ -58,9 +59,22 @@ export class MountTable implements Volume {
     this.#image = image;
   }
 
-  /** Call this before each process. Like a container engine, it looks up the paths again, and creates missing folders. */
-  remount(): void {
-    this.#mountAll(this.#image.initialFiles.filter(([path]) => path.endsWith('/')));
+  /**
+   * Call this before each process. Like a container engine, it looks up the paths again, and creates missing folders.
+   * Returns why that has failed, or undefined.
+   */
+  remount(): string | undefined {
+    return this.#tryMountAll(this.#image.initialFiles.filter(([path]) => path.endsWith('/')));
+  }
+
+  #tryMountAll(files: DiskImage['initialFiles']): string | undefined {
+    try {
+      this.#mountAll(files);
+      return undefined;
+    } catch (error) {
+      if (error instanceof InstallError) return error.message;
+      throw error;
+    }
   }
 
   #mountAll(files: DiskImage['initialFiles']): void {
@@ -106,7 +120,7 @@ export class MountTable implements Volume {
   #locateOrInstall(path: string, text: string | undefined): Location<Inode> {
     if (path !== '/') this.#locateOrInstall(posix.dirname(path), undefined);
     const location = locate(this, path, true);
-    if (isFailure(location)) throw new Error(`files: cannot create ${path} (${location.errno})`);
+    if (isFailure(location)) throw new InstallError(`cannot create ${path} (${location.errno})`);
     const { directory, name, node } = location;
     if (node === undefined) this.overlayOf(directory).findOrInstall(childPath(directory.original.path, name), text);
     return location;

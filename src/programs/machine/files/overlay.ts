@@ -75,6 +75,9 @@ const noBytes = new Uint8Array(0);
 /** Stands for a change that no decision is about, such as one in a tmpfs. */
 export const offDiskOperation: OperationId = { operation: '', node: '', file: '', nth: 1 };
 
+/** A path that a machine needs at its start cannot be created. */
+export class InstallError extends Error {}
+
 export class Overlay {
   readonly device: Device;
   root: Inode;
@@ -290,7 +293,7 @@ export class Overlay {
     for (const { directory, name, node } of links) node.addLink(directory, name);
   }
 
-  /** A missing file is durable at once. Without `text`, it is a directory. */
+  /** A missing file is durable at once. Without `text`, it is a directory. @throws InstallError */
   findOrInstall(path: string, text?: string): Inode {
     if (!(find(this, path, true) instanceof Inode)) this.#install(path, text);
     const node = find(this, path, true);
@@ -302,7 +305,7 @@ export class Overlay {
   #install(path: string, text: string | undefined): void {
     if (path !== '/') this.#install(posix.dirname(path), undefined);
     const location = locate(this, path, true);
-    if ('errno' in location) throw new Error(`files: cannot create ${path} (${location.errno})`);
+    if ('errno' in location) throw new InstallError(`cannot create ${path} (${location.errno})`);
     if (text === undefined && location.node?.kind === 'directory') return;
     const { mtimeUs } = this.root.metadata;
     const node =

@@ -9,7 +9,7 @@ import type { FileSystemModel, PowerLoss } from '../../../simulator/disk/context
 import type { Device } from '../../../simulator/disk/volume.ts';
 import type { SparedVolume } from '../../../simulator/index.ts';
 import type { Inode } from './inode.ts';
-import { type DiskImage, Overlay } from './overlay.ts';
+import { type DiskImage, InstallError, Overlay } from './overlay.ts';
 import { isWithin } from './source-tree.ts';
 
 /** The files at `path` of a disk, with which a volume may begin. */
@@ -73,10 +73,13 @@ export class SharedVolume {
     }));
   }
 
-  /** The root of a mount. A missing folder is created. */
+  /** The root of a mount. A missing folder is created. @throws InstallError */
   mount(device: Device, subpath: string): Inode {
     this.#files ??= this.#format({ ...device });
-    return this.overlay.findOrInstall(posix.join(this.#files.root.path, subpath));
+    const { root } = this.#files;
+    const node = this.overlay.findOrInstall(posix.join(root.path, subpath));
+    if (!node.isWithin(root)) throw new InstallError(`${subpath} is a link that leads out of the volume ${this.name}`);
+    return node;
   }
 
   /** As Docker does, it takes the files of the first container that has any, and else the last folder's attributes. */
@@ -101,7 +104,8 @@ export class SharedVolume {
 
   /** No later writer may lose the changes of this one, so they become durable. */
   removeWriter(node: string): void {
-    for (const writers of this.#writers.values()) if (writers.delete(node)) this.overlay.makeDurable();
+    for (const [region, writers] of this.#writers)
+      if (writers.delete(node)) this.#makeDurable((each) => each === region);
   }
 
   addRead(path: string, reader: string): void {
@@ -125,12 +129,19 @@ export class SharedVolume {
     const { overlay } = this;
     overlay.mappings.collectAllMappedWrites();
     if (own.length < written.length) {
-      // All regions have one journal, so this also keeps the names of the machine that fails.
-      const others = overlay.linkedInodes().filter(({ path }) => !this.isOnlyWriter(node, path));
-      overlay.makeDurable(others.flatMap(({ content }) => content ?? []));
+      this.#makeDurable((region) => !own.includes(region));
+      // The machine that fails has kept its names too, so its persistence is not tested.
+      const writers = [...new Set(written.flatMap((region) => this.#writersOf(region)))].sort();
+      for (const region of own) this.#spared.set(region, writers);
     }
     overlay.losePower(loss, model);
     overlay.mappings.reload();
+  }
+
+  /** The data of these regions, and the names of all: they have one journal. */
+  #makeDurable(isChosen: (region: string) => boolean): void {
+    const files = this.overlay.linkedInodes().filter(({ path }) => isChosen(this.#regionOf(path)));
+    this.overlay.makeDurable(files.flatMap(({ content }) => content ?? []));
   }
 
   #regionOf(path: string): string {

@@ -101,7 +101,29 @@ describe('a shared volume', () => {
     put(a, '/a/log');
     put(b, '/mnt/b/table');
     b.losePower('ext4');
+    expect([a.read('/a/log'), a.read('/a/db/table')]).toEqual(['text', '']);
+    // The name of the table has survived, although nobody synced it.
+    expect(volume.sparedRegions).toEqual([{ name: 'data/db', writers: ['a', 'b'] }]);
+  });
+
+  it('does not sync the files of another folder when a writer ends', () => {
+    const { volume, a, b } = machines({ subpath: 'db' });
+    put(a, '/a/log');
+    put(b, '/mnt/b/table');
+    a.system.programEnded();
+    b.losePower('ext4');
     expect([a.read('/a/log'), a.read('/a/db/table'), volume.sparedRegions]).toEqual(['text', '', []]);
+  });
+
+  it.each([
+    ['/tmp', /db is a link that leads out of the volume data/],
+    ['missing/below', /cannot create .*db \(ENOENT\)/],
+  ])('cannot be mounted through a link to %s', (target, problem) => {
+    const { a, b } = machines({ subpath: 'db' });
+    a.must(a.calls.rmdir('/a/db'));
+    a.must(a.calls.symlink(target, '/a/db'));
+    b.system.processStarts(undefined);
+    expect(b.unsupported).toEqual([expect.stringMatching(problem)]);
   });
 
   it('rejects a socket only while another machine has bound it', () => {

@@ -9,7 +9,7 @@ import { names } from '../known-names.ts';
 type Services = Readonly<Record<string, object>>;
 
 /** The services are in the form that Compose prints. The project is /shop, and the scenario is in /shop/test. */
-function translated(services: Services, sections: object = {}, leftOut: readonly string[] = []) {
+function translated(services: Services, sections: object = {}, counts: ComposeRequest['counts'] = new Map()) {
   const complete = Object.entries(services).map(([name, keys]) => [name, { image: 'base', command: null, ...keys }]);
   return translate('compose.yaml', {
     project: parseProject(JSON.stringify({ services: Object.fromEntries(complete), ...sections })),
@@ -19,14 +19,14 @@ function translated(services: Services, sections: object = {}, leftOut: readonly
       kind: path.includes('missing') ? undefined : path.includes('.') ? 'file' : 'folder',
     }),
     textOf: (path) => `text of ${path}`,
-    leftOut,
+    counts,
     envFiles: ['/shop/.env', '/shop/missing.env'],
     unsetVariables: [],
   });
 }
 
 function parsed(services: Services, text = '', set: readonly string[] = []) {
-  const readCompose = ({ leftOut }: ComposeRequest) => translated(services, {}, leftOut);
+  const readCompose = ({ counts }: ComposeRequest) => translated(services, {}, counts);
   return parseScenario(`compose: ../compose.yaml\n${text}\nworkload: { broadcasts: 0 }`, 'tutti.yaml', names, {
     readCompose,
     set,
@@ -257,5 +257,12 @@ describe('a scenario with a compose file', () => {
   ])('reports an error of %j and %j in the file that has it', (services, text, pattern) => {
     const result = parsed(services, text);
     expect('errors' in result && result.errors.map(formatError)).toEqual([expect.stringMatching(pattern)]);
+  });
+});
+
+it("a scenario's count shares the volume of a service, as replicas do", () => {
+  const services = { web: { volumes: [{ type: 'volume', source: 'data', target: '/data' }] } };
+  expect(parsed(services, 'programs: { web: { count: 2 } }')).toMatchObject({
+    scenario: { programs: [{ shared: { '/data': { volume: 'data' } } }] },
   });
 });
