@@ -39,8 +39,8 @@ export function runLine(result: RunResult): string {
 }
 
 function runJson(result: RunResult): Report['runs'][number] {
-  // Internal fields: the check that a stuck run left undecided, unmet expectations, and whether a violation ended it.
-  const { violations, crashes, undecidedCheck: _, unmet: __, endedEarly: ___, usage: ____, ...run } = result;
+  // The fields that are named but not used are internal.
+  const { violations, crashes, undecidedCheck, unmet, endedEarly, usage, faultsBeforeTraffic, ...run } = result;
   const [violation = null, ...otherViolations] = violations.map(violationJson);
   return {
     ...run,

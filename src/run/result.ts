@@ -250,6 +250,8 @@ export interface RunResult {
   readonly bounds: Bounds;
   /** The scenario's `situations`, as far as the run has come. */
   readonly situations: readonly SituationResult[];
+  /** Those of `faults` that came before the first confirmation or delivery, when there was nothing to lose. */
+  readonly faultsBeforeTraffic: ReadonlyMap<string, number>;
   /** How often each coverage point was reached. */
   readonly sometimes: ReadonlyMap<string, number>;
   /** The protocol's coverage points (`sometimes`) that were never reached. */

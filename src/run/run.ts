@@ -74,9 +74,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   const undecidedCheck =
     (limit === undefined && stuck !== undefined ? phases.stuck?.undecidedCheck : undefined) ?? null;
   const decided = decideVerdict({ violations, limit, stuck, undecidedCheck, unmet, expect: scenario.expect });
-  const { warnings, crashes } = execution.diagnosis.remarks();
   const coveragePoints = system.sometimes ?? system.sometimesInSource ?? [];
-  const brokenClient = decided.verdict === 'held' ? undefined : execution.diagnosis.findBrokenClient();
   return {
     scenario: scenario.name,
     protocol: options.system.name,
@@ -90,8 +88,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     persistence,
     audit,
     stuck: decided.verdict === 'stuck' ? (phases.stuck?.details ?? null) : null,
-    warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings],
-    crashes,
+    ...remarksOf(execution, decided.verdict),
     undecidedCheck: decided.verdict === 'stuck' ? undecidedCheck : null,
     violations: withViolationKindFirst(violations, options.leadingKind).map((each) => withMissedBy(each, execution)),
     failedChecks,
@@ -106,6 +103,7 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     faults,
     bounds: boundsOf(execution),
     situations: phases.situations.results(),
+    faultsBeforeTraffic: phases.situations.faultsBeforeTraffic,
     sometimes: sometimesCounts,
     unreachedCoveragePoints: coveragePoints.filter((name) => !sometimesCounts.has(name)),
     unmet,
@@ -120,6 +118,12 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
     timeline: [],
     copiesBeforeLoss: null,
   };
+}
+
+function remarksOf({ diagnosis }: Execution, verdict: RunResult['verdict']): Pick<RunResult, 'warnings' | 'crashes'> {
+  const { warnings, crashes } = diagnosis.remarks();
+  const brokenClient = verdict === 'held' ? undefined : diagnosis.findBrokenClient();
+  return { warnings: brokenClient === undefined ? warnings : [brokenClient.message, ...warnings], crashes };
 }
 
 function withMissedBy(violation: Violation, { scenario, simulator }: Execution): RunViolation {

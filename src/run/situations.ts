@@ -42,10 +42,16 @@ export class Situations {
   readonly #options: SituationsOptions;
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
+  #faultsBeforeTraffic: ReadonlyMap<string, number> | undefined;
   #onEnd = () => {};
 
   constructor(options: SituationsOptions) {
     this.#options = options;
+    options.checker.addObserver({
+      outcome: (_node, _room, _message, outcome) => {
+        if (outcome === 'accepted') this.#onTraffic();
+      },
+    });
   }
 
   /** The operations so far, with the probes between them, in order. Times are those of the simulator. */
@@ -57,6 +63,11 @@ export class Situations {
   get lastStartUs(): number {
     const latest = this.#begun.at(-1);
     return latest === undefined ? 0 : latest.startUs + latest.lastStartUs;
+  }
+
+  /** The counts of faults at the run's first confirmation or delivery. A run with one situation has these too. */
+  get faultsBeforeTraffic(): ReadonlyMap<string, number> {
+    return this.#faultsBeforeTraffic ?? new Map(this.#options.simulator.counters.all);
   }
 
   /** Of the situations that have begun. */
@@ -73,6 +84,7 @@ export class Situations {
   }
 
   onLatency(latencyUs: number): void {
+    this.#onTraffic();
     const latest = this.#begun.at(-1);
     if (latest !== undefined) latest.slowestDeliveryUs = Math.max(latest.slowestDeliveryUs, latencyUs);
   }
@@ -81,6 +93,10 @@ export class Situations {
   start(onEnd: () => void): void {
     this.#onEnd = onEnd;
     this.#beginNext();
+  }
+
+  #onTraffic(): void {
+    this.#faultsBeforeTraffic ??= this.faultsBeforeTraffic;
   }
 
   #beginNext(): void {

@@ -136,7 +136,12 @@ function outcomeOf(name: string, result: RunResult, { plan }: GroupContext): Out
   const outcome = { ...noOutcome(name), slowestDeliveryUs, wallMs: result.wallMs / Math.max(1, situations.length) };
   const isHeld =
     verdict === 'held' || (verdict === 'vacuous' && result.unmet.every(({ kind }) => ofWholeSearch.includes(kind)));
-  if (isHeld) return { ...outcome, state: plan.hasHappened(name, faults) ? 'held' : 'without effect' };
+  if (isHeld) {
+    // Only the first situation of a run can meet a system that does not work yet.
+    const early = (situations[0]?.name ?? name) === name ? result.faultsBeforeTraffic : undefined;
+    const inTraffic = new Map(Array.from(faults, ([fault, count]) => [fault, count - (early?.get(fault) ?? 0)]));
+    return { ...outcome, state: plan.hasHappened(name, inTraffic) ? 'held' : 'without effect' };
+  }
   const isSilent = result.unmet.some(({ kind }) => kind === 'deliveries' || kind === 'echoes');
   if (verdict === 'vacuous' || verdict === 'cut-short') return { ...outcome, reason, ...(isSilent && { isSilent }) };
   return { ...outcome, state: 'failed', findings: resultsByFinding(result).map(kindOfFailed) };

@@ -53,6 +53,7 @@ export function resultWith(given: Partial<RunResult> = {}): RunResult {
       ['crash', 3],
     ]),
     sometimes: new Map([['leader-changed', 3]]),
+    faultsBeforeTraffic: new Map(),
     unreachedCoveragePoints: ['retry-after-failover'],
     unmet: [],
     endedEarly: false,

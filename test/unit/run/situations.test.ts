@@ -31,6 +31,12 @@ it('a situation begins when the one before has recovered, and its times count fr
   expect(virtualUs).toBeGreaterThan(calm!.startUs + 5_000_000);
 });
 
+it('a fault before the first confirmation has met no traffic', () => {
+  const faults = ['0s', '1s'].map((at) => ({ in: 'outage', at, crash: 'server', restart: '10ms' }));
+  const run = simulate({ ...scenario, faults });
+  expect([run.faults.get('crash'), run.faultsBeforeTraffic.get('crash')]).toEqual([2, 1]);
+});
+
 it('no situation begins after one that does not recover', () => {
   const faults = [{ in: 'outage', at: '0s', crash: 'server', restart: 'never' }];
   expect(simulate({ ...scenario, faults }).situations).toMatchObject([{ name: 'outage', hasRecovered: false }]);

@@ -14,7 +14,7 @@ async function decide(group: string, results: Results = {}, withoutEffect = '', 
   const accepted: string[] = [];
   const states: Record<string, string> = {};
   const context: GroupContext = {
-    plan: { hasHappened: (name) => !withoutEffect.includes(name) },
+    plan: { hasHappened: (name, counts) => !withoutEffect.includes(name) && counts.get('crash') !== 0 },
     async attempt(planned) {
       const given = results[planned.join('')];
       if (given === 'interrupt') return undefined;
@@ -45,6 +45,14 @@ it('a group that holds needs one run, and a situation counts only if it has happ
     blamed: [],
     states: { a: 'without effect', b: 'held', c: 'held' },
   });
+});
+
+it('a fault does not count if the system has not worked before it', async () => {
+  const crash = new Map([['crash', 1]]);
+  const alone = { situations: [], faults: crash, faultsBeforeTraffic: crash };
+  expect((await decide('a', { a: alone })).states).toEqual({ a: 'without effect' });
+  const situations = situationsOf(['a', 'b']).map((each) => ({ ...each, faults: crash }));
+  expect((await decide('ab', { ab: { ...alone, situations } })).states).toEqual({ a: 'without effect', b: 'held' });
 });
 
 it('a situation that fails alone has its own run as the failure, and the others run again', async () => {
