@@ -7,7 +7,7 @@ import { OpenDescription } from '../descriptors/description.ts';
 import { descriptorsOf } from '../descriptors/table.ts';
 import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { CAP_SYS_CHROOT, isCapable, ownerOf } from '../kernel/credentials.ts';
-import { fail, orFail } from '../kernel/errno.ts';
+import { errno, fail, orFail } from '../kernel/errno.ts';
 import { alignUp, i64, struct, u8, u16 } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
 import { type Entry, PathDescription } from './descriptions.ts';
@@ -108,7 +108,8 @@ function rename(call: Call, from: string, to: string, flags: number): Blocking<R
 /** readlink(2). The buffer and its size are the arguments from `index` on. */
 function readlink(call: Call, link: ResolvedFile, index: number): Result {
   const size = call.int(index + 1);
-  if (link instanceof OpenDescription || link.kind !== 'symlink' || size <= 0) fail('EINVAL');
+  // realpath(3) tries each directory of a path, and `throw` is slow.
+  if (link instanceof OpenDescription || link.kind !== 'symlink' || size <= 0) return -errno.EINVAL;
   const bytes = Buffer.from(link.target).subarray(0, size);
   call.memory.write(call.pointer(index), bytes);
   return bytes.length;

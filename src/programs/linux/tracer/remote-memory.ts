@@ -5,6 +5,7 @@ import type { Codec } from '../kernel/struct.ts';
 import { addressOf, libc } from './libc.ts';
 
 const chunkBytes = 2 ** 18;
+const shortStringBytes = 256;
 
 /** All bytes pass through one buffer with a known address. It starts with the local and the remote `struct iovec`. */
 const layout = { local: 0, remote: 16, data: 32 } as const;
@@ -57,6 +58,15 @@ export class RemoteMemory extends Memory {
     }
     type.encodeInto(transfer.fill(0, layout.data, layout.data + type.size), layout.data, value);
     if (!this.#copy(libc().process_vm_writev, address, type.size)) fail('EFAULT');
+  }
+
+  /** Most strings are short paths, and need no buffer either. */
+  override string(address: number, maxBytes?: number): string {
+    const count = this.#copyPart(libc().process_vm_readv, address, Math.min(shortStringBytes, maxBytes ?? Infinity));
+    const end = transfer.indexOf(0, layout.data);
+    return end >= 0 && end < layout.data + count
+      ? transfer.toString('utf8', layout.data, end)
+      : super.string(address, maxBytes);
   }
 
   /** False also for a bad address. `bytes` must fit into one chunk. */
