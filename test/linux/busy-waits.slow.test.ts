@@ -20,6 +20,8 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     ...onX86('statistics'),
     'clock',
     'counter',
+    'yield',
+    'count-and-yield',
     'signal',
     'process',
     'turns',
@@ -31,9 +33,12 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
     expect([second.lines, second.result.digest]).toEqual([first.lines, first.result.digest]);
   });
 
-  it.each(['flag', 'clock'])('may wait for much longer than a program may compute: %s', (how) => {
-    expect(Math.floor(waitedMs(wait(compiled(), how, 10_000, '1s').lines) / 100)).toBe(100);
-  });
+  it.each(['flag', 'clock', 'yield', 'poll-and-yield'])(
+    'may wait for much longer than a program may compute: %s',
+    (how) => {
+      expect(Math.floor(waitedMs(wait(compiled(), how, 10_000, '1s').lines) / 100)).toBe(100);
+    },
+  );
 
   it.each(onX86('compute', 'compute-in-lane'))(
     'is not confused with a computation whose registers repeat: %s',
@@ -50,4 +55,35 @@ describeLinux('a thread that waits in user space', ['gcc'], () => {
       expect(result.reason).toMatch(/^main .*"waiter".*limits\.handler.*yield/);
     },
   );
+});
+
+describeLinux('a thread that computes', ['gcc'], () => {
+  const outputOf = (how: string) => runAlone(compile('yields.c'), `main ${how}`, { key: 'exec' }).lines;
+
+  it.each(['compute', 'turns', 'backoff'])('does not sleep like one that waits: %s', (how) => {
+    expect(Number.parseInt(outputOf(how)[0] ?? '', 10)).toBeLessThan(10);
+  });
+
+  it.runIf(process.arch === 'x64')('loses the pauses between its yields', () => {
+    expect(outputOf('pause')[0]).toBe('66 90');
+  });
+});
+
+describeLinux('a loop that waits for computing to take time', ['gcc'], () => {
+  it.each([
+    ['monotonic', 'store', 2, 1e3, 0],
+    ['monotonic', 'store', 2, 1e8, 0],
+    ['monotonic', 'store', 10, 1e6, 0],
+    ['monotonic', 'store', 1.5, 1e6, 1],
+    ['monotonic', 'store', 2, 1e6, 1_000],
+    ['monotonic', 'getcpu', 2, 1e5, 100],
+    ['processor', 'store', 2, 1e7, 0],
+    ['counter', 'store', 2, 1e6, 0],
+  ])('ends, in the same way each time: %s clock, %s, factor %d, %d ns, after %d reads', (...args) => {
+    const folder = compile('calibration.c', { flags: ['-O1'] });
+    const calibrate = () => runAlone(folder, `main ${args.join(' ')}`, { key: 'exec', limits: { handler: '3s' } });
+    const { lines, result } = calibrate();
+    expect(lines[0] ?? result.reason).toMatch(/^\d+ ns in all/);
+    expect(calibrate()).toMatchObject({ lines, result: { digest: result.digest } });
+  });
 });

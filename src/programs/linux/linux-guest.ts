@@ -25,6 +25,7 @@ import { MachineKernel } from './processes/machine-kernel.ts';
 import { Preemptions } from './processes/preemptions.ts';
 import { ProcessTable } from './processes/process-table.ts';
 import { Scheduler } from './processes/scheduler.ts';
+import { Yields } from './processes/yields.ts';
 import { processor } from './processor/index.ts';
 import { TcpSockets } from './sockets/tcp.ts';
 import { callTables, subsystems } from './subsystems.ts';
@@ -78,6 +79,7 @@ export class LinuxGuest implements Guest {
       handlers,
       clock,
       preemptions: this.#kernel.get(Preemptions),
+      yields: this.#kernel.get(Yields),
       hooks: this.#processes.hooks,
       recordTimeoutDuration: calls.process.recordTimeoutDuration,
     };

@@ -19,6 +19,7 @@ import { ProcessTree } from './processes/process-tree.ts';
 import { schedulingCalls } from './processes/scheduling-calls.ts';
 import { userCalls } from './processes/user-calls.ts';
 import { waitCalls } from './processes/wait-calls.ts';
+import { Yields } from './processes/yields.ts';
 import { signalCalls } from './signals/calls.ts';
 import { Signals } from './signals/signals.ts';
 import { socketCalls } from './sockets/index.ts';
@@ -61,6 +62,7 @@ export const subsystems: readonly (new (kernel: Kernel) => Subsystem)[] = [
   ProcessTree,
   Limits,
   ForkBackoff,
+  Yields,
   UserDevice, // `/dev/tutti`, through which a client program gets the actions of its simulated user
   ClockJumps,
   SignalTimers,

@@ -1,5 +1,7 @@
 // Waits in user space for another thread, in the way that its first argument names.
 #include <pthread.h>
+#include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -64,6 +66,9 @@ int main(int count, char **args) {
   WHEN("backoff") while (!*flag) for (volatile int i = 0; i < 20; i++) {}
   WHEN("clock") while (!*flag) rounds++, nowNs();
   WHEN("counter") while (!*flag) rounds++, read_counter();
+  WHEN("yield") while (!*flag) sched_yield();
+  WHEN("poll-and-yield") while (!*flag) poll(NULL, 0, 0), sched_yield();
+  WHEN("count-and-yield") while (!*flag) rounds++, sched_yield();
   WHEN("turns") for (; rounds < 20; rounds++) for (turn = 1; turn != 0;) {}
   WHEN("count-in-register") for (; !*flag; rounds++) __asm__ volatile("" : "+r"(rounds));
   WHEN("count-in-memory") for (volatile long sum = 0; !*flag;) sum++;

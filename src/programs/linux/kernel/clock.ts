@@ -1,6 +1,7 @@
 /** The clocks of a machine as its processes see them, and the kernel's timers. */
 import { defined } from '../../../base/assert.ts';
 import type { ClockReadings } from '../../machine/guest.ts';
+import { VdsoReads } from './vdso-reads.ts';
 
 export interface Timer {
   readonly dueNs: number;
@@ -13,6 +14,7 @@ export interface Timer {
 const bootNs = 1e9;
 
 export class Clock {
+  readonly vdsoReads: VdsoReads;
   /**
    * The monotonic time and the wall clock's offset, in memory that is shared with the program. Each clock read advances
    * the monotonic time.
@@ -20,6 +22,7 @@ export class Clock {
   readonly #words: BigInt64Array;
   /** The halves of the monotonic time. Reading them allocates no bigint. */
   readonly #halves: Uint32Array;
+  #spentNs = 0;
   /** Sorted by time, then by age. */
   readonly #timers: Timer[] = [];
   #timerCount = 0;
@@ -27,6 +30,7 @@ export class Clock {
   constructor(words: BigInt64Array) {
     this.#words = words;
     this.#halves = new Uint32Array(words.buffer, words.byteOffset, 2);
+    this.vdsoReads = new VdsoReads(words);
   }
 
   /** `CLOCK_MONOTONIC` */
@@ -39,9 +43,17 @@ export class Clock {
     return defined(this.#words[1], 'the offset of the wall clock');
   }
 
+  /** The processor time of all processes: the sum of `spend`. */
+  get spentNs(): number {
+    return this.#spentNs;
+  }
+
   /** Lets time pass while a program computes, so that busy waits end. */
   spend(durationNs: number): void {
-    this.#words[0] = defined(this.#words[0], 'the monotonic time') + BigInt(durationNs);
+    const nowNs = this.nowNs + durationNs;
+    this.#halves[0] = nowNs % 2 ** 32;
+    this.#halves[1] = Math.floor(nowNs / 2 ** 32);
+    this.#spentNs += durationNs;
   }
 
   setTimer(dueNs: number, fire: () => void): Timer {

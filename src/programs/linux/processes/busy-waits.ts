@@ -11,10 +11,16 @@ import { processor } from '../processor/index.ts';
 import { sharedAddress } from '../processor/processor.ts';
 import { stops } from '../tracer/ptrace.ts';
 import type { Tracee } from '../tracer/tracee.ts';
+import { Calibrations } from './calibrations.ts';
 import { type Cycle, findCycle } from './cycle.ts';
 
 const maxSleepMs = 10;
-const trapsPerParking = 256;
+/** It is prime, so that the sleep falls on each read of a loop in turn. */
+const readsPerParking = 4093;
+/** A stop costs real time, so it counts as this many reads through the vDSO. */
+const readsPerStop = 16;
+/** After this many reads without a call, the thread waits for a time, and sampling it would only be slow. */
+const maxCalibrationReads = 2048;
 /** A computation may also read the clock often, so its sleep starts at 0, and grows by 1 ms after this many. */
 const parkingsPerMs = 16;
 
@@ -24,11 +30,21 @@ const ticksFactor = 4;
 /** The breakpoint in a known loop is removed after this many passes that did not wait. */
 const maxMisses = 8;
 
+const clockReads = new Set(['clock_gettime', 'gettimeofday', 'time', 'times', 'getrusage']);
+
+/** The sleep of a thread that may also be computing, after `count` parkings in a row. */
+export function parkingMs(count: number): number {
+  return Math.min(Math.floor(count / parkingsPerMs), maxSleepMs);
+}
+
 export class BusyWaits {
   readonly #tracee: Tracee;
   readonly #clock: Clock;
+  readonly #calibrations: Calibrations;
+  /** Since the last system call or parking. */
+  #reads = 0;
   /** Since the last system call. */
-  #traps = 0;
+  #parkings = 0;
   #cycles = 0;
   /** The last loop that the thread was parked in. It only saves real time. */
   #known: { readonly cycle: Cycle; misses: number } | undefined;
@@ -38,6 +54,17 @@ export class BusyWaits {
   constructor(tracee: Tracee, clock: Clock) {
     this.#clock = clock;
     this.#tracee = tracee;
+    this.#calibrations = new Calibrations(tracee, clock);
+  }
+
+  /** Call these two before and after the thread runs its own code. All threads share one counter of clock reads. */
+  onResume(): void {
+    const nth = this.#calibrations.isSampling ? 1 : Math.max(1, readsPerParking - this.#reads);
+    this.#clock.vdsoReads.arm(nth, this.#mayCalibrate ? this.#calibrations.firstRead : undefined);
+  }
+
+  onStop(): void {
+    this.#reads += this.#clock.vdsoReads.count;
   }
 
   /** Runs the thread to its next system call or fault, and returns that stop, unless the thread is parked before. */
@@ -45,16 +72,33 @@ export class BusyWaits {
     return this.#continueCycle() ?? this.#runFreely();
   }
 
-  onSystemCall(): void {
-    this.#traps = 0;
+  onSystemCall(name: string): void {
+    this.#reads = 0;
+    this.#parkings = 0;
+    if (clockReads.has(name)) this.#calibrations.onOtherRead();
   }
 
-  /** The tracer has emulated the instruction at `address`, such as a read of the time stamp counter. */
-  onTrap(address: number): Wait | undefined {
-    const before = Math.floor(this.#traps / trapsPerParking);
-    this.#traps += address === sharedAddress + processor.clockTrapOffset ? trapsPerParking : 1;
-    if (this.#traps < (before + 1) * trapsPerParking) return undefined;
-    return this.#sleep(Math.floor(before / parkingsPerMs));
+  /** A system call blocks or yields. */
+  onWait(): void {
+    this.#calibrations.onWait();
+  }
+
+  /** The tracer has emulated the instruction at `address`: a read of a clock, or another such as `cpuid`. */
+  onTrap(address: number, isRead: boolean): Wait | undefined {
+    const calibrations = this.#calibrations;
+    if (address !== sharedAddress + processor.clockTrapOffset) {
+      this.#reads += readsPerStop;
+      if (isRead && this.#mayCalibrate) calibrations.onOtherRead();
+    } else if (this.#mayCalibrate || calibrations.isSampling) {
+      calibrations.onVdsoRead();
+    }
+    if (this.#reads < readsPerParking) return undefined;
+    this.#reads -= readsPerParking;
+    return this.#sleep(parkingMs(this.#parkings++));
+  }
+
+  get #mayCalibrate(): boolean {
+    return this.#parkings === 0 && this.#reads < maxCalibrationReads;
   }
 
   #runFreely(): number | Wait {

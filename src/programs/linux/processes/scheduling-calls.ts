@@ -17,12 +17,8 @@ export const schedulingCalls: CallTable = {
   sched_getaffinity: getAffinity,
   sched_setaffinity: setAffinity,
   getcpu,
-  /** sched_yield(2) */
-  *sched_yield({ kernel }) {
-    // Sleeps for no time, so that other threads run. Signals do not interrupt the sleep.
-    yield { queues: [], deadlineNs: kernel.clock.nowNs, interruption: 'none' };
-    return 0;
-  },
+  // The thread waits after the call has returned: see `yields.ts`.
+  sched_yield: () => 0,
   sched_getscheduler: forThread(() => SCHED_OTHER),
   sched_setscheduler: forThread((call) => ([SCHED_FIFO, SCHED_RR].includes(call.int(1)) ? -errno.EPERM : 0)),
   sched_getparam: forThread((call) => {

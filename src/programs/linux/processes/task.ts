@@ -12,6 +12,10 @@ import { TracedCall } from '../tracer/traced-call.ts';
 import { BusyWaits } from './busy-waits.ts';
 import type { Hooks } from './hooks.ts';
 import type { Preemptions } from './preemptions.ts';
+import type { Yields } from './yields.ts';
+
+/** Each system call takes this long, as the fastest real ones do. */
+const callNs = 100;
 
 /** All tasks of a machine share these. */
 export interface TaskContext {
@@ -20,6 +24,7 @@ export interface TaskContext {
   readonly hooks: Hooks;
   readonly clock: Clock;
   readonly preemptions: Preemptions;
+  readonly yields: Yields;
   /** Records the duration of a timeout. Some generated faults last about as long, to race with the timeout. */
   recordTimeoutDuration(durationUs: number): void;
   /** In the order in which the tasks became runnable. */
@@ -67,7 +72,8 @@ export class Task {
   handle(handler?: Handler): void {
     const call = new TracedCall(this.thread);
     this.#wasStopped = false;
-    this.#busyWaits.onSystemCall();
+    this.#context.clock.spend(callNs);
+    this.#busyWaits.onSystemCall(call.name);
     let outcome: ReturnType<Handler>;
     try {
       outcome = (handler ?? this.#context.handlers[this.thread.tracee.callNumber] ?? unsupportedCall)(call);
@@ -91,12 +97,17 @@ export class Task {
 
   #runToStop(): void {
     const { thread } = this;
-    const { hooks, preemptions, runnable } = this.#context;
+    const { hooks, preemptions, yields, runnable } = this.#context;
     hooks.onReturnToUserMode(thread, this.#isRestartable);
     this.#isRestartable = false;
     if (thread.process.isStopped || thread.process.isDying) return;
     const busyWaits = this.#busyWaits;
-    const stop = preemptions.attempt(thread, busyWaits, ++this.#runsSinceWait, runnable.size > 1) ?? busyWaits.run();
+    busyWaits.onResume();
+    const stop =
+      yields.removePauses(thread) ??
+      preemptions.attempt(thread, busyWaits, ++this.#runsSinceWait, runnable.size > 1) ??
+      busyWaits.run();
+    busyWaits.onStop();
     if (typeof stop !== 'number') this.#startWaiting(stop);
     else if (stop === stops.seccomp) this.handle();
     else this.#handleFault(stop);
@@ -105,8 +116,10 @@ export class Task {
   #handleFault(signal: number): void {
     const { thread } = this;
     const address = thread.tracee.get(processor.registers.instruction);
+    const { clock } = this.#context;
+    const beforeNs = clock.nowNs;
     if (processor.emulateInstruction(thread, signal)) {
-      const wait = this.#busyWaits.onTrap(address);
+      const wait = this.#busyWaits.onTrap(address, clock.nowNs > beforeNs);
       if (wait !== undefined) this.#startWaiting(wait);
     } else {
       this.#context.hooks.each((hook) => hook.onCpuFault?.(thread, signal, thread.tracee.siginfo));
@@ -128,8 +141,8 @@ export class Task {
       const { deadlineNs } = next.value;
       const { clock, recordTimeoutDuration } = this.#context;
       if (deadlineNs !== undefined) recordTimeoutDuration((deadlineNs - clock.nowNs) / 1_000);
-      this.#runsSinceWait = 0;
-      this.#startWaiting(next.value);
+      this.#context.yields.onProgress(this.thread);
+      this.#waitInCall(next.value);
     }
   }
 
@@ -138,6 +151,15 @@ export class Task {
     this.#blocked = undefined;
     this.#isRestartable &&= result === -errno.EINTR;
     this.thread.tracee.setResult(result);
+    const { yields } = this.#context;
+    if (result > 0) yields.onProgress(this.thread);
+    else if (call.name === 'sched_yield') this.#waitInCall(yields.onYield(this.thread));
+  }
+
+  #waitInCall(wait: Wait): void {
+    this.#runsSinceWait = 0;
+    this.#busyWaits.onWait();
+    this.#startWaiting(wait);
   }
 
   #startWaiting(wait: Wait): void {

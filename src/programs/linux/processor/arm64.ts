@@ -20,6 +20,7 @@ import {
 } from './arm64-decoder.ts';
 import {
   clockOffset,
+  clockReadNs,
   numberCalls,
   PR_SET_TSC,
   PR_TSC_SIGSEGV,
@@ -113,14 +114,17 @@ const call = (name: string) => [mov(8, defined(callNumbers.get(name), `the syste
 
 /** Relative branches depend on the offsets. */
 const sharedCode = {
-  /** Reads clock w9: seconds into x10, nanoseconds into x11. Continues at x17. Each read takes 101 ns, as on x86-64. */
+  /** Reads clock w9: seconds into x10, nanoseconds into x11. Continues at x17. */
   now: {
     offset: 0,
     bytes: code(
       ...[movHigh(12, sharedAddress), movkLow(12, clockOffset)],
+      ...[0xa941_b98d, 0x9100_03ef, 0xa901_b58f], // x14 = the stack pointer of the read before the last; store this one
+      ...[0x2945_2d8a, 0xeb0f_01df, 0x1a8a_17ea, 0xb900_298a], // w10 = [loop reads] = x14 == sp ? [loop reads] + 1 : 0
+      ...[0x1200_114a, 0x6b0b_015f], // compare w10 % 32 with [loop trap]
       ...[0x7940_218d, 0x1100_41ad, 0x7900_218d], // add 16 to the 16 bits of [reads]
-      ...[0x3680_004d, 0], // at each 4096th read: udf, which traps
-      ...[0xf940_018b, 0x9101_956b, 0xf900_018b], // x11 = [monotonic] += 101
+      ...[0x5400_0040, 0x3680_004d, 0], // if equal, or at an overflow: udf, which traps
+      ...[0xf940_018b, 0x9100_016b + (clockReadNs << 10), 0xf900_018b], // x11 = [monotonic] += clockReadNs
       ...[0x7100_013f, 0x7a45_1924, 0x5400_0061], // if w9 is CLOCK_REALTIME or CLOCK_REALTIME_COARSE:
       ...[0xf940_058d, 0x8b0d_016b], //   x11 += [wall offset]
       ...[0xd299_400d, 0xf2a7_734d, 0x9acd_096a, 0x9b0d_ad4b, 0xd61f_0220], // divide by 1e9; br x17
@@ -149,7 +153,7 @@ const sharedCode = {
   __kernel_getrandom: { offset: 0x110, bytes: code(0x9280_04a0, ret) }, // return -ENOSYS
   injectSyscall: { offset: 0x120, bytes: code(svc, mov(8, 1023), svc) },
 };
-const clockTrapOffset = 6 * instructionBytes;
+const clockTrapOffset = 16 * instructionBytes;
 
 const AT_PAGESZ = 6;
 const AT_HWCAP = 16;

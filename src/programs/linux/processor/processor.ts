@@ -57,7 +57,7 @@ export interface Processor {
 
   /** The code in the page at `sharedAddress`. A name of vdso(7) replaces that function. */
   readonly sharedCode: Readonly<Record<string, Code>> & { readonly injectSyscall: Code };
-  /** The instruction that traps at each 4096th read of the clock. */
+  /** The instruction that traps at the clock reads that `VdsoReads` chooses. */
   readonly clockTrapOffset: number;
   jumpTo(address: number): Buffer;
   /** Calls mmap(2) for `sharedAddress`, although the end of execve(2) overwrites `registers.result`. */
@@ -68,6 +68,8 @@ export interface Processor {
   instructionKind(bytes: Buffer): InstructionKind;
   /** Runs the next instruction, or more if they belong together. `stepOnce` single-steps, and returns the stop. */
   step(tracee: Tracee, kind: InstructionKind, stepOnce: () => number): number;
+  /** If the next instruction only pauses a spinning thread, and is slow, replaces it with a no-op. */
+  removePause?(tracee: Tracee): void;
   /** Errors are ignored, because not every machine has debug registers. */
   setBreakpoint(realTid: number, address: number | undefined): void;
   /** With this flag a thread continues at its breakpoint. Without one, it has to step over it. */
@@ -154,13 +156,20 @@ export interface CodeMapping {
 
 /** Every process maps `sharedCode` here. */
 export const sharedAddress = 0x7000_0000;
-/** The shared code finds here the monotonic time, the wall clock's offset and a count of reads, in 8 bytes each. */
+/** The shared code finds here the monotonic time and the wall clock's offset, in 8 bytes each, then `VdsoReads`. */
 export const clockOffset = 0x1000;
 
-/** Each read of the processor's counter takes this long. The counter counts nanoseconds. */
+/**
+ * Each read of a clock takes this long, and so stands for the computation since the read before. A much shorter time
+ * misleads a program that extrapolates from it: at 101 ns, .NET spins for a second in order to fill a microsecond. With
+ * a round number, a loop could miss every tick: MariaDB reads in pairs until the two readings differ.
+ */
+export const clockReadNs = 1009;
+
+/** The processor's counter counts nanoseconds. */
 export function readCounter({ process }: Thread): number {
   const { clock } = process.kernel;
-  clock.spend(100);
+  clock.spend(clockReadNs);
   return clock.nowNs;
 }
 

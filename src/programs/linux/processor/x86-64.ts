@@ -3,6 +3,7 @@ import { array, chars, encode, i32, i64, struct, timespec, u16, u32, u64 } from 
 import { addressOf, libc } from '../tracer/libc.ts';
 import { PTRACE, request, SIGTRAP } from '../tracer/ptrace.ts';
 import {
+  clockReadNs,
   type InstructionKind,
   numberCalls,
   PR_SET_TSC,
@@ -65,16 +66,13 @@ const debugRegisters = { address: 848, control: 904 };
 
 /** Relative jumps depend on the offsets. */
 const sharedCode = {
-  /**
-   * Reads clock edi: seconds into rax, nanoseconds into rdx. Each read takes 101 ns, so busy waits end.
-   * With a round number, a loop could miss every tick: MariaDB reads in pairs until the two readings differ.
-   */
+  /** Reads clock edi: seconds into rax, nanoseconds into rdx. */
   now: {
     offset: 0,
     bytes: code(
-      '668305 08100000 10', // add word [reads], 16
-      '7302 0f31', // at each 4096th read: rdtsc, which traps
-      '488305 ec0f0000 65', // add [monotonic], 101
+      'e8 1b010000', // call countRead
+      '7302 0f31', // if it sets the carry flag: rdtsc, which traps
+      `488105 ec0f0000 ${encode(i32, clockReadNs).toString('hex')}`, // add [monotonic], clockReadNs
       '488b05 e50f0000', // mov rax, [monotonic]
       'b9 21000000 0fa3f9 7307', // if edi is CLOCK_REALTIME or CLOCK_REALTIME_COARSE:
       '480305 dc0f0000', //   add rax, [wall offset]
@@ -116,6 +114,17 @@ const sharedCode = {
     bytes: code(
       '0f05', // syscall
       '4889c7 b8 ff030000 0f05', // mov rdi, rax; syscall 1023, which does not exist
+    ),
+  },
+  countRead: {
+    offset: 0x120,
+    bytes: code(
+      '488d0d d90e0000', // rcx points to [monotonic]
+      '488b4118 488b5120 48896118 48894120', // rdx = the stack pointer of the read before the last; store this one
+      '31c0 4839e2 7505 8b4128 ffc0 894128', // eax = [loop reads] = rdx == rsp ? [loop reads] + 1 : 0
+      '66834110 10 7209', // add word [reads], 16; unless that sets the carry flag:
+      '83e01f 2b412c 83f801', //   set it if eax % 32 == [loop trap]
+      'c3',
     ),
   },
 } as const;
@@ -168,7 +177,7 @@ export const x86_64: Processor = {
   savedMaskOffset: 304,
 
   sharedCode,
-  clockTrapOffset: 10,
+  clockTrapOffset: 7,
   // mov ecx, address; jmp rcx. A system call overwrites rcx too.
   jumpTo: (address) => code(`b9 ${encode(i32, address).toString('hex')} ffe1`),
   mmapCode: code('b8 09000000 0f05'), // syscall mmap
@@ -176,6 +185,7 @@ export const x86_64: Processor = {
   instructionBytes: { alignment: 1, max: 15, call: 2 },
   instructionKind,
   step,
+  removePause,
   setBreakpoint(realTid, address) {
     if (address !== undefined) libc().ptrace(PTRACE.POKEUSER, realTid, debugRegisters.address, address);
     libc().ptrace(PTRACE.POKEUSER, realTid, debugRegisters.control, address === undefined ? 0 : 1);
@@ -194,6 +204,18 @@ export const x86_64: Processor = {
   untrapped: () =>
     canTrapCpuid() ? undefined : 'hardware randomness (rdrand or rdseed), because this machine cannot trap cpuid',
 };
+
+const pause = code('f390');
+const nop = code('6690');
+
+/** A read-only page is copied first. The write fails if that page is shared, which only costs speed. */
+function removePause(tracee: Tracee): void {
+  const address = tracee.get(registers.instruction);
+  const word = Buffer.from(tracee.memory.peek(address, u64.size));
+  if (word.length < u64.size || pause.compare(word, 0, pause.length) !== 0) return;
+  word.set(nop);
+  libc().ptrace(PTRACE.POKETEXT, tracee.realTid, address, word.readBigInt64LE());
+}
 
 /** Removes the trap flag from the copies of the flags that the program can read. */
 function step(tracee: Tracee, kind: InstructionKind, stepOnce: () => number): number {

@@ -3,6 +3,7 @@ import type { Call, CallTable, Result } from '../kernel/call.ts';
 import { errno } from '../kernel/errno.ts';
 import { i32, i64, struct, timespec, timeval } from '../kernel/struct.ts';
 import type { Blocking } from '../kernel/wait.ts';
+import { clockReadNs } from '../processor/processor.ts';
 import { residentBytes } from '../system/hardware.ts';
 import { ClockJumps } from './clock-jumps.ts';
 import {
@@ -19,7 +20,6 @@ import {
 } from './time-values.ts';
 
 const RUSAGE_CHILDREN = -1;
-const readCostNs = 1000;
 
 const timezone = struct({ minutesWest: i32, daylightSaving: i32 });
 const tms = struct({ user: i64, system: i64, childrenUser: i64, childrenSystem: i64 });
@@ -39,17 +39,10 @@ export const clockCalls: CallTable = {
   clock_adjtime: 'EPERM',
 };
 
-/** Computation takes no simulated time. Each read advances the CPU clock, so that a loop that polls it ends. */
-class CpuTime {
-  usedNs = 0;
-}
-
-function readClock({ kernel }: Call, kind: ClockKind): number | bigint {
-  kernel.clock.spend(readCostNs);
-  if (kind !== 'processor') return kind === 'wall' ? wallNs(kernel.clock) : kernel.clock.nowNs;
-  const processor = kernel.get(CpuTime);
-  processor.usedNs += readCostNs;
-  return processor.usedNs;
+function readClock({ kernel: { clock } }: Call, kind: ClockKind): number | bigint {
+  clock.spend(clockReadNs);
+  if (kind === 'processor') return clock.spentNs;
+  return kind === 'wall' ? wallNs(clock) : clock.nowNs;
 }
 
 /** clock_gettime(2) */

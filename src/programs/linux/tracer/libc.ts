@@ -5,7 +5,7 @@
 import { createRequire } from 'node:module';
 import { getSystemErrorName } from 'node:util';
 
-type Parameter = number | string | ArrayBufferView | readonly (string | null)[] | null;
+type Parameter = number | bigint | string | ArrayBufferView | readonly (string | null)[] | null;
 
 /** The part of koffi that is used. Its own types are missing where it is not installed. */
 interface Koffi {

@@ -4,6 +4,7 @@ import { ProgramViolation } from '../kernel/errno.ts';
 import { addressOf, lastError, libc } from './libc.ts';
 
 export const PTRACE = {
+  POKETEXT: 4,
   POKEUSER: 6,
   CONT: 7,
   SINGLESTEP: 9,

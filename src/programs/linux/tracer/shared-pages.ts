@@ -50,7 +50,7 @@ const unused: SharedPages[] = [];
 
 export class SharedPages {
   readonly descriptor = memoryFile();
-  /** The monotonic time and the wall clock's offset from it, in nanoseconds, and a count of reads. */
+  /** The monotonic time and the wall clock's offset from it, in nanoseconds, and the state of `VdsoReads`. */
   readonly clockWords: BigInt64Array;
   readonly #bytes: Buffer;
   #end = argumentsOffset;
@@ -67,7 +67,7 @@ export class SharedPages {
     ftruncateSync(this.descriptor, sharedBytes);
     const memory = ffi.view(mmap(0, sharedBytes, PROT_READ_WRITE, MAP_SHARED, this.descriptor, 0), sharedBytes);
     this.#bytes = Buffer.from(memory);
-    this.clockWords = new BigInt64Array(memory, clockOffset, 3);
+    this.clockWords = new BigInt64Array(memory, clockOffset, 6);
   }
 
   release(): void {

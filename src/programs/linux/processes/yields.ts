@@ -1,0 +1,99 @@
+/**
+ * sched_yield(2), and threads that spin on it. A yield lets other threads run, and takes almost no virtual time. So a
+ * thread that keeps yielding without progress sleeps instead, until the machine has news. Progress is a call with a
+ * positive result, or a call that blocks.
+ */
+import { getOrCreate } from '../../../base/maps.ts';
+import type { Kernel, Subsystem, Thread } from '../kernel/kernel.ts';
+import { type Wait, WaitQueue } from '../kernel/wait.ts';
+import { processor } from '../processor/index.ts';
+import { stops } from '../tracer/ptrace.ts';
+import { parkingMs } from './busy-waits.ts';
+
+/** A thread that computes between its yields sleeps once in this many. Erlang yields 200 times before it blocks. */
+const yieldsPerSleep = 256;
+const stackBytes = 1024;
+
+/** A process is searched for pauses after its 16th yield, its 64th, and so on. */
+const search = { firstYield: 16, factor: 4, steps: 512 };
+
+interface Spin {
+  yields: number;
+  /** The last yields that had the state of the yield before them. */
+  repeats: number;
+  /** The registers and the top of the stack at the last yield. */
+  state: string | undefined;
+}
+
+export class Yields implements Subsystem {
+  readonly #kernel: Kernel;
+  readonly #spins = new Map<Thread, Spin>();
+  readonly #news = new WaitQueue();
+  /** By address space. */
+  readonly #searches = new WeakMap<object, { yields: number; next: number }>();
+  #searcher: Thread | undefined;
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  onEvent(): void {
+    this.#news.wake();
+  }
+
+  onThreadExit(thread: Thread): void {
+    this.onProgress(thread);
+  }
+
+  onProgress(thread: Thread): void {
+    this.#spins.delete(thread);
+    this.#news.wake();
+  }
+
+  onYield(thread: Thread): Wait {
+    this.#planSearch(thread);
+    const spin = getOrCreate(this.#spins, thread, () => ({ yields: 0, repeats: 0, state: undefined }));
+    const state = ++spin.yields < yieldsPerSleep ? undefined : stateOf(thread);
+    spin.repeats = state !== undefined && state === spin.state ? spin.repeats + 1 : 0;
+    spin.state = state;
+    if (spin.repeats > 0) return this.#sleep(parkingMs(spin.repeats), [this.#news]);
+    // The thread may be computing. Two such threads would keep waking each other, so news does not end its sleep.
+    this.#news.wake();
+    return this.#sleep(spin.yields % yieldsPerSleep === 0 ? parkingMs(spin.yields / yieldsPerSleep) : 0, []);
+  }
+
+  /**
+   * Between its yields, a thread spins on an instruction that pauses the processor. That wastes real time, since no
+   * other thread runs. A runtime that times the instruction also finds it free: .NET then pauses for 0.5 ms per yield.
+   * So the tracer steps through the code after a yield, and replaces each pause with a no-op. Returns the ptrace stop
+   * that ends the steps early.
+   */
+  removePauses(thread: Thread): number | undefined {
+    if (thread !== this.#searcher) return undefined;
+    this.#searcher = undefined;
+    for (let steps = 0; steps < search.steps; steps++) {
+      processor.removePause?.(thread.tracee);
+      const stop = thread.tracee.step();
+      if (stop !== stops.step) return stop;
+    }
+    return undefined;
+  }
+
+  #sleep(ms: number, queues: readonly WaitQueue[]): Wait {
+    return { queues, deadlineNs: this.#kernel.clock.nowNs + ms * 1e6, interruption: 'eintr' };
+  }
+
+  #planSearch(thread: Thread): void {
+    if (processor.removePause === undefined) return;
+    const { addressSpace } = thread.process;
+    const counts = getOrCreate(this.#searches, addressSpace, () => ({ yields: 0, next: search.firstYield }));
+    if (++counts.yields < counts.next) return;
+    counts.next *= search.factor;
+    this.#searcher = thread;
+  }
+}
+
+function stateOf({ tracee }: Thread): string {
+  const stack = tracee.memory.peek(tracee.get(processor.registers.stack), stackBytes);
+  return processor.stateOf(tracee.registers) + stack.toString('latin1');
+}
