@@ -14,8 +14,11 @@ export interface Server {
 }
 
 export const servers: readonly Server[] = [
+  { name: 'bun', binary: 'bun', install: 'micromamba install -c conda-forge bun' },
   { name: 'celery', binary: '.venv/bin/celery', install: 'see test/linux/servers/README.md' },
+  { name: 'deno', binary: 'deno', install: 'micromamba install -c conda-forge deno' },
   { name: 'ejabberd', binary: 'ejabberdctl', install: 'apt-get install ejabberd' },
+  { name: 'elixir', binary: 'elixir', install: 'micromamba install -c conda-forge elixir' },
   { name: 'haproxy', binary: 'haproxy', install: 'apt-get install haproxy' },
   { name: 'kafka', binary: 'libs/kafka_2.13-3.9.0.jar', install: 'see test/linux/servers/README.md' },
   { name: 'mariadb', binary: 'mariadbd', install: 'apt-get install mariadb-server' },
@@ -23,6 +26,9 @@ export const servers: readonly Server[] = [
   { name: 'mosquitto', binary: 'mosquitto', install: 'apt-get install mosquitto' },
   { name: 'nginx', binary: 'nginx', install: 'apt-get install nginx', isCheap: true },
   { name: 'rabbitmq', binary: 'rabbitmq-server', install: 'apt-get install rabbitmq-server' },
+  { name: 'rails', binary: 'puma', install: 'apt-get install puma ruby-rails ruby-sqlite3' },
+  { name: 'signalr', binary: 'image/index.json', install: 'see test/linux/servers/README.md' },
+  { name: 'tokio', binary: 'target/release/server', install: 'see test/linux/servers/README.md' },
   { name: 'zookeeper', binary: '/usr/share/zookeeper/bin/zkServer.sh', install: 'apt-get install zookeeper' },
 ];
 

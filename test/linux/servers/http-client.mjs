@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { user } from 'tutti/user';
 
+const { SERVER = 'http://proxy/' } = process.env;
+
 async function call(options) {
   for (; ; await sleep(200)) {
     try {
-      const response = await fetch('http://proxy/', { ...options, signal: AbortSignal.timeout(1000) });
+      const response = await fetch(SERVER, { ...options, signal: AbortSignal.timeout(1000) });
       return await response.json();
     } catch ({ message }) {
       console.log(message);
