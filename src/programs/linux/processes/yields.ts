@@ -14,8 +14,8 @@ import { parkingMs } from './busy-waits.ts';
 const yieldsPerSleep = 256;
 const stackBytes = 1024;
 
-/** A process is searched for pauses after its 16th yield, its 64th, and so on. */
-const search = { firstYield: 16, factor: 4, steps: 512 };
+/** Each loop is searched for pauses once, after a few yields. A search costs about 15 ms. */
+const search = { afterYields: 4, steps: 512, maxPerProcess: 256 };
 
 interface Spin {
   yields: number;
@@ -29,9 +29,9 @@ export class Yields implements Subsystem {
   readonly #kernel: Kernel;
   readonly #spins = new Map<Thread, Spin>();
   readonly #news = new WaitQueue();
-  /** By address space. */
-  readonly #searches = new WeakMap<object, { yields: number; next: number }>();
-  #searcher: Thread | undefined;
+  /** By address space, the stack pointers of the loops that were searched. */
+  readonly #searched = new WeakMap<object, Set<number>>();
+  readonly #searchers = new WeakSet<Thread>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
@@ -51,9 +51,9 @@ export class Yields implements Subsystem {
   }
 
   onYield(thread: Thread): Wait {
-    this.#planSearch(thread);
     const spin = getOrCreate(this.#spins, thread, () => ({ yields: 0, repeats: 0, state: undefined }));
-    const state = ++spin.yields < yieldsPerSleep ? undefined : stateOf(thread);
+    if (++spin.yields >= search.afterYields) this.#planSearch(thread);
+    const state = spin.yields < yieldsPerSleep ? undefined : stateOf(thread);
     spin.repeats = state !== undefined && state === spin.state ? spin.repeats + 1 : 0;
     spin.state = state;
     if (spin.repeats > 0) return this.#sleep(parkingMs(spin.repeats), [this.#news]);
@@ -64,13 +64,12 @@ export class Yields implements Subsystem {
 
   /**
    * Between its yields, a thread spins on an instruction that pauses the processor. That wastes real time, since no
-   * other thread runs. A runtime that times the instruction also finds it free: .NET then pauses for 0.5 ms per yield.
+   * other thread runs. A runtime that times the instruction also finds it free: .NET then pauses for up to 60 ms.
    * So the tracer steps through the code after a yield, and replaces each pause with a no-op. Returns the ptrace stop
    * that ends the steps early.
    */
   removePauses(thread: Thread): number | undefined {
-    if (thread !== this.#searcher) return undefined;
-    this.#searcher = undefined;
+    if (!this.#searchers.delete(thread)) return undefined;
     for (let steps = 0; steps < search.steps; steps++) {
       processor.removePause?.(thread.tracee);
       const stop = thread.tracee.step();
@@ -85,11 +84,11 @@ export class Yields implements Subsystem {
 
   #planSearch(thread: Thread): void {
     if (processor.removePause === undefined) return;
-    const { addressSpace } = thread.process;
-    const counts = getOrCreate(this.#searches, addressSpace, () => ({ yields: 0, next: search.firstYield }));
-    if (++counts.yields < counts.next) return;
-    counts.next *= search.factor;
-    this.#searcher = thread;
+    const searched = getOrCreate(this.#searched, thread.process.addressSpace, () => new Set<number>());
+    const stack = thread.tracee.get(processor.registers.stack);
+    if (searched.has(stack) || searched.size === search.maxPerProcess) return;
+    searched.add(stack);
+    this.#searchers.add(thread);
   }
 }
 
