@@ -38,7 +38,7 @@ int main(int count, char **args) {
     // The pause is in the second loop of the process, and has a frame of its own.
     for (int i = 0; i < 100; i++) sched_yield();
     *(volatile char *)__builtin_alloca(count * 64) = 0;
-    for (int i = 0; i < 8; i++, sched_yield()) __asm__ volatile("spin: pause");
+    for (int i = 0; i < 20; i++, sched_yield()) __asm__ volatile("spin: pause");
     printf("%x %x\n", spin[0], spin[1]);
   }
 #endif

@@ -18,7 +18,7 @@ const periods = [2, 3];
  */
 const minSamples = 7;
 /** After each probe in vain, the next starts later. In Go, all reads of a thread look like one loop. */
-const firstReads = { step: 4, max: 16 };
+const firstReads = { step: 4, max: 24 };
 const stackBytes = 2048;
 
 const minFactor = 1.4;

@@ -14,11 +14,14 @@ import { parkingMs } from './busy-waits.ts';
 const yieldsPerSleep = 256;
 const stackBytes = 1024;
 
-/** Each loop is searched for pauses once, after a few yields. A search costs about 15 ms. */
-const search = { afterYields: 4, steps: 512, maxPerProcess: 256 };
+/** Each loop is searched for pauses once, after a few yields in a row. A search costs about 8 ms. */
+const search = { afterYields: 8, steps: 256, maxPerProcess: 256 };
 
 interface Spin {
   yields: number;
+  /** The stack pointer at the last yield, and the yields in a row that had it. */
+  stack: number;
+  yieldsInLoop: number;
   /** The last yields that had the state of the yield before them. */
   repeats: number;
   /** The registers and the top of the stack at the last yield. */
@@ -51,9 +54,15 @@ export class Yields implements Subsystem {
   }
 
   onYield(thread: Thread): Wait {
-    const spin = getOrCreate(this.#spins, thread, () => ({ yields: 0, repeats: 0, state: undefined }));
-    if (++spin.yields >= search.afterYields) this.#planSearch(thread);
-    const state = spin.yields < yieldsPerSleep ? undefined : stateOf(thread);
+    const spin = getOrCreate(this.#spins, thread, () => ({
+      yields: 0,
+      stack: 0,
+      yieldsInLoop: 0,
+      repeats: 0,
+      state: undefined,
+    }));
+    this.#planSearch(thread, spin);
+    const state = ++spin.yields < yieldsPerSleep ? undefined : stateOf(thread);
     spin.repeats = state !== undefined && state === spin.state ? spin.repeats + 1 : 0;
     spin.state = state;
     if (spin.repeats > 0) return this.#sleep(parkingMs(spin.repeats), [this.#news]);
@@ -82,10 +91,12 @@ export class Yields implements Subsystem {
     return { queues, deadlineNs: this.#kernel.clock.nowNs + ms * 1e6, interruption: 'eintr' };
   }
 
-  #planSearch(thread: Thread): void {
-    if (processor.removePause === undefined) return;
-    const searched = getOrCreate(this.#searched, thread.process.addressSpace, () => new Set<number>());
+  #planSearch(thread: Thread, spin: Spin): void {
     const stack = thread.tracee.get(processor.registers.stack);
+    spin.yieldsInLoop = stack === spin.stack ? spin.yieldsInLoop + 1 : 1;
+    spin.stack = stack;
+    if (spin.yieldsInLoop !== search.afterYields || processor.removePause === undefined) return;
+    const searched = getOrCreate(this.#searched, thread.process.addressSpace, () => new Set<number>());
     if (searched.has(stack) || searched.size === search.maxPerProcess) return;
     searched.add(stack);
     this.#searchers.add(thread);
