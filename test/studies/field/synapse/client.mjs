@@ -2,20 +2,30 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defineClient, Refused } from 'tutti/user';
 import { alias, call } from './matrix.mjs';
 
+// A transaction id is unique within one device, so the device stays the same.
+function logIn(name, signal) {
+  const account = { password: 'secret', device_id: name };
+  const identifier = { type: 'm.id.user', user: name };
+  return call('POST', 'login', { body: { ...account, type: 'm.login.password', identifier }, signal }).catch(
+    (error) => {
+      if (error.status !== 403) throw error;
+      return call('POST', 'register', {
+        body: { ...account, username: name, auth: { type: 'm.login.dummy' } },
+        signal,
+      });
+    },
+  );
+}
+
 let login;
+let room;
 
 defineClient({
-  // A transaction id is unique within one device, so the device stays the same.
   async connect({ name, signal }) {
-    const body = {
-      type: 'm.login.password',
-      identifier: { type: 'm.id.user', user: name },
-      password: 'secret',
-      device_id: name,
-    };
-    login ??= await call('POST', 'login', { body, signal });
-    const { room_id } = await call('GET', `directory/room/${alias('general')}`, { signal });
-    return { token: login.access_token, path: `rooms/${encodeURIComponent(room_id)}` };
+    login ??= await logIn(name, signal);
+    const token = login.access_token;
+    room ??= await call('POST', `join/${alias('general')}`, { token, body: {}, signal });
+    return { token, path: `rooms/${encodeURIComponent(room.room_id)}` };
   },
   async send({ token, path }, { id, text, signal }) {
     const body = { msgtype: 'm.text', body: text };

@@ -25,3 +25,4 @@ presence: { enabled: false }
 rc_message: &unlimited { per_second: 100000, burst_count: 100000 }
 rc_registration: *unlimited
 rc_login: { address: *unlimited, account: *unlimited, failed_attempts: *unlimited }
+rc_joins_per_room: *unlimited
