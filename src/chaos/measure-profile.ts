@@ -32,6 +32,7 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
   const [messages = []] = tracesOf(singleMessages.name, trace, situations);
   const [restart = []] = tracesOf(allCrash.name, trace, situations);
   const path = pathOf(messages, -1);
+  const answers = path.filter(isAnswer);
   const catchUps = tracesOf(reconnects.name, trace, situations).map(catchUpOf);
   const longest = (timeOf: (catchUp: CatchUp) => number) => Math.max(0, ...catchUps.map(timeOf));
   const recovery = recoveryOf(restart);
@@ -47,6 +48,7 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
     messageSteps: commonSteps(stepsIn(path), stepsIn(pathOf(messages, -2))),
     reconnectSteps: catchUps.flatMap(({ entries }) => stepsIn(entries)),
     messageUs: spanOf(path.slice(0, path.findIndex(isAnswer) + 1)) || defaults.messageUs,
+    confirmationLagUs: spanOf(answers.slice(0, answers.findIndex(({ name }) => name === 'outcome') + 1)),
     deliveryUs: spanOf(path) || defaults.deliveryUs,
     warmUpUs: slowestOf(withoutProbes(messages), messages),
     reconnectUs: catchUps.length === 0 ? defaults.reconnectUs : longest(({ waitUs }) => waitUs),

@@ -39,6 +39,8 @@ export interface Profile {
   readonly reconnectSteps: readonly Step[];
   /** From a broadcast to its confirmation, or to its first delivery if that is sooner. */
   readonly messageUs: number;
+  /** The time by which the confirmation follows the first delivery, as when a server publishes before it stores. */
+  readonly confirmationLagUs: number;
   /** From a broadcast to its last delivery. */
   readonly deliveryUs: number;
   /** The same for the slowest of a run's first messages, which wait for connections and elections. */
@@ -77,6 +79,7 @@ export function guessProfile(
     messageSteps: [],
     reconnectSteps: [],
     messageUs: 10_000,
+    confirmationLagUs: 0,
     deliveryUs: 100_000,
     warmUpUs: 100_000,
     reconnectUs: 1_000_000,

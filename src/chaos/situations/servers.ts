@@ -21,8 +21,10 @@ export function inTraffic(fault: Fault, script: Script, parameters: Parameters, 
 }
 
 /** The fault comes after the last confirmation, so that no later sync or retry can hide a loss. */
-export function whenIdle(fault: Fault, script: Script, { count }: Parameters, { senders }: System): void {
+export function whenIdle(fault: Fault, script: Script, { count }: Parameters, { senders, profile }: System): void {
   script.talk(senders, { count });
+  // The messages may wait for one disk in turn.
+  script.wait(count * senders.length * profile.confirmationLagUs);
   script.outage(fault);
 }
 

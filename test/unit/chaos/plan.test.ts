@@ -5,6 +5,7 @@ import { families } from '../../../src/chaos/situations/index.ts';
 import { chaosOf, withGenerated } from '../../../src/harness/generated.ts';
 import { classOfFault } from '../../../src/scenario/fault-catalogue.ts';
 import { type Scenario, targetsOf } from '../../../src/scenario/index.ts';
+import { duration, readQuantity } from '../../../src/values/units.ts';
 import { cluster, clusterProfile } from '../../support/cluster.ts';
 
 /** `db` replaces keys of that program. The scenarios are parsed, so a wrong one throws. */
@@ -102,6 +103,16 @@ describe('a plan', () => {
     expect(broadcasts.some(({ count = 1, everyUs }) => count > 10 && everyUs === 0)).toBe(true);
     expect(Math.max(...broadcasts.map(({ count = 1 }) => count))).toBeGreaterThan(500);
     expect(Math.max(...broadcasts.map(({ sizeBytes = 0 }) => sizeBytes))).toBeGreaterThan(2_000_000);
+  });
+
+  it('waits for late confirmations before a fault at an idle server', () => {
+    const prepared = prepareScenario(cluster, {});
+    const faultUs = (confirmationLagUs: number) => {
+      const plan = chaosOf(prepared).plan({ ...clusterProfile, confirmationLagUs });
+      const { faults } = plan.scenarioOf(['crashes-when-idle/db1']).data as { faults: [{ at: string }] };
+      return (readQuantity(duration, faults[0].at) as { value: number }).value;
+    };
+    expect(faultUs(10_000) - faultUs(0)).toBeGreaterThanOrEqual(8 * 10_000);
   });
 
   it('counts a situation only if its fault has struck, and traffic has met it', () => {
