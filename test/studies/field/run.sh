@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# `run.sh NAME [OPTIONS]`: installs one system of the study, and explores it for 15 minutes on one core.
+# `run.sh NAME [OPTIONS]`: installs one system of the study, and explores it on one core.
+# The options are those of `tutti explore`. Without a budget, such as `--for 10m`, the whole plan runs.
 set -euo pipefail
 cd "$(dirname "$0")"
 name=${1:-}
@@ -68,4 +69,4 @@ if [ ! -f "$prefix/installed" ]; then
   mkdir -p "$prefix" && touch "$prefix/installed"
 fi
 
-PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --for 15m --no-shrink "$@"
+PATH=$prefix/bin:$prefix/sbin:$PATH exec node ../../../dist/cli/main.js explore "$name/tutti.yaml" --workers 1 --no-shrink "$@"

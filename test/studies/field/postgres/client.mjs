@@ -1,12 +1,16 @@
+// Every second client reads from the standby.
+import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { defineClient } from 'tutti/user';
 
-const take =
-  'DELETE FROM jobs WHERE id = (SELECT id FROM jobs ORDER BY id FOR UPDATE SKIP LOCKED LIMIT 1) RETURNING text';
+const source = /[13579]$/.test(hostname()) ? 'standby' : 'primary';
+// A commit waits for the standby only if it has written. So a retry updates the row.
+const insert = 'INSERT INTO messages VALUES (DEFAULT, $1, $2) ON CONFLICT (id) DO UPDATE SET id = $1';
+const select = 'SELECT * FROM messages WHERE position > $1 ORDER BY position LIMIT 20';
 
-async function connect({ signal }) {
-  const db = new pg.Client({ host: 'db', user: 'postgres', query_timeout: 5000, connectionTimeoutMillis: 5000 });
+async function connect(host, signal) {
+  const db = new pg.Client({ host, user: 'postgres', query_timeout: 5000, connectionTimeoutMillis: 5000 });
   db.on('error', ({ message }) => console.log(message));
   signal.addEventListener('abort', () => db.end());
   await db.connect();
@@ -14,15 +18,21 @@ async function connect({ signal }) {
 }
 
 defineClient({
-  connect,
-  send: (db, { text }) => db.query('INSERT INTO jobs (text) VALUES ($1)', [text]),
-  async receive(_, { signal, deliver }) {
-    for (const db = await connect({ signal }); ; ) {
-      await db.query('BEGIN');
-      const [job] = (await db.query(take)).rows;
-      if (job) await deliver(job);
-      await db.query('COMMIT');
-      if (!job) await sleep(200);
+  connect: ({ signal }) => connect('primary', signal),
+  async send(db, { id, text }) {
+    // With the lock, rows become visible in the order of their positions.
+    await db.query('BEGIN; SELECT pg_advisory_xact_lock(1)');
+    await db.query(insert, [id, text]);
+    await db.query('COMMIT');
+  },
+  async *receive(_, { after = 0, signal }) {
+    for (const db = await connect(source, signal); ; ) {
+      const { rows } = await db.query(select, [after]);
+      for (const { text, position } of rows) {
+        after = position;
+        yield { text, cursor: position };
+      }
+      if (rows.length === 0) await sleep(200);
     }
   },
   close: (db) => db.end(),

@@ -1,15 +1,14 @@
 name: redis
-summary: A stream on one Redis that syncs before it answers.
+summary: A stream on a Redis primary and its replica. Both sync before a write is confirmed. There is no failover.
 programs:
-  redis:
+  primary:
     # After a crash, Redis does not sync the log that it loads. See ../../../linux/systems/README.md.
-    exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always
+    exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always --repl-diskless-sync-delay 0
     restart: 1s
-  client:
-    run: ../../../../scenarios/libraries/clients/redis.mjs
-    role: client
-    count: 2
-    after: [redis]
-    env: { SERVER: "redis://redis" }
+  replica:
+    exec: sync; exec redis-server --protected-mode no --appendonly yes --appendfsync always --replicaof primary 6379
+    after: [primary]
+    restart: 1s
+  client: { run: ./client.mjs, role: client, count: 2, after: [replica] }
 topology: { rooms: [general] }
 chaos: everything
