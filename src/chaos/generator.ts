@@ -120,6 +120,12 @@ export class Generator {
     };
   }
 
+  get #auditsCrash(): boolean {
+    const { scenario, profile } = this.system;
+    const claimsPersistence = scenario.programs !== undefined && scenario.guarantees.persisted;
+    return claimsPersistence && this.system.allows('crashes') && profile.survivesCrash;
+  }
+
   /** Leaves out those that the scenario does not allow, and those that exceed its limits. */
   situationsOf(kind: SituationKind): readonly Situation[] {
     const { system, limits } = this;
@@ -200,6 +206,7 @@ export class Generator {
       // A service may refuse messages during any outage.
       workload: { ...(!hasOwnMessages && { broadcasts: 0 }), refused: '100%' },
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
+      ...(this.#auditsCrash && { audit: { crash: true } }),
       limits: { virtual: duration(virtualUs) },
       situations: isSequence ? scripts.map(({ name }) => name) : [],
       operations: entriesOf('operations'),

@@ -56,12 +56,17 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
     restartUs: spanOf(recovery) || (phases.workloadStartUs ?? 0) + defaults.restartUs,
     timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
     maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
+    survivesCrash: phases.audit.crash !== 'failed' && !situations.some(isStuckAfterCrash),
     events: {
       message: Math.max(5, eventsIn(path)),
       restart: startEvents + eventsIn(recovery),
       idleSecond: Math.max(1, idleEventsPerSecond(messages), ...catchUps.map(({ offlineEvents }) => offlineEvents)),
     },
   };
+}
+
+function isStuckAfterCrash({ name, hasRecovered }: SituationResult): boolean {
+  return name === allCrash.name && !hasRecovered;
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */

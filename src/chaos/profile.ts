@@ -55,6 +55,8 @@ export interface Profile {
   readonly timersUs: readonly number[];
   /** The largest body that was delivered. */
   readonly maxBytes: number;
+  /** False if the first run has failed at a crash of all servers. The audit's crash would then fail every run. */
+  readonly survivesCrash: boolean;
   /** Costs in events of the simulator: of a short message, of a restart, and of a second in which nobody sends. */
   readonly events: { readonly message: number; readonly restart: number; readonly idleSecond: number };
 }
@@ -87,6 +89,7 @@ export function guessProfile(
     restartUs: 1_000_000,
     timersUs: [],
     maxBytes: smallBytes,
+    survivesCrash: true,
     events: { message: 30, restart: 500, idleSecond: 10 },
   };
 }

@@ -18,7 +18,7 @@ import type { Cluster } from './cluster/cluster.ts';
 import type { RoomLog } from './cluster/room-log.ts';
 import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.ts';
 import { MessageChecker } from './messages/message-checker.ts';
-import type { Read } from './messages/reads.ts';
+import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
 import type { MessageFinding } from './messages/verdict.ts';
 import { Moments } from './moments.ts';
@@ -49,8 +49,8 @@ interface MembershipRequest {
 export class RunHistory implements Property {
   readonly checker: MessageChecker;
   readonly moments = new Moments();
-  /** By room, the pages that the final read has returned, once they are complete. */
-  readonly finalReads = new Map<RoomId, Read>();
+  /** The latest complete final read of each reader and room, with all its pages. The caller adds those that count. */
+  readonly finalReads = new Map<string, Read>();
   /** Whether clients report their connections. Each message then has a deadline while its client is connected. */
   readonly reportsConnections: boolean;
   readonly #facts: RunFacts;
@@ -70,7 +70,9 @@ export class RunHistory implements Property {
     number,
     { node: NodeId; room: RoomId; limit: number; isFinal: boolean; startedSeq: number }
   >();
-  readonly #finalPages = new Map<RoomId, Read>();
+  /** Of each reader and room, the final read in progress: its pages so far, and the number of the page that is due. */
+  readonly #finalPages = new Map<string, Read>();
+  readonly #duePages = new Map<string, number>();
   #isSettled = false;
 
   constructor({ facts, cluster, hasLatencyLimit, onEvent, ...options }: RunHistoryOptions) {
@@ -122,6 +124,19 @@ export class RunHistory implements Property {
     return this.pendingFinding()?.description;
   }
 
+  finalReadOf(node: NodeId, room: RoomId): Read | undefined {
+    return this.finalReads.get(readerKey(node, room));
+  }
+
+  /** The messages that a read would lack if it were added now. */
+  gapsOf(read: Read): ReadGaps {
+    return this.checker.gapsOf({ ...read, seq: this.moments.nextSeq, atUs: this.#facts.nowUs() });
+  }
+
+  auditCrashBegins(): void {
+    this.checker.faults.auditCrashSeq = this.moments.nextSeq;
+  }
+
   mutatedMessages(): readonly MessageId[] {
     return this.#bytes.mutated();
   }
@@ -150,8 +165,10 @@ export class RunHistory implements Property {
         this.#requestMembership(node, operation);
         break;
       case 'read': {
-        const { read, room, limit } = operation;
+        const { read, room, from, limit } = operation;
         this.#reads.set(read, { node, room, limit, isFinal: this.#isSettled, startedSeq: this.moments.nextSeq });
+        this.#duePages.set(readerKey(node, room), read);
+        if (from === 1) this.#finalPages.delete(readerKey(node, room));
         break;
       }
     }
@@ -270,7 +287,10 @@ export class RunHistory implements Property {
       });
       return;
     }
-    const earlier = this.#finalPages.get(room);
+    const key = readerKey(node, room);
+    // The reader has begun again since this request.
+    if (this.#duePages.get(key) !== read) return;
+    const earlier = this.#finalPages.get(key);
     // Pages overlap if positions have holes, or the oldest messages are gone.
     const known = new Set(earlier?.items.map(({ message }) => message));
     const all = [...(earlier?.items ?? []), ...items.filter(({ message }) => !known.has(message))];
@@ -281,7 +301,7 @@ export class RunHistory implements Property {
       items: all,
       beyondHead,
     } as const;
-    (isLast ? this.finalReads : this.#finalPages).set(room, whole);
+    (isLast ? this.finalReads : this.#finalPages).set(key, whole);
   }
 
   settled(): void {
@@ -360,4 +380,8 @@ export class RunHistory implements Property {
   #nextSeq(): number {
     return this.moments.add(this.#facts.event(), this.#facts.nowUs());
   }
+}
+
+function readerKey(node: NodeId, room: RoomId): string {
+  return `${node} ${room}`;
 }

@@ -32,7 +32,7 @@ export interface SimulatorControl {
   schedule(timeUs: number, callback: () => void): void;
   /** Whether more events are due in this microsecond. */
   readonly hasMoreEventsNow: boolean;
-  readonly nodeControl: Omit<NodeControl, 'heal' | 'afterDiskError' | 'startsBy' | 'unmetDependenciesOf'>;
+  readonly nodeControl: Omit<NodeControl, 'heal' | 'afterDiskError' | 'freeze' | 'startsBy' | 'unmetDependenciesOf'>;
   readonly clocks: Pick<ClockControl, 'step' | 'freeze' | 'unfreeze' | 'setDrift'>;
   readonly links: Pick<LinkControl, 'cut' | 'clog' | 'grey' | 'end'>;
   readonly disks: Omit<DiskControl, 'heal'>;

@@ -2,7 +2,6 @@
  * Places the servers and clients of a run on nodes. Each copy of a program is a machine. A client program with `users`
  * has more clients than copies: the further ones run in the processes of the copies, in turn.
  */
-import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
 import type { Guarantees, NodeId, RoomId, RoomSpec } from '../contract/index.ts';
 import { clientNumber } from '../scenario/index.ts';
@@ -29,7 +28,7 @@ export interface PlacementOptions {
   readonly needMachines?: ReadonlySet<string> | undefined;
 }
 
-/** In the order of their ids: the servers, the clients, and one final reader per client program. */
+/** In the order of their ids: the servers, the clients, and the final readers of each client program. */
 export function place<Program extends ProgramPlan>(
   programs: readonly Program[],
   options: PlacementOptions,
@@ -40,11 +39,12 @@ export function place<Program extends ProgramPlan>(
   const clients = placeClients(programs, options, servers.length);
   // A final reader reads every room.
   const rooms = options.rooms.map(({ name }) => name);
-  const finalReaders = [...new Set(clients.map(({ program }) => program))].map((program) => {
-    const name = defined(program.finalReader, 'the final reader of a client');
-    const assignment = { name, device: name, rooms, durable: options.to === 'subscribed', shared: false };
-    return { name, program, isFinalReader: true, assignment };
-  });
+  const finalReaders = [...new Set(clients.map(({ program }) => program))].flatMap((program) =>
+    program.finalReaders.map((name) => {
+      const assignment = { name, device: name, rooms, durable: options.to === 'subscribed', shared: false };
+      return { name, program, isFinalReader: true, assignment };
+    }),
+  );
   return [...servers, ...clients, ...finalReaders].map((node, index) => ({ ...node, id: index + 1 }));
 }
 

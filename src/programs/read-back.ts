@@ -1,21 +1,52 @@
 /** How to find out what programs have kept. tutti cannot parse their files. */
+import { itemAt } from '../base/lists.ts';
 import type { Message, NodeId } from '../contract/index.ts';
-import type { ReadBack } from '../simulator/index.ts';
+import { codeOf } from '../scenario/programs.ts';
+import type { ProgramPlan } from '../scenario/types.ts';
+import type { FinalReader, ReadBack } from '../simulator/index.ts';
 import type { ProgramNode } from './diagnosis.ts';
+import type { Hosts } from './machine/network/index.ts';
 
-export function programReadBack(nodes: readonly ProgramNode[], finalReaders: readonly NodeId[]): ReadBack {
+interface ReadBackOptions {
+  readonly programs: readonly ProgramPlan[];
+  readonly nodes: readonly ProgramNode[];
+  readonly finalReaders: readonly NodeId[];
+  readonly hosts: Hosts;
+}
+
+export function programReadBack(options: ReadBackOptions): ReadBack {
   return {
-    /** Prefers a program whose other copies have delivered messages. */
-    finalReaders() {
-      const receiving = nodes.find(({ status }) => status.deliveredIds.size > 0)?.status.name;
-      const isPreferred = ({ status }: ProgramNode) => Number(status.name === receiving);
-      return nodes
-        .filter(({ id }) => finalReaders.includes(id))
-        .sort((one, other) => isPreferred(other) - isPreferred(one))
-        .map(({ id, status }) => ({ node: id, deliveredIds: status.deliveredIds }));
-    },
+    finalReaders: () => finalReadersOf(options),
+    copySets: () => copySetsOf(options),
+    confine: (reader, copies, free) => options.hosts.fences.confine(reader, copies, free),
     searchFiles: findPlainText,
   };
+}
+
+/** Prefers a program that handles `read`, and then one that has delivered messages. */
+function finalReadersOf({ nodes, finalReaders }: ReadBackOptions): readonly FinalReader[] {
+  const clients = nodes.filter(({ isClient }) => isClient);
+  const reading = clients.find(({ status }) => status.handledRequests.has('read'));
+  const receiving = clients.find(({ status }) => status.deliveredIds.size > 0);
+  const program = (reading ?? receiving ?? clients[0])?.status.name;
+  return finalReaders
+    .map((id) => itemAt(nodes, id - 1))
+    .filter(({ status }) => status.name === program)
+    .map(({ id, status }) => ({ node: id, status }));
+}
+
+/** A compose file names each member of a cluster, so programs with the same code and a common port are copies too. */
+function copySetsOf({ programs, nodes, hosts }: ReadBackOptions): readonly (readonly NodeId[])[] {
+  const sets: { readonly code: string; readonly ports: readonly number[]; readonly copies: NodeId[] }[] = [];
+  for (const program of programs.filter(({ role }) => role === 'server')) {
+    const code = codeOf(program);
+    const copies = nodes.filter(({ status }) => status.name === program.name).map(({ id }) => id);
+    const ports = copies.flatMap((copy) => hosts.portsOf(copy));
+    const twin = sets.find((set) => set.code === code && set.ports.some((port) => ports.includes(port)));
+    if (twin === undefined) sets.push({ code, ports, copies });
+    else twin.copies.push(...copies);
+  }
+  return sets.map(({ copies }) => copies).filter((copies) => copies.length > 1);
 }
 
 function findPlainText(files: Iterable<Uint8Array>, messages: readonly Message[]): readonly Message[] {

@@ -161,7 +161,7 @@ function layoutOf(
       const idOf = (name: string) => defined(ids.get(name), 'the id of a machine');
       volumes.onContact = (writer, reader) => onContact(idOf(writer), idOf(reader));
     },
-    readBack: programReadBack(nodes, finalReaders),
+    readBack: programReadBack({ programs, nodes, finalReaders, hosts }),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders),
   };
 }

@@ -229,8 +229,10 @@ const runSchema = z.strictObject({
   audit: z
     .strictObject({
       quietUs: countSchema.describe('how long the run waited for late duplicates'),
-      isHistoryUnchecked: z.boolean().describe('a history is claimed, and no client could read it'),
-      isHistoryPartial: z.literal(true).optional().describe("a new client's list had only the newest messages"),
+      isHistoryUnchecked: z.boolean().describe('a history is claimed, and no reader has checked all of it'),
+      copiesRead: z.array(z.string()).readonly().describe('the copies of servers that gave a new reader the history'),
+      copiesNotRead: z.array(z.string()).readonly(),
+      hasCrashedServers: z.boolean().describe('all servers crashed at the end, for one more read'),
       restarted: z.array(z.string()).readonly().describe('persistence is tested only for these servers'),
       notRestarted: z.array(z.string()).readonly(),
       sparedVolumes: z
@@ -240,7 +242,7 @@ const runSchema = z.strictObject({
         .describe('shared volumes with several writers: they had no disk faults, so their persistence is not tested'),
     })
     .nullable()
-    .describe('null for a protocol, and for a run that had failed before its audit'),
+    .describe('null for a protocol, and for a run that ended before its audit'),
   reason: z.string().nullable().describe('why the run is stuck, cut short or vacuous'),
   asExpected: z.boolean().describe('whether this seed alone meets what the scenario expects'),
   knownFindings: z

@@ -169,16 +169,40 @@ function guaranteesLines(runs: readonly RunResult[]): string[] {
 function auditLines(runs: readonly RunResult[]): string[] {
   const audits = runs.flatMap(({ audit }) => audit ?? []);
   const uncheckedCount = audits.filter(({ isHistoryUnchecked }) => isHistoryUnchecked).length;
-  const inRuns = uncheckedCount === runs.length ? '' : ` in ${uncheckedCount} of ${runs.length} runs`;
   return [
     persistenceText(runs.map(({ persistence }) => persistence)) + untestedServersText(runs),
     ...sparedVolumeLines(runs),
-    uncheckedCount > 0 ? `history not checked${inRuns}: a new client got no old message` : '',
-    audits.some(({ isHistoryPartial }) => isHistoryPartial)
-      ? "older messages not checked: a new client's list had only the newest; load all pages and report `fromStart`, or claim `history: N`"
-      : '',
+    uncheckedCount > 0 ? `history not checked${inRuns(uncheckedCount, runs)}: ${uncheckedHistoryText}` : '',
+    copiesText(runs),
+    auditCrashText(runs),
     audits.length > 0 ? `waited ${rangeText(audits.map(({ quietUs }) => quietUs))} for late duplicates` : '',
   ];
+}
+
+const uncheckedHistoryText =
+  'a new client got no old message, or a list with only the newest; load all pages and report `fromStart`, or claim `history: N`';
+
+function inRuns(count: number, runs: readonly RunResult[]): string {
+  return count === runs.length ? '' : ` in ${count} of ${runs.length} runs`;
+}
+
+/** A copy counts as not read if no run has read it. */
+function copiesText(runs: readonly RunResult[]): string {
+  const audits = runs.flatMap(({ audit }) => audit ?? []);
+  const read = uniqueTexts(audits.flatMap(({ copiesRead }) => copiesRead));
+  const missed = uniqueTexts(audits.flatMap(({ copiesNotRead }) => copiesNotRead));
+  const notRead = missed.filter((name) => !read.includes(name));
+  return [
+    read.length > 0 ? `copies read one by one: ${read.join(', ')}` : '',
+    notRead.length > 0 ? `copies not read: ${notRead.join(', ')}` : '',
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
+function auditCrashText(runs: readonly RunResult[]): string {
+  const count = runs.filter(({ audit }) => audit?.hasCrashedServers).length;
+  return count === 0 ? '' : `history read again after a crash of all servers${inRuns(count, runs)}`;
 }
 
 function untestedServersText(runs: readonly RunResult[]): string {

@@ -250,6 +250,7 @@ export function executeOnce(
     quiescence: system.quiescence,
     diagnosis,
     readBack,
+    auditsCrash: scenario.audit.crash,
     requests,
     clients: layout.clients,
     heal: scenario.heal,

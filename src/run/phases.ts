@@ -5,6 +5,7 @@ import type { NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
+import { HistoryAudit } from './recovery/audit.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
 import { Probes, probeGapUs } from './recovery/probes.ts';
@@ -42,6 +43,7 @@ export interface RunPhasesOptions extends SituationsOptions {
   readonly quiescence: SystemUnderTest['quiescence'];
   readonly diagnosis: Diagnosis;
   readonly readBack: ReadBack;
+  readonly auditsCrash: boolean;
 }
 
 /** A run goes through these in order. From `draining` on, each times out after `heal.within` without progress. */
@@ -69,6 +71,7 @@ export class RunPhases {
   /** Defined once the quiet time is over. */
   quietUs: number | undefined;
   readonly situations: Situations;
+  readonly audit: HistoryAudit;
   #healUs: number | undefined;
   /** The moment from which probes no longer waited for pending messages. */
   #earlyProbes: { readonly event: number; readonly atUs: number } | undefined;
@@ -82,7 +85,8 @@ export class RunPhases {
   constructor(options: RunPhasesOptions) {
     this.#options = options;
     this.situations = new Situations(options);
-    this.#finalRead = new FinalRead(options, options.readBack);
+    this.#finalRead = new FinalRead(options);
+    this.audit = new HistoryAudit(options, this.#finalRead);
     this.#progress = new ProgressWatch(options);
     if (options.reportsReads) options.checker.addObserver(this.#finalRead);
   }
@@ -284,8 +288,6 @@ export class RunPhases {
     const { simulator, checker, replicas, diagnosis, heal } = this.#options;
     simulator.schedule(simulator.nowUs + pollIntervalUs, () => {
       if (heal.mode === 'quorum' && replicas !== undefined) crashPartlyCutOff(simulator, replicas);
-      // A final reader may have booted, and receives the history of its rooms.
-      if (this.#finalRead.pollCatchUp()) this.#markProgress(simulator.nowUs);
       const phase = this.#phase;
       const probes = phase.name === 'probing' && phase.probes.waitingCount > 0 ? phase.probes : undefined;
       const needsProbes = phase.name === 'draining' || probes !== undefined;
@@ -390,9 +392,12 @@ export class RunPhases {
     const { simulator, checker } = this.#options;
     this.#phase = { name: 'final-read', awaitsMessages };
     checker.settled();
-    this.#finalRead.start(stuckNodes, awaitsMessages);
-    this.#markProgress(simulator.nowUs);
-    this.#poll();
+    this.audit.start(awaitsMessages, (symptom) => {
+      if (symptom !== undefined) this.#setStuck(symptom);
+      this.#finalRead.start(stuckNodes, this.audit.readRooms);
+      this.#markProgress(simulator.nowUs);
+      this.#poll();
+    });
   }
 
   #reportOverdue(): void {

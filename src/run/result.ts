@@ -173,10 +173,13 @@ export interface Stuck {
 export interface Audit {
   /** How long the run waited for late duplicates. */
   readonly quietUs: number;
-  /** A history is claimed, and no client could read it. */
+  /** A history is claimed, and no reader has checked all of it: none got a message, or a list had only the newest. */
   readonly isHistoryUnchecked: boolean;
-  /** Set if the final reader's list did not reach back to the start of the claimed history. */
-  readonly isHistoryPartial?: true;
+  /** Of the servers that clients use and that have several copies. A copy that is read must have the history. */
+  readonly copiesRead: readonly string[];
+  readonly copiesNotRead: readonly string[];
+  /** All servers crashed after these reads, for one more read. */
+  readonly hasCrashedServers: boolean;
   /** The servers that restarted after the first confirmation or delivery. Persistence is tested only for these. */
   readonly restarted: readonly string[];
   readonly notRestarted: readonly string[];
@@ -211,7 +214,7 @@ export interface RunResult {
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;
-  /** Null for a protocol, and for a run that had failed before its audit. */
+  /** Null for a protocol, and for a run that ended before its audit. */
   readonly audit: Audit | null;
   /** Why the run is stuck, cut short or vacuous; null otherwise. */
   readonly reason: string | null;

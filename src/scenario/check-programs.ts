@@ -36,6 +36,8 @@ export function checkPrograms(
   { programs, topology, heal, network, faults, operations }: ProgramScenario,
   source: SourceDocument,
 ): readonly ScenarioError[] {
+  if (source.has(['audit']) && !source.has(['programs']))
+    return [errorAt(source.locationOfKey(['audit']), 'only programs have an audit', 'remove this key')];
   if (programs === undefined) return [];
   const errors = programs.flatMap((program) => [
     ...checkAfter(program, programs, source),

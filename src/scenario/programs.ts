@@ -233,8 +233,8 @@ export interface ProgramPlan
   readonly nodes: readonly string[];
   /** The names of its clients, one per device of each user. Those of the copies come first. Empty for a server. */
   readonly clients: readonly string[];
-  /** For a client, the name of one more copy. */
-  readonly finalReader: string | undefined;
+  /** For a client, the names of the further copies that the audit may start. */
+  readonly finalReaders: readonly string[];
   /** Paths and contents, in the order of the paths. */
   readonly files: readonly (readonly [string, string])[];
   readonly commands: readonly ProgramCommand[];
@@ -250,16 +250,17 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
   .transform((programs, context) => {
     const taken = new Set<string>();
     const present = sortedEntries(programs).filter(([, { count }]) => count !== 0);
+    const readerCount = finalReaderCountOf(present.map(([, stated]) => stated));
     return present.map(([name, stated]): ProgramPlan => {
       const { restart, env, files, role, count: _, reliable, ...program } = stated;
       const { copies, clients: clientCount } = sizesOf(stated);
       const isClient = role === 'client';
       const nameOfCopy = (number: number) => `${isClient && name === 'client' ? 'c' : name}${number}`;
-      const numbered = (length: number) => Array.from({ length }, (_, nth) => nameOfCopy(nth + 1));
+      const numbered = (length: number, first = 1) => Array.from({ length }, (_, nth) => nameOfCopy(first + nth));
       const nodes = copies === 1 && !isClient ? [name] : numbered(copies);
       const clients = isClient ? numbered(clientCount) : [];
-      const finalReader = isClient ? nameOfCopy(clientCount + 1) : undefined;
-      const hostNames = [name, ...(finalReader === undefined ? nodes : [...clients, finalReader])];
+      const finalReaders = isClient ? numbered(readerCount, clientCount + 1) : [];
+      const hostNames = [name, ...(isClient ? [...clients, ...finalReaders] : nodes)];
       const problem = nameProblem(name, hostNames, taken) ?? commandProblem(program) ?? usersProblem(stated);
       if (problem !== undefined) addIssue(context, { problem }, [name], true);
       else checkUpgrade(stated, (issue, key) => addIssue(context, issue, [name, 'upgrade', key], true));
@@ -269,7 +270,7 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
         name,
         nodes,
         clients,
-        finalReader,
+        finalReaders,
         role,
         env: Object.fromEntries(sortedEntries(env)),
         files: sortedKeys(files).map((path) => [path, files[path] ?? ''] as const),
@@ -279,6 +280,19 @@ export const programsSchema: z.ZodType<readonly ProgramPlan[]> = mapOf('programs
       };
     });
   });
+
+/** Equal for programs that may be copies of one server. */
+export function codeOf({ image, run, exec }: Pick<StatedProgram, 'image' | 'run' | 'exec'>): string {
+  return JSON.stringify(image ?? run ?? exec?.[0] ?? '');
+}
+
+/** One for each server that may have a copy, an unrestricted one, and one for the read after the audit's crash. */
+function finalReaderCountOf(programs: readonly StatedProgram[]): number {
+  const servers = programs.filter(({ role }) => role === 'server');
+  const hasCopies = (server: StatedProgram) =>
+    sizesOf(server).copies > 1 || servers.some((other) => other !== server && codeOf(other) === codeOf(server));
+  return servers.filter(hasCopies).reduce((sum, server) => sum + sizesOf(server).copies, 2);
+}
 
 function sizesOf({ count, users, devices = 1 }: Pick<StatedProgram, 'count' | 'users' | 'devices'>) {
   if (users === undefined) return { copies: count ?? 1, clients: count ?? 1 };

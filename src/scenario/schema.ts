@@ -67,6 +67,14 @@ const healSchema = mapping({
     ),
 }).transform((input) => ({ mode: input.mode, withinUs: input.within }));
 
+const auditSchema = mapping({
+  crash: flag()
+    .prefault(false)
+    .describe(
+      'true: at the end of a run of programs, all servers crash, and a new client reads the history again. chaos sets it if persistence is claimed and crashes are allowed.',
+    ),
+});
+
 const composeFile = text();
 const composeFiles = list('paths', composeFile);
 
@@ -134,6 +142,7 @@ export const sections = {
     .describe('Order of events in the same microsecond: fifo or random.'),
   deadlines: deadlinesSchema.prefault({}).describe('Time limits of liveness and bounded-latency.'),
   heal: healSchema.prefault({}).describe('What is healed after the chaos, and how long recovery may take.'),
+  audit: auditSchema.prefault({}).describe('The checks at the end of a run of programs.'),
   limits: limitsSchema.prefault({}).describe('Limits that end a run, and limits for chaos.'),
   sometimes: sometimesSchema
     .prefault([])

@@ -54,6 +54,7 @@ export {
   type SimulatorOptions,
 } from './simulator.ts';
 export type {
+  Confinement,
   Declarations,
   FinalReader,
   InstanceOptions,

@@ -7,12 +7,10 @@ import type {
   ContractViolation,
   DiskReader,
   Message,
-  MessageId,
   NodeId,
   NodeSpec,
   OperationKind,
   Protocol,
-  RoomId,
   Topology,
 } from '../contract/index.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -106,16 +104,29 @@ export interface SparedVolume {
 
 /** The ways to find out what a system has kept, besides the reads of its members and its disk readers. */
 export interface ReadBack {
-  /** The final readers, the most promising one first. */
+  /** The final readers of the client program that is most likely to get the history. */
   finalReaders(): readonly FinalReader[];
+  /** Each set has two or more servers that are copies of each other. */
+  copySets(): readonly (readonly NodeId[])[];
+  /** Of `copies`, the reader reaches only one: the first of `free` that it connects to. It removes that from `free`. */
+  confine(reader: NodeId, copies: readonly NodeId[], free: Set<NodeId>): Confinement;
   /** Returns the messages that it recognizes in the durable files of a server. */
   readonly searchFiles?: (files: Iterable<Uint8Array>, messages: readonly Message[]) => readonly Message[];
 }
 
 export interface FinalReader {
   readonly node: NodeId;
-  /** By room, the history that it has received so far. */
-  readonly deliveredIds: ReadonlyMap<RoomId, ReadonlySet<MessageId>>;
+  readonly status: ProgramStatus;
+}
+
+/** The connections of a confined reader so far. */
+export interface Confinement {
+  /** Undefined until it has connected to one. */
+  readonly copy: NodeId | undefined;
+  /** How often the other copies have refused it. */
+  readonly refusalCount: number;
+  /** Some refusals came after it had connected to its own copy. */
+  readonly hasSoughtOthers: boolean;
 }
 
 /** A node runs a process directly, or a kernel that runs the process. */

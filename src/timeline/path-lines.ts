@@ -233,11 +233,15 @@ function violatingRead(story: Story, id: MessageId): readonly Line[] {
     if (!isObservation(entry, 'readReturned') || !reads.has(entry.detail[0])) return [];
     const isFinal = entry.detail[0] >= firstReadNumber;
     const counts = isFinal ? finding.kind === 'lost' || entry.node === victim : entry.event === finding.event;
-    return counts ? { index, isFinal, node: entry.node, ids: entry.detail[2].map((message) => message.id) } : [];
+    const ids = entry.detail[2].map((message) => message.id);
+    return counts ? { index, isFinal, node: entry.node, from: entry.detail[1], ids } : [];
   });
-  const last = pages.at(-1);
+  // The audit has several readers, and each may read more than once.
+  const last = pages.findLast(({ node }) => node === victim) ?? pages.at(-1);
   if (last === undefined || id !== finding.messageId) return [];
-  const ids = pages.flatMap((page) => (page.node === last.node ? page.ids : []));
+  const ofReader = pages.filter(({ node }) => node === last.node);
+  const firstPage = ofReader.findLastIndex(({ from }) => from === 1);
+  const ids = ofReader.slice(Math.max(0, firstPage)).flatMap((page) => page.ids);
   const found = ids.filter((each) => followed.includes(each));
   const read = last.isFinal ? `the final read, by ${nameOf(last.node)},` : `a read of ${nameOf(last.node)}`;
   const content =

@@ -129,6 +129,7 @@ export function scenarioWith(expect: Scenario['expect'], seed = '1'): Scenario {
     known: [],
     mayLose: [],
     deadlines: { responseUs: 5_000_000, deliveryUs: 5_000_000 },
+    audit: { crash: false },
     heal: { mode: 'all', withinUs: 10_000_000 },
     limits: { events: 1_000_000, virtualUs: 60_000_000, absenceUs: 0, clockStepUs: 0, handlerMs: 10_000 },
     sometimes: [],

@@ -42,7 +42,7 @@ export function simulatedProgram(
     commands: [],
     cpus: 2,
     isReliable: false,
-    finalReader: undefined,
+    finalReaders: [],
   };
   const program: ProgramPlan = { ...defaults, run: basename(file), restartUs: undefined, ...plan };
   const layout = programSystem([program], dirname(file)).layout(topology).nodes;

@@ -37,6 +37,8 @@ type Span = Pick<Interval, 'startUs' | 'endUs'>;
 
 export class FaultLog {
   count = 0;
+  /** The start of the audit's crash. Faults from then on explain exits of programs, but no missing message. */
+  auditCrashSeq = never;
   readonly contacts: Contacts;
   /** Invariant: all lists are in order of the starts. */
   readonly crashes: Fault[] = [];
@@ -142,7 +144,7 @@ export class FaultLog {
   /** Whether a server may have been down between the two events. Always true if the history may omit faults. */
   mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
     const crash = this.crashes.find(({ endSeq }) => endSeq > fromSeq);
-    return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < untilSeq;
+    return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < Math.min(untilSeq, this.auditCrashSeq);
   }
 
   /** All faults within the bounds of place, at any time. */
@@ -269,6 +271,7 @@ export class FaultLog {
 
   /** A server that works again is on no path if it has had no traffic since the sending, nor since the fault began. */
   #isOnPath(fault: Fault, { sentUs = 0 }: MessageRecord, clients: readonly NodeId[]): boolean {
+    if (fault.startSeq >= this.auditCrashSeq) return false;
     const { scope, node, startUs = 0, endSeq } = fault;
     const isOverForServer = scope !== 'client' && node !== undefined && endSeq !== never;
     const isIdle = isOverForServer && (this.#options.lastTrafficUs?.(node) ?? never) < Math.min(sentUs, startUs);

@@ -84,9 +84,11 @@ export class MessageChecker {
     return this.#persistence.of(this.#messages.values());
   }
 
-  /** How much of the history the lists of final readers have left out. */
-  get finalLists(): Pick<PersistenceEvidence, 'isHistoryPartial' | 'isHistoryUnchecked'> {
-    return this.#persistence;
+  /** Whether a room with messages has had no final read, or a final reader's list has left out a part of the history. */
+  get isHistoryUnchecked(): boolean {
+    const { hasShortList, readRooms } = this.#persistence;
+    const isUnread = (room: RoomId) => !readRooms.has(room) && this.committed(room).length > 0;
+    return hasShortList || [...this.#rooms.keys()].some(isUnread);
   }
 
   /** The servers that restarted after a message was confirmed or delivered. */
@@ -213,6 +215,17 @@ export class MessageChecker {
   committed(room: RoomId, beforeSeq = never): readonly MessageId[] {
     const { messages } = this.#room(room);
     return messages.filter(({ committedSeq }) => committedSeq < beforeSeq).map(({ id }) => id);
+  }
+
+  /** The messages that a read lacks. Changes nothing. */
+  gapsOf(read: EventOf<'read'>): ReadGaps {
+    const room = this.#room(read.room);
+    const items = read.items.flatMap(({ message }) => this.#messages.get(message) ?? []);
+    const ofRoom = items.filter((message) => message.room === room);
+    const isOfNewReader = read.extent === 'final' && room.receiverOf(read.node) === undefined;
+    const list = isOfNewReader && ofRoom.length > 0 ? this.#lists.find(room, read.node) : undefined;
+    const isInList = list === undefined || list.isFromStart ? undefined : this.#lists.rangeOf(room, ofRoom);
+    return new ReadGaps(room, read, ofRoom, this.#options.guarantees, isInList);
   }
 
   #account(stage: Accounts['stage'], anomalies: Anomalies): LedgerBuilder {
@@ -457,7 +470,8 @@ export class MessageChecker {
       items.push(message);
       if (message.outcome === 'refused') this.#reportRefused(message, read);
       if (isFinal) this.#losses.stored.set(message, undefined);
-      message.wasRead = !message.isProbe;
+      // Members get nothing after the audit's crash, so a message that appears only then is not owed to them.
+      if (read.seq < this.faults.auditCrashSeq) message.wasRead = !message.isProbe;
       // A later read must not go back behind an entry of the log that this one has shown.
       if (message.appliedSeq !== never) commit(message, read);
       if (sequence.deliveries.has(message)) this.#reportDuplicate(message, read, read.node);
@@ -466,13 +480,11 @@ export class MessageChecker {
     }
     if (guarantees.history === 'none' && (allowsMissedMessages(guarantees) || guarantees.to === 'one')) return;
     const room = this.#room(read.room);
-    const list = isFinal && !room.receiverOf(read.node) ? this.#lists.find(room, read.node) : undefined;
-    const isInList = list === undefined || list.isFromStart ? undefined : this.#lists.rangeOf(room, items);
-    const gaps = new ReadGaps(room, read, items, guarantees, isInList);
-    if (isFinal) this.#persistence.read([...items, ...gaps.owed], [...gaps.beforeList]);
+    const gaps = this.gapsOf(read);
+    if (isFinal) this.#persistence.read(room.name, [...items, ...gaps.owed], [...gaps.beforeList]);
     const advice = isFinal ? this.#retentionAdvice(gaps, items) : '';
     for (const message of gaps.missing) {
-      if (gaps.owed.has(message)) this.#reportUnread(message, read, advice);
+      if (gaps.owed.has(message)) this.#reportUnread(message, read, gaps, advice);
       else if (gaps.beforeList.has(message)) this.#anomalies.excuse('not-delivered', message, 'before-list');
       else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
     }
@@ -506,7 +518,7 @@ export class MessageChecker {
     return listsAllFaults ? undefined : { reason: 'faults-unknown' };
   }
 
-  #reportUnread(message: MessageRecord, read: EventOf<'read'>, advice: string): void {
+  #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
     const commit = describeCommit(message, this.#options);
     const excuse = this.#excuseOfUnread(message);
     if (excuse !== undefined) {
@@ -514,12 +526,31 @@ export class MessageChecker {
       if (read.extent === 'final') this.#readLedger.addExcused(message, read.node, excuse);
     } else if (read.extent === 'final') {
       this.#readLedger.add('findings', message);
-      const crashes = this.faults.describeCrashesAfter(message.sentSeq);
-      const gone = crashes === undefined ? 'gone from the history' : `gone after ${crashes}`;
-      this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}${advice}`);
+      this.#reportGone(message, read, gaps, advice);
     } else {
       this.#report('stale', message, read, (name, who) => `a read of ${who} lacks ${name}, which ${commit} before`);
     }
+  }
+
+  /** A copy lags if it lacks only the newest messages of another copy, and differs if it has skipped one. */
+  #reportGone(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
+    const { nameOfNode } = this.#options;
+    const commit = describeCommit(message, this.#options);
+    const holder = read.source?.holders.get(message.id);
+    if (read.source !== undefined && holder !== undefined) {
+      const differs = gaps.skips(message);
+      const state = `${nameOfNode(read.source.copy)} ${differs ? 'differs' : 'lags'}`;
+      const text = (name: string) => `${state}: it lacks ${name}, which ${commit}, and which ${nameOfNode(holder)} has`;
+      this.#report(differs ? 'accepted-lost' : 'stale', message, read, text);
+      return;
+    }
+    const isAfterAuditCrash = read.seq > this.faults.auditCrashSeq;
+    const cause = isAfterAuditCrash
+      ? 'the audit crashed all servers'
+      : this.faults.describeCrashesAfter(message.sentSeq);
+    const gone = cause === undefined ? 'gone from the history' : `gone after ${cause}`;
+    const remedy = isAfterAuditCrash ? '' : advice;
+    this.#report('accepted-lost', message, read, (name) => `${name} ${commit}, and is ${gone}${remedy}`);
   }
 
   /** `firstNode` got the message before. */

@@ -1,20 +1,19 @@
 /** Tracks whether a history has tested persistence: whether it shows that servers kept a message through a crash. */
 import { defined } from '../../base/assert.ts';
-import type { Guarantees } from '../../contract/index.ts';
+import type { Guarantees, RoomId } from '../../contract/index.ts';
 import type { Fault, FaultLog } from './fault-log.ts';
 import { type MessageRecord, never, type Receiver } from './records.ts';
 import type { Persistence } from './verdict.ts';
 
 export class PersistenceEvidence {
   hasConfirmations = false;
-  /** The final reader's list has ended before the start of some history. */
-  isHistoryPartial = false;
-  /** It has ended even before the messages that the last crash may have wiped. */
-  isHistoryUnchecked = false;
+  /** The list of a final reader has ended before the start of the claimed history. */
+  hasShortList = false;
+  /** The rooms that have had a final read. */
+  readonly readRooms = new Set<RoomId>();
   readonly #guarantees: Guarantees;
   readonly #faults: FaultLog;
   #isTested = false;
-  #hasFinalRead = false;
 
   constructor(guarantees: Guarantees, faults: FaultLog) {
     this.#guarantees = guarantees;
@@ -25,11 +24,11 @@ export class PersistenceEvidence {
     const { persisted, history } = this.#guarantees;
     if (!persisted) return 'not-claimed';
     if (![...messages].some(({ committedSeq }) => committedSeq < this.#lastCrashSeq)) return 'not-exercised';
-    if (this.isHistoryUnchecked) return 'untestable';
+    if (this.hasShortList) return 'untestable';
     if (this.#isTested) return 'tested';
     // Without a history, a message is kept only until it is delivered, so the crash may have found none.
     // A bounded history may have dropped all messages from before the crash.
-    return history === 'none' || this.#hasFinalRead ? 'not-exercised' : 'untestable';
+    return history === 'none' || this.readRooms.size > 0 ? 'not-exercised' : 'untestable';
   }
 
   /** Call this before the delivery is recorded. */
@@ -44,13 +43,10 @@ export class PersistenceEvidence {
   }
 
   /** `checked` are the messages that a final read returned, or had to return. `unchecked` are older than its list. */
-  read(checked: readonly MessageRecord[], unchecked: readonly MessageRecord[]): void {
-    const isBeforeCrash = ({ committedSeq }: MessageRecord) => committedSeq < this.#lastCrashSeq;
-    const isTested = checked.some(isBeforeCrash);
-    this.#hasFinalRead = true;
-    this.#isTested ||= isTested;
-    this.isHistoryPartial ||= unchecked.length > 0;
-    this.isHistoryUnchecked ||= !isTested && unchecked.some(isBeforeCrash);
+  read(room: RoomId, checked: readonly MessageRecord[], unchecked: readonly MessageRecord[]): void {
+    this.readRooms.add(room);
+    this.#isTested ||= checked.some(({ committedSeq }) => committedSeq < this.#lastCrashSeq);
+    this.hasShortList ||= unchecked.length > 0;
   }
 
   get #lastCrashSeq(): number {

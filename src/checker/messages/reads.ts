@@ -43,6 +43,16 @@ export class ReadGaps {
     this.owed = new Set(this.missing.filter((message) => covered.has(message) || denied.has(message.id)));
   }
 
+  /** Whether the read has all that the claimed history covers. */
+  get isWhole(): boolean {
+    return this.owed.size === 0 && this.beforeList.size === 0;
+  }
+
+  /** Whether the read has a message that is newer than this missing one. */
+  skips(message: MessageRecord): boolean {
+    return this.#items.some((item) => precedes(message, item));
+  }
+
   /** Whether the read has the newest messages, and lacks only older ones. */
   get looksLikeRetention(): boolean {
     return this.#items.length > 0 && this.#missingAmongNewest(this.#items.length).length === 0;

@@ -83,6 +83,8 @@ export class Diagnostics implements ProgramStatus {
   readonly persistentFailures = new Map<string, Crash>();
   /** By step, such as `command failover`: the latest reason. */
   readonly commandFailures = new Map<string, string>();
+  failureCount = 0;
+  lastFailure: string | undefined;
   hasCompleted = false;
   /** The URL or the command of `readyCheck` has succeeded for the current process. */
   hasPassedCheck = false;
@@ -151,6 +153,8 @@ export class Diagnostics implements ProgramStatus {
   }
 
   stepFailed(step: string, reason: string): void {
+    this.failureCount++;
+    this.lastFailure = `${step} failed: ${quotable(reason)}`;
     if (step.startsWith('command ')) this.commandFailures.set(step, quotable(reason));
     else
       this.stepFailures.set(step, { count: (this.stepFailures.get(step)?.count ?? 0) + 1, reason: quotable(reason) });

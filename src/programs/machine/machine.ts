@@ -308,7 +308,12 @@ export class ProgramMachine implements Machine<Packet> {
     diagnostics.exited(exit, restartUs !== undefined, host.nowUs());
     const where = exit.error && callSite(this.#withRealPaths(exit.error));
     host.reportExitReason(`${diagnostics.exitReason}`, where ?? this.#describeFrame(diagnostics.exitFrame));
-    if (mayExit) return;
+    if (mayExit) {
+      // The deliveries of a final reader are its read, so only one without any can begin again.
+      const beginsAgain = restartUs !== undefined && diagnostics.deliveredIds.size === 0;
+      if (beginsAgain) host.exit({ restartUs, hasFailed: true, isRequested: false });
+      return;
+    }
     const isRequested = signal !== undefined;
     const isClean = exit.code === 0 || (isRequested && isEndedBy(exit, signal[0]));
     const hasFailed = exit.error !== undefined || !isClean;

@@ -1,5 +1,5 @@
 /**
- * Gives the message checker the evidence of persistence at the end of a run: the final reads of each room's history,
+ * Gives the message checker the evidence of persistence at the end of a run: the final reads by members,
  * and messages on disks.
  */
 import type { RunHistory } from '../../checker/index.ts';
@@ -14,8 +14,10 @@ interface EndedRun {
 }
 
 export function recordPersistence(run: EndedRun): void {
-  const { messages } = run;
-  for (const read of messages.finalReads.values()) messages.add(read);
+  const { simulator, messages } = run;
+  // The audit has chosen among the reads of new readers.
+  const newReaders = simulator.standbyNodes.map(({ id }) => id);
+  for (const read of messages.finalReads.values()) if (!newReaders.includes(read.node)) messages.add(read);
   if (messages.pendingFinding() !== undefined) recordStored(run);
 }
 

@@ -49,6 +49,12 @@ export interface Layout extends Required<SystemLayout> {
   readonly contractViolations: readonly ContractViolation[];
 }
 
+const noReadBack: Layout['readBack'] = {
+  finalReaders: () => [],
+  copySets: () => [],
+  confine: () => ({ copy: undefined, refusalCount: 0, hasSoughtOthers: false }),
+};
+
 const emptyLayout: Omit<Layout, 'contractViolations'> = {
   nodes: [],
   finalReaders: [],
@@ -56,7 +62,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   watchVolumes: () => undefined,
   sparedVolumes: () => [],
   newDiskReader: () => undefined,
-  readBack: { finalReaders: () => [] },
+  readBack: noReadBack,
   diagnosis: noDiagnosis,
   initialFiles: [],
   readers: [],

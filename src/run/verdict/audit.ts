@@ -2,21 +2,22 @@
 import type { Execution } from '../execution.ts';
 import type { Audit } from '../result.ts';
 
-export function auditOf({ phases: { quietUs }, checker, simulator, scenario, sparedVolumes }: Execution): Audit | null {
-  if (quietUs === undefined) return null;
-  const { messages, history } = checker;
-  const isUnread = (room: string) => messages.committed(room).length > 0 && !history.finalReads.has(room);
-  const { isHistoryPartial, isHistoryUnchecked } = messages.finalLists;
+export function auditOf({ phases, checker, simulator, scenario, sparedVolumes }: Execution): Audit | null {
+  const { audit, quietUs = 0 } = phases;
+  if (!audit.hasBegun) return null;
+  const { messages } = checker;
   const restarted = messages.restartedServers;
   const servers = simulator.participants.filter(({ spec }) => spec.role !== 'client');
   // A one-off job, such as a migration, keeps no messages.
   const others = servers.filter(({ id, spec }) => !restarted.has(id) && !spec.program?.hasCompleted);
+  const copies = (isRead: boolean) => servers.filter(({ id }) => audit.copies.get(id) === isRead);
   const spared = sparedVolumes();
   return {
     quietUs,
-    isHistoryUnchecked:
-      scenario.guarantees.history !== 'none' && (isHistoryUnchecked || [...messages.rooms.keys()].some(isUnread)),
-    ...(isHistoryPartial && { isHistoryPartial }),
+    isHistoryUnchecked: scenario.guarantees.history !== 'none' && messages.isHistoryUnchecked,
+    copiesRead: copies(true).map(({ name }) => name),
+    copiesNotRead: copies(false).map(({ name }) => name),
+    hasCrashedServers: audit.crash !== 'none',
     restarted: servers.filter(({ id }) => restarted.has(id)).map(({ name }) => name),
     notRestarted: others.map(({ name }) => name),
     ...(spared.length > 0 && { sparedVolumes: spared }),

@@ -221,6 +221,15 @@ export class NodeControl {
     this.#log.observer.paused(id);
   }
 
+  /** Pauses a client for the rest of the run, once the audit needs nothing more from it. That is no fault. */
+  freeze(id: NodeId): void {
+    const node = this.#node(id);
+    node.retired = true;
+    if (node.state !== 'up') return;
+    node.state = 'paused';
+    this.#serviceQueues.stop(node, 'work');
+  }
+
   /** The process handles all queued events, in order. */
   resume(id: NodeId): void {
     const node = this.#node(id);

@@ -94,6 +94,7 @@ export class Counters {
   firstFaultEvent = Number.POSITIVE_INFINITY;
   /** The same without restarts, which also follow when a program exits by itself. */
   firstInjectedFaultEvent = Number.POSITIVE_INFINITY;
+  #isClosed = false;
   onInstantFault: ((name: string, node: NodeId) => void) | undefined;
 
   constructor(currentEvent: () => number) {
@@ -102,10 +103,15 @@ export class Counters {
 
   /** `struckNode` is given for a fault without a duration, which no other event reports to the checker. */
   count(name: string, struckNode?: NodeId): void {
-    if (this.#counts.size === 0) this.firstFaultEvent = this.#currentEvent();
+    this.firstFaultEvent = Math.min(this.firstFaultEvent, this.#currentEvent());
     if (name !== 'restart') this.firstInjectedFaultEvent = Math.min(this.firstInjectedFaultEvent, this.#currentEvent());
     if (struckNode !== undefined) this.onInstantFault?.(name, struckNode);
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    if (!this.#isClosed) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+  }
+
+  /** Ends the counting. The audit's crash must not pass for a fault that the scenario has planned. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   of(name: string): number {

@@ -20,6 +20,9 @@ export interface ProgramStatus {
   readonly hasLoggedIn: boolean;
   /** It has reported that it keeps trying to subscribe to each of its rooms. */
   readonly isReceiver: boolean;
+  /** How often a step of its client library has failed, and the latest failure: `connect failed: …`. */
+  readonly failureCount: number;
+  readonly lastFailure: string | undefined;
   /** One of its processes has ended with exit code 0. */
   readonly hasCompleted: boolean;
   /** The durations of its timers and timeouts, with three significant digits. Short ones are left out. */

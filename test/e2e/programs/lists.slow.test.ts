@@ -80,13 +80,8 @@ function runWith(edits: readonly Edit[], crashAt: string, guarantees = {}) {
   return simulate(join(folder, 'tutti.yaml'));
 }
 
-it('the newest page tests persistence only if it has a message from before the crash', () => {
-  expect(runWith([onlyNewestPage], '2s')).toMatchObject({
-    verdict: 'held',
-    persistence: 'tested',
-    audit: { isHistoryPartial: true, isHistoryUnchecked: false },
-  });
-  expect(runWith([onlyNewestPage], '850ms')).toMatchObject({ verdict: 'vacuous', persistence: 'untestable' });
+it('the newest page checks only a history that fits into it', () => {
+  expect(runWith([onlyNewestPage], '2s').audit?.isHistoryUnchecked).toBe(true);
   expect(runWith([onlyNewestPage], '850ms', { history: 5 }).verdict).toBe('held');
 });
 

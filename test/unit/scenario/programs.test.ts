@@ -64,7 +64,10 @@ describe('a scenario of programs', () => {
     const text = `${head}  admin: { run: ./a.js, role: client, users: 2, devices: 3 }\nworkload: { senders: [admin] }\n`;
     const { workload, topology, programs } = scenarioOf(text).scenario;
     expect([workload.senders, topology.clients]).toEqual([[1, 2, 3, 7, 8, 9], 9]);
-    expect(programs?.[0]).toMatchObject({ nodes: ['admin1', 'admin2', 'admin3'], finalReader: 'admin7' });
+    expect(programs?.[0]).toMatchObject({
+      nodes: ['admin1', 'admin2', 'admin3'],
+      finalReaders: ['admin7', 'admin8', 'admin9', 'admin10'],
+    });
   });
 
   it('takes the names of clients as members and in operations', () => {

@@ -7,6 +7,7 @@
 import { defined } from '../../../base/assert.ts';
 import type { NodeId } from '../../../contract/index.ts';
 import { addressOf } from './addresses.ts';
+import { Fences } from './fences.ts';
 
 type Transport = 'tcp' | 'udp';
 
@@ -28,6 +29,7 @@ interface Route {
 }
 
 export class Hosts {
+  readonly fences = new Fences();
   readonly #addresses = new Map<string, readonly string[]>();
   /** In lower case. Copies may share one. */
   readonly #ownNames = new Map<NodeId, string>();
@@ -74,8 +76,11 @@ export class Hosts {
     const previous = latest.get(client);
     const first = previous === undefined ? client - 1 : previous + (isSticky ? 0 : 1);
     const order = copies.map((_, nth) => (first + nth) % copies.length);
-    const open = order.find((each) => this.isOpen(defined(copies[each], 'a copy'), transport, port));
-    const index = open ?? first % copies.length;
+    const copyAt = (index: number) => defined(copies[index], 'a copy');
+    const open = order.filter((each) => this.isOpen(copyAt(each), transport, port));
+    const admitting = open.find((each) => this.fences.wouldAdmit(client, copyAt(each)));
+    const index = admitting ?? open[0] ?? first % copies.length;
+    if (open.length > 0) this.fences.connecting(client, copyAt(index));
     latest.set(client, index);
     if (transport === 'udp') return copies[index];
     if (copies.some((copy) => this.#haveListened.has(copy))) this.#earlyTargets.delete(client);
@@ -91,6 +96,10 @@ export class Hosts {
 
   isOpen(node: NodeId, transport: Transport, port: number): boolean {
     return this.#openPorts[transport].get(node)?.includes(port) ?? false;
+  }
+
+  portsOf(node: NodeId): readonly number[] {
+    return Object.values(this.#openPorts).flatMap((ports) => ports.get(node) ?? []);
   }
 
   recordSuccessfulConnect(client: NodeId): void {

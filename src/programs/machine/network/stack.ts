@@ -208,6 +208,7 @@ export class NetworkStack {
     const local = { address: this.#address, port: syn.port };
     const listener = this.#bindings.listenerAt(local);
     if (listener === undefined || this.#table.link === 'down') return false;
+    if (!this.#options.hosts.fences.admits(from, this.#options.host.id)) return false;
     const connection = this.#table.accept(from, syn);
     this.#addIncoming(listener, connection, local, { address: addressOf(from), port: syn.sourcePort });
     this.#table.changed(connection);

@@ -56,12 +56,12 @@ export class Udp {
   }
 
   receive(node: NodeId, packet: UdpPacket): void {
-    const { send, link, notify } = this.#environment;
+    const { host, hosts, send, link, notify } = this.#environment;
     if (link() !== 'up') return;
     const { kind, sourcePort, port } = packet;
     const to = { address: this.#address, port };
     const from = this.#sourceOfPacket(node, sourcePort, to);
-    const socket = this.#socketFor(from, to);
+    const socket = hosts.fences.admits(node, host.id) ? this.#socketFor(from, to) : undefined;
     if (socket !== undefined) {
       const hasChanged = kind === 'udp' ? socket.enqueue(packet.bytes, from, to) : refuse(socket);
       if (hasChanged) notify({ type: 'socket', socket: socket.id, readiness: 'readable' });

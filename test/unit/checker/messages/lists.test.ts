@@ -95,9 +95,9 @@ describe('a list', () => {
   });
 
   it.each([
-    ['m4 m5', 0],
-    ['m5', 1],
-  ])('of a final reader tests persistence only with a message from before the crash: %s', (page, skippedCount) => {
+    ['m1 m2 m3 m4 m5', 0],
+    ['m4 m5', 1],
+  ])('of a final reader tests persistence only if it has the whole history: %s', (page, skippedCount) => {
     const { verdict, skippedChecks } = check(`${four}; crash; ${sent('m5')}; b: m1 m2 m3 m4 m5; reader: ${page}`);
     expect(verdict).toBe('held');
     expect(skippedChecks.filter((each) => each.includes('survive a crash'))).toHaveLength(skippedCount);

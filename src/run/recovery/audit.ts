@@ -1,0 +1,230 @@
+/**
+ * The steps of the audit that read the claimed history of programs:
+ *
+ * 1. A new reader for each copy of the servers that clients use.
+ * 2. An unrestricted new reader, for the rooms that no copy has given.
+ * 3. With `audit.crash`, all servers crash, and a further new reader reads before any new message.
+ *
+ * A room that no new reader can read is left to a member that handles `read`. Step 3 then has no reader, and is omitted.
+ */
+import { defined } from '../../base/assert.ts';
+import type { Read } from '../../checker/index.ts';
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { Diagnosis, FinalReader, ReadBack, SimNode } from '../../simulator/index.ts';
+import type { Symptom } from '../verdict/stuck.ts';
+import type { RecoveryContext } from './context.ts';
+import { CopyReaders } from './copy-readers.ts';
+import type { FinalRead } from './final-read.ts';
+import { NewReader, type Patience, type ReaderContext } from './new-reader.ts';
+
+const pollIntervalUs = 50_000;
+const downtimeUs = 100_000;
+
+export interface AuditOptions extends RecoveryContext {
+  readonly readBack: ReadBack;
+  readonly diagnosis: Diagnosis;
+  /** The scenario's `audit.crash`. */
+  readonly auditsCrash: boolean;
+}
+
+/** Each `yield` lets the run go on until the next poll. */
+type Steps<Result = void> = Generator<void, Result>;
+
+export class HistoryAudit {
+  hasBegun = false;
+  /** From the crash on, it has `failed` until a reader has got all that was readable before. */
+  crash: 'none' | 'failed' | 'survived' = 'none';
+  /** Each copy that had a reader, and whether it was read in any room. */
+  readonly copies = new Map<NodeId, boolean>();
+  readonly #context: AuditOptions & ReaderContext;
+  /** By room, the messages that new readers have got. */
+  readonly #readable = new Map<RoomId, Set<MessageId>>();
+  #unusedReaders: FinalReader[] = [];
+  #awaitsMessages = true;
+
+  constructor(options: AuditOptions, finalRead: FinalRead) {
+    this.#context = { ...options, finalRead, awaitedHistory: (room) => this.#awaitedHistory(room) };
+  }
+
+  /** The rooms that need no read by a member. */
+  get readRooms(): ReadonlySet<RoomId> {
+    return new Set(this.#readable.keys());
+  }
+
+  /**
+   * `awaitsMessages` is false if the run has given up on the messages that are still missing. `done` gets a symptom if
+   * the system does not return from the crash. It is called at once if there is nothing to read.
+   */
+  start(awaitsMessages: boolean, done: (symptom: Symptom | undefined) => void): void {
+    const { simulator, readBack } = this.#context;
+    this.#unusedReaders = [...readBack.finalReaders()];
+    this.#awaitsMessages = awaitsMessages;
+    this.hasBegun = this.#unusedReaders.length > 0;
+    const steps = this.#steps();
+    const resume = () => {
+      const step = steps.next();
+      if (step.done) done(step.value);
+      else simulator.schedule(simulator.nowUs + pollIntervalUs, resume);
+    };
+    resume();
+  }
+
+  *#steps(): Steps<Symptom | undefined> {
+    const { checker, guarantees, auditsCrash, finalRead } = this.#context;
+    if (!this.hasBegun || guarantees.history === 'none') return undefined;
+    const rooms = [...checker.messages.rooms.keys()].filter((room) => checker.messages.committed(room).length > 0);
+    if (rooms.length === 0) return undefined;
+    const unread = () => rooms.filter((room) => !this.#readable.has(room));
+    yield* this.#readCopies(rooms);
+    if (unread().length > 0) yield* this.#readUnrestricted(unread());
+    const needsMembers = unread().some((room) => finalRead.hasReadingMember(room));
+    const canReadAgain = this.#readable.size > 0 && !needsMembers;
+    return auditsCrash && canReadAgain ? yield* this.#crashAndRead() : undefined;
+  }
+
+  *#readCopies(rooms: readonly RoomId[]): Steps {
+    const sets = this.#context.readBack.copySets().filter((copies) => this.#isUsedByClients(copies));
+    const groups = sets.map((copies) => {
+      const readers = copies.map(() => this.#takeReader());
+      return new CopyReaders(this.#context, copies, readers, rooms);
+    });
+    for (const copy of sets.flat()) this.copies.set(copy, false);
+    while (!groups.every(({ isDone }) => isDone)) {
+      yield;
+      for (const group of groups) group.poll();
+    }
+    for (const read of groups.flatMap((group) => rooms.flatMap((room) => group.readsOf(room)))) {
+      this.copies.set(defined(read.source, 'the source of a read').copy, true);
+      this.#record(read);
+    }
+  }
+
+  /** Even a server that forgot everything has the probes. A reader that gets nothing cannot read the history. */
+  *#readUnrestricted(rooms: readonly RoomId[]): Steps {
+    const reader = yield* this.#read(this.#takeReader(), rooms, 'once-begun');
+    for (const read of rooms.flatMap((room) => reader.readOf(room) ?? [])) {
+      if (read.items.length > 0) this.#record(read);
+    }
+  }
+
+  *#read(finalReader: FinalReader, rooms: readonly RoomId[], patience: Patience): Steps<NewReader> {
+    const reader = new NewReader(this.#context, finalReader, rooms);
+    while (!reader.isDone) {
+      yield;
+      reader.poll(patience);
+    }
+    return reader;
+  }
+
+  *#crashAndRead(): Steps<Symptom | undefined> {
+    const { simulator, checker, heal } = this.#context;
+    const servers = simulator.participants.filter(isCrashable);
+    if (servers.length === 0) return undefined;
+    // A probe may have been confirmed during the reads, and members get nothing after the crash.
+    const deadlineUs = simulator.nowUs + (this.#awaitsMessages ? heal.withinUs : 0);
+    while (simulator.nowUs < deadlineUs && checker.pending() !== undefined) yield;
+    this.crash = 'failed';
+    this.#freezeClients();
+    const notReady = yield* this.#restart(servers);
+    return notReady ?? (yield* this.#readAfterCrash());
+  }
+
+  /** A client could send its copy of a lost message again. One that listens on a port is a part of the service. */
+  #freezeClients(): void {
+    const { participants, nodeControl } = this.#context.simulator;
+    for (const { id, spec } of participants) {
+      if (spec.role === 'client' && !spec.program?.isReady) nodeControl.freeze(id);
+    }
+  }
+
+  *#restart(servers: readonly SimNode[]): Steps<Symptom | undefined> {
+    const { simulator, checker, diagnosis, heal } = this.#context;
+    const crashUs = simulator.nowUs;
+    const serving = servers.filter(({ spec }) => spec.program?.isReady);
+    simulator.counters.close();
+    checker.history.auditCrashBegins();
+    diagnosis.onProgress();
+    for (const { id } of servers) simulator.nodeControl.crash(id);
+    while (simulator.nowUs < crashUs + downtimeUs) yield;
+    for (const { id } of servers) simulator.nodeControl.restart(id);
+    for (;;) {
+      yield;
+      const unready = serving.filter(({ spec }) => !spec.program?.isReady);
+      const awaited = unready.find(({ state }) => state === 'up') ?? unready[0];
+      if (awaited === undefined) return undefined;
+      const waitedUs = simulator.nowUs - crashUs;
+      const crashLoop = diagnosis.findCrashLoop(waitedUs);
+      if (crashLoop !== undefined) return { ...crashLoop, reason: `${crashLoop.reason}, ${afterCrash}` };
+      if (waitedUs < heal.withinUs) continue;
+      const reason = `${awaited.name} is not ready ${formatDuration(heal.withinUs)} ${afterCrash}`;
+      return { cause: 'not-ready', nodes: [awaited.id], reason };
+    }
+  }
+
+  /** New readers have got these rooms before, so an empty history is now a lost one, unless the reader keeps failing. */
+  *#readAfterCrash(): Steps<Symptom | undefined> {
+    const { simulator, checker, heal } = this.#context;
+    const rooms = [...this.#readable.keys()];
+    const finalReader = this.#takeReader();
+    const reader = yield* this.#read(finalReader, rooms, 'always');
+    const isFailing = reader.failedUs !== undefined && simulator.nowUs - reader.failedUs < heal.withinUs / 2;
+    const isServed = finalReader.status.hasLoggedIn && !isFailing;
+    const reads = rooms.flatMap((room) => reader.readOf(room) ?? []);
+    const answers = reads.filter(({ items }) => items.length > 0 || reader.answersReads || isServed);
+    const hasLost = answers.some((read) => this.#lacksReadable(read));
+    for (const read of answers) checker.history.add(read);
+    const silentRoom = rooms.find((room) => !answers.some((read) => read.room === room));
+    if (silentRoom !== undefined) return this.#symptomOfSilence(finalReader, silentRoom);
+    if (!hasLost) this.crash = 'survived';
+    return undefined;
+  }
+
+  #lacksReadable(read: Read): boolean {
+    const readable = defined(this.#readable.get(read.room), 'the readable messages of a room');
+    return [...this.#context.checker.history.gapsOf(read).owed].some(({ id }) => readable.has(id));
+  }
+
+  #symptomOfSilence({ node, status }: FinalReader, room: RoomId): Symptom {
+    const { simulator, heal } = this.#context;
+    const silence = `the new client ${simulator.node(node).name} got no message of ${room}`;
+    const failure = status.lastFailure === undefined ? '' : `; its ${status.lastFailure}`;
+    const reason = `${silence} within ${formatDuration(heal.withinUs)} ${afterCrash}${failure}`;
+    return { cause: 'read-back-short', nodes: [node], reason };
+  }
+
+  #record(read: Read): void {
+    const readable = this.#readable.get(read.room) ?? new Set();
+    for (const { message } of read.items) readable.add(message);
+    this.#readable.set(read.room, readable);
+    this.#context.checker.history.add(read);
+  }
+
+  #takeReader(): FinalReader {
+    return defined(this.#unusedReaders.shift(), 'an unused final reader');
+  }
+
+  #isUsedByClients(copies: readonly NodeId[]): boolean {
+    const { simulator, checker } = this.#context;
+    const { contacts } = checker.messages.faults;
+    const clients = simulator.participants.filter(({ spec }) => spec.role === 'client');
+    return clients.some(({ id }) => copies.some((copy) => contacts.arePeers(id, copy)));
+  }
+
+  /** A run that has given up does not wait again for a message that nobody got, once a later one has come. */
+  #awaitedHistory(room: RoomId): readonly MessageId[] {
+    const { messages } = this.#context.checker;
+    const history = messages.committed(room);
+    if (this.#awaitsMessages) return history;
+    return history.filter((id) => id === history.at(-1) || messages.messages.get(id)?.firstReceiver !== undefined);
+  }
+}
+
+const afterCrash = 'after the audit crashed all servers';
+
+/** A program that has completed does not run. */
+function isCrashable({ spec, state, retired }: SimNode): boolean {
+  const isRunning = state === 'up' && spec.program?.isRunning === true;
+  const isSpared = spec.role === 'client' || spec.isReliable === true || retired;
+  return isRunning && !isSpared;
+}

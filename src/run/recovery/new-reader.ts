@@ -1,0 +1,170 @@
+/**
+ * One final reader, from its boot until it has the history or has waited long enough. A program that handles `read` is
+ * asked, and asked again while its answer is short. Of any other program, the deliveries count as the read.
+ */
+import type { Read } from '../../checker/index.ts';
+import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
+import type { FinalReader } from '../../simulator/index.ts';
+import type { RecoveryContext } from './context.ts';
+import type { FinalRead } from './final-read.ts';
+
+/** A reader waits this long for more: if it has all messages, and if it has none or lacks only older ones. */
+const duplicatesWaitUs = 2_000_000;
+const gapsWaitUs = 30_000_000;
+
+/** Before the first `read`, because a program may listen before it has connected, and after each short answer. */
+const askGapUs = 1_000_000;
+
+/** A `read` without an answer is repeated after this time, which doubles. */
+const firstTimeoutUs = 4_000_000;
+
+/**
+ * `none`: the reader gives up after `gapsWaitUs`. `once-begun`: a history that has begun, and has not reached its newest
+ * message, may only be slow, and gets `heal.within`. `always`: so does one that has not begun.
+ */
+export type Patience = 'none' | 'once-begun' | 'always';
+
+export interface ReaderContext extends RecoveryContext {
+  readonly finalRead: FinalRead;
+  /** The messages to wait for, oldest first. */
+  awaitedHistory(room: RoomId): readonly MessageId[];
+}
+
+/** The reads of one room, for a program that handles `read`. */
+interface Asking {
+  dueUs: number;
+  timeoutUs: number;
+  /** The first position of the unanswered page, and the highest such position so far. */
+  from: number | undefined;
+  farthest: number;
+  /** The messages of the latest complete answer. */
+  ids: ReadonlySet<MessageId>;
+  isWhole: boolean;
+}
+
+export class NewReader {
+  readonly node: NodeId;
+  /** When the program last reported a failure, such as a refused connection. */
+  failedUs: number | undefined;
+  readonly #context: ReaderContext;
+  readonly #status: FinalReader['status'];
+  readonly #rooms: readonly RoomId[];
+  readonly #asking = new Map<RoomId, Asking>();
+  #receivedCount = 0;
+  #failureCount = 0;
+  #advancedUs: number;
+  #isDone = false;
+
+  /** Boots the reader. */
+  constructor(context: ReaderContext, { node, status }: FinalReader, rooms: readonly RoomId[]) {
+    this.node = node;
+    this.#context = context;
+    this.#status = status;
+    this.#rooms = rooms;
+    this.#advancedUs = context.simulator.nowUs;
+    context.simulator.nodeControl.restart(node);
+  }
+
+  get isDone(): boolean {
+    return this.#isDone;
+  }
+
+  get hasReceived(): boolean {
+    return this.#receivedCount > 0;
+  }
+
+  get hasWholeRoom(): boolean {
+    return this.#rooms.some((room) => this.#hasAll(room));
+  }
+
+  get answersReads(): boolean {
+    return this.#status.handledRequests.has('read');
+  }
+
+  /** Defined once the reader is done, unless it has not answered. */
+  readOf(room: RoomId): Read | undefined {
+    return this.#context.checker.history.finalReadOf(this.node, room);
+  }
+
+  poll(patience: Patience): void {
+    const { nowUs } = this.#context.simulator;
+    if (this.#isDone) return;
+    if (this.answersReads) for (const room of this.#rooms) this.#ask(room);
+    if (this.#status.failureCount > this.#failureCount) this.failedUs = nowUs;
+    this.#failureCount = this.#status.failureCount;
+    const receivedCount = this.#rooms.reduce((sum, room) => sum + this.#receivedIn(room).size, 0);
+    if (receivedCount > this.#receivedCount) this.#advancedUs = nowUs;
+    this.#receivedCount = Math.max(this.#receivedCount, receivedCount);
+    if (nowUs - this.#advancedUs >= this.#waitUs(patience)) this.finish();
+  }
+
+  finish(): void {
+    const { simulator, finalRead } = this.#context;
+    if (this.#isDone) return;
+    this.#isDone = true;
+    if (!this.answersReads) for (const room of this.#rooms) finalRead.read(this.node, room);
+    simulator.nodeControl.freeze(this.node);
+  }
+
+  #waitUs(patience: Patience): number {
+    const { withinUs } = this.#context.heal;
+    const short = this.#rooms.filter((room) => !this.#hasAll(room));
+    if (short.length === 0) return this.answersReads ? 0 : Math.min(duplicatesWaitUs, withinUs);
+    const isUnderWay = short.some((room) => this.#isUnderWay(room, patience));
+    return isUnderWay ? withinUs : Math.min(gapsWaitUs, withinUs);
+  }
+
+  #hasAll(room: RoomId): boolean {
+    if (this.answersReads) return this.#asking.get(room)?.isWhole === true;
+    const received = this.#receivedIn(room);
+    return this.#context.awaitedHistory(room).every((id) => received.has(id));
+  }
+
+  #isUnderWay(room: RoomId, patience: Patience): boolean {
+    const received = this.#receivedIn(room);
+    if (received.size === 0) return patience === 'always';
+    const newest = this.#context.awaitedHistory(room).at(-1);
+    const lacksNewest = newest !== undefined && !received.has(newest);
+    return lacksNewest && patience !== 'none';
+  }
+
+  #receivedIn(room: RoomId): ReadonlySet<MessageId> {
+    return (this.answersReads ? this.#asking.get(room)?.ids : this.#status.deliveredIds.get(room)) ?? new Set();
+  }
+
+  #ask(room: RoomId): void {
+    const { simulator, finalRead } = this.#context;
+    const { nowUs } = simulator;
+    const asking = this.#asking.get(room) ?? firstAsking(nowUs + askGapUs);
+    this.#asking.set(room, asking);
+    const from = finalRead.pendingPageOf(this.node, room);
+    const hasAnswered = from !== asking.from;
+    asking.from = from;
+    if (hasAnswered && from === undefined) this.#onLastPage(room, asking);
+    if (hasAnswered && from !== undefined) this.#onPage(from, asking);
+    if (asking.isWhole || nowUs < asking.dueUs) return;
+    if (from !== undefined) asking.timeoutUs *= 2;
+    asking.from = 1;
+    asking.dueUs = nowUs + asking.timeoutUs;
+    finalRead.read(this.node, room);
+  }
+
+  #onPage(nextFrom: number, asking: Asking): void {
+    const { nowUs } = this.#context.simulator;
+    asking.dueUs = nowUs + asking.timeoutUs;
+    if (nextFrom > asking.farthest) this.#advancedUs = nowUs;
+    asking.farthest = Math.max(asking.farthest, nextFrom);
+  }
+
+  #onLastPage(room: RoomId, asking: Asking): void {
+    const { simulator, checker } = this.#context;
+    const read = this.readOf(room);
+    asking.dueUs = simulator.nowUs + askGapUs;
+    asking.ids = new Set(read?.items.map(({ message }) => message));
+    asking.isWhole = read !== undefined && asking.ids.size > 0 && checker.history.gapsOf(read).isWhole;
+  }
+}
+
+function firstAsking(dueUs: number): Asking {
+  return { dueUs, timeoutUs: firstTimeoutUs, from: undefined, farthest: 1, ids: new Set(), isWhole: false };
+}

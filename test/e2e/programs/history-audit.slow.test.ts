@@ -1,0 +1,140 @@
+/** The audit's reads: from each copy of the servers, and after a crash of all servers. */
+import { readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/api/index.ts';
+import { checkedLines } from '../../../src/report/sections.ts';
+import { tutti } from '../../support/command.ts';
+import { outcomeOf } from '../../support/fixture-chat.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+function program(name: string, traits: string) {
+  return { run: resolve(`test/fixtures/programs/copies/${name}.mjs`), env: { TRAITS: traits }, restart: '200ms' };
+}
+
+function programsOf(traits: string, serverKeys: object = {}) {
+  return {
+    chat: { ...program('server', traits), ...serverKeys },
+    client: { ...program('client', traits), role: 'client', count: 2, after: ['chat'] },
+  };
+}
+
+function run(programs: object, keys: object = {}) {
+  const workload = { broadcasts: 6, every: '100ms' };
+  const scenario = { programs, topology: { rooms: ['general'] }, workload, heal: { within: '5s' }, ...keys };
+  return simulate(join(temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) }), 'tutti.yaml'));
+}
+
+describe('a reader for each copy', () => {
+  const all = ['chat1', 'chat2', 'chat3'];
+  const three = { count: 3 };
+
+  it.each([
+    ['a load balancer', '', {}],
+    ['a DNS name of all copies', '', { balance: 'dns' }],
+    ['their own name', 'by-name', {}],
+    ['a list', 'from-list', {}],
+    ['a list, and handle `read`', 'from-list read', {}],
+  ])('finds a copy that no member uses, if clients pick by %s', (_, traits, keys) => {
+    const { violations, audit } = run(programsOf(`differs ${traits}`, { ...three, ...keys }));
+    expect(violations).toMatchObject([
+      { kind: 'lost', description: expect.stringMatching(/^chat3 differs: it lacks c\d-\d, .* chat[12] has$/) },
+    ]);
+    expect(audit?.copiesRead).toEqual(all);
+  });
+
+  it('takes programs with the same code and port for copies', () => {
+    const server = program('server', 'differs');
+    const client = { ...program('client', 'from-list'), role: 'client', count: 2, after: all };
+    const { violations } = run({ chat1: server, chat2: server, chat3: server, client });
+    expect(violations[0]?.description).toMatch(/^chat3 differs/);
+  });
+
+  it('says that a copy lags, but only after heal.within', () => {
+    expect(run(programsOf('lags from-list', three)).violations).toMatchObject([
+      { kind: 'not-delivered', description: expect.stringMatching(/^chat3 lags/) },
+    ]);
+    const patient = run(programsOf('lags-briefly from-list', three), { heal: { within: '1m' } });
+    expect([outcomeOf(patient), patient.audit?.copiesRead]).toEqual(['held', all]);
+  });
+
+  it('lists the copies that redirect as not read', () => {
+    const result = run(programsOf('redirects by-name', three));
+    expect(outcomeOf(result)).toBe('held');
+    expect(checkedLines([result])).toContain('copies read one by one: chat1; copies not read: chat2, chat3');
+  });
+
+  it.each([
+    ['divides-rooms', { topology: { rooms: ['general', 'random'] } }],
+    ['divides-rooms read', { topology: { rooms: ['general', 'random'] } }],
+    ['divides-messages', { guarantees: { order: 'none' } }],
+  ])('holds for a server that %s', (traits, keys) => {
+    const result = run(programsOf(traits, three), { ...keys, audit: { crash: true } });
+    expect(outcomeOf(result)).toBe('held');
+    expect(result.audit).toMatchObject({ isHistoryUnchecked: false, hasCrashedServers: true });
+    expect(result.audit?.copiesNotRead).toContain('chat3');
+  });
+
+  it('does not wait for a copy that never returns', () => {
+    const faults = [{ at: '100ms', 'power-loss': 'chat3', restart: 'never' }];
+    const result = run(programsOf('from-list', three), { faults, audit: { crash: true } });
+    expect([outcomeOf(result), result.audit?.copiesNotRead]).toEqual(['held', ['chat3']]);
+  });
+});
+
+describe('the crash of all servers', () => {
+  const crash = { audit: { crash: true } };
+
+  it('tests persistence, and counts as no fault of the scenario', () => {
+    const result = run(programsOf(''), crash);
+    expect([outcomeOf(result), result.persistence, [...result.faults]]).toEqual(['held', 'tested', []]);
+    expect(checkedLines([result])).toContain('history read again after a crash of all servers');
+  });
+
+  it.each(['memory', 'memory read', 'memory short-list'])('makes an empty history a lost one: %s', (traits) => {
+    expect(run(programsOf(traits), crash).violations).toMatchObject([
+      { kind: 'lost', description: expect.stringMatching(/is gone after the audit crashed all servers$/) },
+    ]);
+  });
+
+  it.each([
+    ['boots-once', /chat is not ready 5s after the audit crashed all servers/],
+    ['fails-after-restart', /c4 got no message of general within 5s after the audit .*; its receive failed/],
+  ])('is no pass for a server that %s', (traits, reason) => {
+    expect(JSON.stringify(run(programsOf(traits), crash))).toMatch(reason);
+  });
+
+  it('spares a reliable server', () => {
+    const result = run(programsOf('memory', { reliable: true }), crash);
+    expect([outcomeOf(result), result.audit?.hasCrashedServers]).toEqual(['held', false]);
+  });
+
+  it('follows other findings', () => {
+    expect(outcomeOf(run(programsOf('memory repeats'), crash))).toBe('duplicated, lost');
+  });
+
+  function searchFolder(traits: string, chaos: readonly string[]): string {
+    const scenario = { programs: programsOf(traits), workload: { size: '40B' }, heal: { within: '5s' }, chaos };
+    return temporaryFolder({ 'tutti.yaml': JSON.stringify(scenario) });
+  }
+
+  it('shows the search a loss that memory hides, and is part of the failure file', async () => {
+    const folder = searchFolder('ignores-write-errors', ['crashes', 'disk-errors']);
+    const search = await tutti(folder, ['explore', '--situation', 'write-fails', '--workers', '1', '--no-shrink']);
+    expect(search.out).toMatch(/lost .* gone after the audit crashed all servers/);
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.json'));
+    const replay = await tutti(folder, ['replay', `${files[0]}`]);
+    expect(replay.out).toMatch(/gone after the audit crashed all servers/);
+  });
+
+  it('is omitted in later runs if the first run fails at it', async () => {
+    const folder = searchFolder('boots-once', ['crashes']);
+    const { out } = await tutti(folder, ['run', '--situation', 'all-send-at-once']);
+    expect(out).toMatch(/✓ +held/);
+  });
+});
+
+it('leaves a history unchecked if readers show only a short list', () => {
+  expect(run(programsOf('short-list')).audit?.isHistoryUnchecked).toBe(true);
+  expect(run(programsOf('short-list'), { guarantees: { history: 3 } }).audit?.isHistoryUnchecked).toBe(false);
+});
