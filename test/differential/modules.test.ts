@@ -70,3 +70,7 @@ console.log(named, typeof (await import('./generated.cjs')).generated);`;
 it('has the dates, formats, contexts and random values of a Node in UTC', () => {
   expectSameOutput('globals.cjs');
 });
+
+it('keeps the constructors and the properties of the functions that it replaces', () => {
+  expectSameOutput('functions.cjs');
+});

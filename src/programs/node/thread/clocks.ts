@@ -35,7 +35,7 @@ export function replaceDate(global: { readonly Date: DateConstructor }): void {
       Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget === VirtualDate ? target : newTarget),
     apply: () => new RealDate(now()).toString(),
   });
-  replace(RealDate, { now });
+  replace(RealDate, { now: () => now() });
   replace(RealDate.prototype, { constructor: VirtualDate });
   replace(global, { Date: VirtualDate });
 }
@@ -67,10 +67,11 @@ function replacePerformance(): void {
   // Computing takes almost no virtual time, so the loop is always idle.
   replace(binding('performance'), { now: uptimeMs, loopIdleTime: uptimeMs, uvMetricsInfo: () => [0, 0, 0] });
   whenLoaded('internal/perf/event_loop_utilization', (exports) => {
-    exports.eventLoopUtilization = (first?: NodeInternal, second?: NodeInternal) => {
+    const eventLoopUtilization = (first?: NodeInternal, second?: NodeInternal) => {
       const idle = second === undefined ? uptimeMs() - (first?.idle ?? 0) : first.idle - second.idle;
       return { idle, active: 0, utilization: 0 };
     };
+    replace(exports, { eventLoopUtilization });
   });
   replaceEventTimes();
 }

@@ -75,12 +75,29 @@ function aroundLoad(id: string, around: (load: () => void) => void): void {
   };
 }
 
-/** Replaces properties of an object that Node made, writable or not. */
+/** Replaces properties of an object that Node made, writable or not. A constructor stays a constructor. */
 export function replace(owner: object, properties: Readonly<Record<PropertyKey, unknown>>): void {
   for (const name of Reflect.ownKeys(properties)) {
-    const { enumerable = true, configurable = true } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
-    Object.defineProperty(owner, name, { value: properties[name], enumerable, writable: true, configurable });
+    const { enumerable = true, configurable = true, value: real } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
+    const given = properties[name];
+    const needsNew = isConstructor(real) && typeof given === 'function' && !isConstructor(given);
+    const value = needsNew ? asConstructor(given, real) : given;
+    Object.defineProperty(owner, name, { value, enumerable, writable: true, configurable });
   }
+}
+
+function isConstructor(value: unknown): boolean {
+  return typeof value === 'function' && Object.hasOwn(value, 'prototype');
+}
+
+/** Node writes most functions with `function`, so packages can call them with `new`. Arrows and methods refuse that. */
+function asConstructor(replacement: NodeInternal, real: NodeInternal): unknown {
+  function callable(this: unknown, ...args: unknown[]): unknown {
+    return Reflect.apply(replacement, this, args);
+  }
+  callable.prototype = real.prototype;
+  Object.defineProperties(callable, { name: { value: real.name }, length: { value: real.length } });
+  return Object.assign(callable, replacement);
 }
 
 /** This thread and the simulator's thread take turns: only one of them runs at a time. */

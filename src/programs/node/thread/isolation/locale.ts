@@ -82,16 +82,20 @@ export function fixTimeZone(global: Global): void {
   for (const name of Object.getOwnPropertyNames(prototype)) {
     if (/^[gs]etUTC/.test(name)) replace(prototype, { [name.replace('UTC', '')]: prototype[name] });
   }
-  const formatAs = (pattern: string) =>
-    function format(this: Date) {
-      return prototype.toUTCString.call(this).replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, pattern);
-    };
+  const format = (value: Date, pattern: string) =>
+    prototype.toUTCString.call(value).replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, pattern);
   const date = '$1 $3 $2 $4';
   const time = '$5 GMT+0000 (Coordinated Universal Time)';
   replace(prototype, {
-    toString: formatAs(`${date} ${time}`),
-    toDateString: formatAs(date),
-    toTimeString: formatAs(time),
+    toString(this: Date) {
+      return format(this, `${date} ${time}`);
+    },
+    toDateString(this: Date) {
+      return format(this, date);
+    },
+    toTimeString(this: Date) {
+      return format(this, time);
+    },
     getTimezoneOffset(this: Date) {
       return Number.isNaN(this.getTime()) ? Number.NaN : 0;
     },

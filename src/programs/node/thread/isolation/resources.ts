@@ -164,5 +164,7 @@ export function hideGarbageCollection(global: typeof globalThis): void {
     construct: (Real, [finalize], newTarget) =>
       Reflect.construct(Real, [typeof finalize === 'function' ? ignore : finalize], newTarget),
   });
+  replace(StrongRef.prototype, { constructor: StrongRef });
+  replace(SilentRegistry.prototype, { constructor: SilentRegistry });
   replace(global, { WeakRef: StrongRef, FinalizationRegistry: SilentRegistry });
 }

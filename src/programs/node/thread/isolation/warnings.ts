@@ -10,9 +10,10 @@ export function warnOnUse(owner: NodeInternal, names: readonly string[], warning
     return args;
   };
   for (const name of names.filter((each) => owner[each] !== undefined)) {
-    const watched = new Proxy(owner[name], {
+    const watched: NodeInternal = new Proxy(owner[name], {
       apply: (real, receiver, args) => Reflect.apply(real, receiver, check(args)),
-      construct: (Real, args) => new Real(...check(args)),
+      construct: (Real, args, newTarget) =>
+        Reflect.construct(Real, check(args), newTarget === watched ? Real : newTarget),
     });
     replace(owner, { [name]: watched });
   }
