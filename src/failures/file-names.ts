@@ -1,11 +1,11 @@
-/** Chooses the name of a failure file, so that it overwrites no other failure and makes no second copy of its own. */
+/** Chooses the name of a failure file. The same failure reuses its file, and another failure gets a numbered name. */
 import { join } from 'node:path';
 import { FileError } from '../files/file-error.ts';
 import { readText } from '../files/read.ts';
 import { asFound, type Failure } from './failure.ts';
 import { isFailureText, readFailure } from './file.ts';
 
-/** The first of `NAME.json`, `NAME-2.json` and so on whose file in the folder holds no other failure. */
+/** Tries `NAME.json`, `NAME-2.json` and so on. Returns the first name that is free, or that holds this failure. */
 export function availableFileName(folder: string, name: string, failure: Failure): string {
   for (let nth = 1; ; nth++) {
     const numbered = nth === 1 ? name : name.replace(/(\.json)?$/, `-${nth}$1`);

@@ -20,7 +20,7 @@ export interface MilderValue extends Change {
 
 type MilderValues = (run: FailingRun) => readonly MilderValue[];
 
-/** One list for each kind of value, from the mildest result on. Each list is made from the smallest run so far. */
+/** One list of edits for each kind of value, mildest first. Each list starts from the smallest run so far. */
 export const milderValues: readonly MilderValues[] = [
   (run) =>
     sizesBytes.flatMap((bytes) =>

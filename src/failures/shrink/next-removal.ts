@@ -17,7 +17,7 @@ export interface Removable {
 /** The names of items whose joint removal made the failure disappear. So the failure needs at least one of them. */
 export type FailedRemoval = ReadonlySet<string>;
 
-/** Independence is only an assumption, so an item is tried until it has failed on its own. */
+/** Items may depend on each other. So an item counts as needed only after a trial has removed it alone. */
 const almostCertain = 0.99;
 
 /** The items with the greatest expected gain. None if each item is known to be needed. */

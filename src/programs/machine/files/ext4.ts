@@ -121,8 +121,8 @@ export class Ext4Journal {
   }
 
   /**
-   * Call this when a sync begins, and the result once it has made the snapshot durable. The sync commits the whole
-   * transaction, but only if the inode has a change in it.
+   * Call this when a sync begins. Call the returned function once the snapshot is durable.
+   * The sync commits the whole transaction, but only if the inode has a change in it.
    */
   beginSync(content: FileContent, snapshot: Snapshot, isDataOnly: boolean): () => void {
     const state = this.#states.get(content);

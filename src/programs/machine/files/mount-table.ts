@@ -20,7 +20,7 @@ import { childPath, isWithin } from './source-tree.ts';
 
 export interface MachineImage extends DiskImage {
   readonly shares?: readonly Share[];
-  /** The mounts of the machine's own disk. They stay its own also within a shared volume. */
+  /** Mounts on the machine's own disk. They stay private, even if they lie below a shared volume. */
   readonly ownMounts?: readonly string[];
 }
 
@@ -204,7 +204,7 @@ export class MountTable implements Volume {
     return this.takesFaults(node) && this.device.faultInjector.isLyingSync(operationId);
   }
 
-  /** Until the process ends, it has state for this file that other machines cannot see. */
+  /** Records that the process keeps kernel state for this file, such as a mapping, which other machines cannot see. */
   hold(node: Inode): void {
     const share = mountOf(node)?.share;
     if (share !== undefined) getOrCreate(share.volume.holders, node.original, () => new Set()).add(share.node);

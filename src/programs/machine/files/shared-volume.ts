@@ -39,7 +39,7 @@ interface VolumePlan {
 /** Each volume has its own range of inode numbers. */
 const inodesPerVolume = 2 ** 24;
 
-/** The paths that its methods take are those of `overlay`. */
+/** Its methods take paths within `overlay`. */
 export class SharedVolume {
   readonly name: string;
   readonly number: number;
@@ -53,7 +53,7 @@ export class SharedVolume {
   readonly #writers = new Map<string, Map<string, Mounter>>();
   /** The regions that have had several writers since the startup of the run. */
   readonly #spared = new Map<string, readonly string[]>();
-  /** `device` is that of the last writer. It only runs the timers of the journal and the flusher. */
+  /** `device` belongs to the last writer. It only runs the timers of the journal and the flusher. */
   #files: { readonly overlay: Overlay; readonly root: Inode; readonly device: Device } | undefined;
 
   constructor(plan: VolumePlan) {
@@ -82,7 +82,10 @@ export class SharedVolume {
     return node;
   }
 
-  /** As Docker does, it takes the files of the first container that has any, and else the last folder's attributes. */
+  /**
+   * As in Docker, a new volume gets the files of the first container that has some at the mount point. If none has any,
+   * the volume gets the owner and mode of the last container's folder.
+   */
   #format(device: Device) {
     const firstInodeNumber = this.number * inodesPerVolume;
     let chosen: { overlay: Overlay; root: Inode } | undefined;
@@ -102,7 +105,7 @@ export class SharedVolume {
     this.#recordIfSpared(region);
   }
 
-  /** No later writer may lose the changes of this one, so they become durable. */
+  /** Syncs this writer's changes, so that a power loss of a later writer cannot lose them. */
   removeWriter(node: string): void {
     for (const [region, writers] of this.#writers)
       if (writers.delete(node)) this.#makeDurable((each) => each === region);
@@ -130,7 +133,7 @@ export class SharedVolume {
     overlay.mappings.collectAllMappedWrites();
     if (own.length < written.length) {
       this.#makeDurable((region) => !own.includes(region));
-      // The machine that fails has kept its names too, so its persistence is not tested.
+      // The shared journal has committed this machine's directory entries too, so the run does not test its persistence.
       const writers = [...new Set(written.flatMap((region) => this.#writersOf(region)))].sort();
       for (const region of own) this.#spared.set(region, writers);
     }
@@ -138,7 +141,7 @@ export class SharedVolume {
     overlay.mappings.reload();
   }
 
-  /** The data of these regions, and the names of all: they have one journal. */
+  /** Syncs the data of the chosen regions. All regions share one journal, so it commits all directory entries. */
   #makeDurable(isChosen: (region: string) => boolean): void {
     const files = this.overlay.linkedInodes().filter(({ path }) => isChosen(this.#regionOf(path)));
     this.overlay.makeDurable(files.flatMap(({ content }) => content ?? []));
