@@ -20,9 +20,10 @@ export type {
 } from '../failures/failure.ts';
 export type { Replay, ReplayDivergence, ReplayOutcome, Variations } from '../failures/replay.ts';
 export type { ShrinkOptions, ShrinkProgress } from '../failures/shrink/index.ts';
+export type { ChangedEntry } from '../harness/fingerprint.ts';
 export type { ChosenProtocol as LoadedProtocol } from '../harness/prepare.ts';
 export type { Colors } from '../report/format.ts';
-export { type CounterexampleTextOptions, counterexampleText, runText } from '../report/index.ts';
+export type { CounterexampleTextOptions } from '../report/index.ts';
 export type {
   Audit,
   Bounds,
@@ -77,3 +78,4 @@ export {
   type ScenarioSource,
 } from './inputs.ts';
 export { type Run, type SimulateOptions, simulate } from './simulate.ts';
+export { counterexampleText, runText } from './texts.ts';

@@ -6,15 +6,17 @@
 
 import { basename } from 'node:path';
 import { expect, type RunnerTestCase, TestRunner } from 'vitest';
+import { escapeOutput } from '../base/escape.ts';
 import { type Failure, failureFileName } from '../failures/failure.ts';
 import { Deadline } from '../harness/deadline.ts';
-import { colorsAt, counterexampleText, explorationText, foundTexts, passText, runText } from '../report/index.ts';
+import { colorsAt, explorationText, foundTexts, passText } from '../report/index.ts';
 import { isUndecided, type RunResult } from '../run/index.ts';
 import { summarize } from '../search/summary.ts';
 import type { Exploration } from './explore.ts';
 import { replay, shrink, writeFailureFile } from './failures.ts';
 import { rejectUnknownOptions } from './inputs.ts';
 import type { Run } from './simulate.ts';
+import { counterexampleText, runText } from './texts.ts';
 import { currentTimeLimit, provideTimeLimit, type TimeLimit, timeToExploreMs } from './time-limit.ts';
 
 export interface HoldOptions {
@@ -78,7 +80,7 @@ function reportPass(runs: readonly RunResult[]): void {
   const test = TestRunner.getCurrentTest<RunnerTestCase | undefined>();
   // vitest does not know which concurrent test is the current one.
   if (test === undefined || test.concurrent) {
-    console.log(passText(runs));
+    console.log(escapeOutput(passText(runs)));
     return;
   }
   const passes = passesOfTests.get(test) ?? [];
@@ -86,7 +88,7 @@ function reportPass(runs: readonly RunResult[]): void {
   if (passes.push(runs) > 1) return;
   test.context.onTestFinished(({ task }) => {
     passesOfTests.delete(test);
-    if (task.result?.state !== 'fail') console.log(passText(passes.flat()));
+    if (task.result?.state !== 'fail') console.log(escapeOutput(passText(passes.flat())));
   });
 }
 
@@ -162,7 +164,7 @@ function reportText({ summary: { results } }: Exploration, folder: string | fals
   const summary = summarize(results, save);
   const options = { colors: colorsAt(0), out: folder || '.', unwritten };
   const text = [...foundTexts(summary, options), explorationText(summary, options)].join('\n');
-  return [text, ...notes].join('\n\n');
+  return escapeOutput([text, ...notes].join('\n\n'));
 }
 
 function failureText(run: Run, { shrinkRuns, failureFolder }: FailureTextOptions): string {

@@ -7,7 +7,7 @@ import { defined } from '../base/assert.ts';
 import { FileError } from '../files/file-error.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { projectFolderOf } from '../harness/program-files.ts';
-import { currentTrust } from '../harness/trust.ts';
+import { currentTrust, type Trust } from '../harness/trust.ts';
 import { InputError } from '../scenario/errors.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { didYouMean } from '../values/wording.ts';
@@ -32,7 +32,7 @@ type OpenRequest = Parameters<typeof openFailure>[1];
 export interface InspectThreadData {
   readonly file: string;
   readonly request: OpenRequest;
-  readonly trust: readonly string[];
+  readonly trust: Trust;
   readonly memory: Int32Array;
 }
 

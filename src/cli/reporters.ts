@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import { InputError } from '../api/inputs.ts';
 import { failureText, prepareFailure } from '../failures/file.ts';
 import { appendText } from '../files/write.ts';
+import { isTrustedPath } from '../harness/trust.ts';
 import {
   annotations,
   commandLine,
@@ -120,11 +121,11 @@ export function writeReports(
 
   const annotationLines = request.reporters.has('github') ? annotations(exploration, errors(), output.path) : [];
   if (json) {
-    for (const line of annotationLines) terminal.log(line);
+    for (const line of annotationLines) terminal.annotate('stderr', line);
     for (const piece of reportChunks(report())) terminal.print(piece);
   } else {
     presentation.printText();
-    for (const line of annotationLines) terminal.print(line);
+    for (const line of annotationLines) terminal.annotate('stdout', line);
     if (results.bug !== undefined) terminal.log(bugReport(results.bug));
   }
   const summary = environment.GITHUB_STEP_SUMMARY ?? '';
@@ -186,7 +187,9 @@ function explorationPages(
     ),
   );
   const overview = { batches: batches.map(({ batch }) => batch), notes, tables };
-  return reportPages(runs, overview, dirname(results.testCases.at(-1)?.file ?? '.'), terminal);
+  // A shard may name any folder.
+  const folder = dirname(results.testCases.at(-1)?.file ?? '.');
+  return reportPages(runs, overview, isTrustedPath(folder) ? folder : '.', terminal);
 }
 
 function* runLines({ results }: ExplorationSummary): Generator<string> {

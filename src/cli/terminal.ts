@@ -2,14 +2,19 @@ import { subscribe } from 'node:diagnostics_channel';
 import { fstatSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import { format } from 'node:util';
 import chalk from 'chalk';
+import { safeOutput, withTokens } from '../api/safe-output.ts';
+import { escapeControls, escapeLineBreaks } from '../base/escape.ts';
 import { Deadline } from '../harness/deadline.ts';
 import { type Colors, colorsAt } from '../report/format.ts';
 import { ExitCode } from './exit-codes.ts';
 
 export { toolVersion, version } from '../installation/version.ts';
 
-/** The output of a command. */
+export type StreamName = 'stdout' | 'stderr';
+
+/** The output of a command. Control characters in the texts are escaped. */
 export interface Terminal {
   /** For `print`. Errors have no colours, so that terminals recognize their `file:line`. */
   readonly colors: Colors;
@@ -17,8 +22,10 @@ export interface Terminal {
   print(text: string): void;
   /** Prints errors and hints to stderr. */
   log(text: string): void;
-  /** Passes on the output of another program, unchanged. */
-  write(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
+  /** Prints one workflow command for GitHub Actions. `print` and `log` escape such commands. */
+  annotate(stream: StreamName, command: string): void;
+  /** Writes bytes unchanged. Undefined unless the stream is redirected to a file: a pipe may end at a terminal. */
+  fileWriter(stream: StreamName): ((bytes: Uint8Array) => void) | undefined;
   /** Shows a progress line on stderr. The next output replaces it. Without a terminal it is printed once a minute. */
   progress(text: string): void;
   /** Returns the line that the user types. It is absent if nobody can answer. */
@@ -30,8 +37,6 @@ export function processTerminal(): Terminal {
   process.stdout.on('error', exitOnWriteError);
   // An error on stderr cannot be reported, and must not change the exit code.
   process.stderr.on('error', () => undefined);
-  // Protocol code prints to stderr, so that the output of `--json` stays one object.
-  console.log = console.info = console.debug = console.error;
   const isInteractive = process.stderr.isTTY === true && !isEnabled('CI');
   let progressMs = performance.now();
   let hasProgress = false;
@@ -39,34 +44,34 @@ export function processTerminal(): Terminal {
     if (hasProgress) process.stderr.write('\r\u001b[K');
     hasProgress = false;
   };
+  const write = (stream: StreamName, output: string | Uint8Array) => {
+    clear();
+    if (stream === 'stdout') writeResults(output);
+    else process.stderr.write(output);
+  };
   const terminal: Terminal = {
-    colors: colorsAt(isEnabled('NO_COLOR') ? 0 : chalk.level),
-    print(text) {
-      clear();
-      writeResults(`${text}\n`);
-    },
-    log(text) {
-      clear();
-      process.stderr.write(`${text}\n`);
-    },
-    write(stream, bytes) {
-      clear();
-      if (stream === 'stdout') writeResults(bytes);
-      else process.stderr.write(bytes);
-    },
+    colors: withTokens(colorsAt(isEnabled('NO_COLOR') ? 0 : chalk.level)),
+    print: (text) => write('stdout', `${safeOutput(text)}\n`),
+    log: (text) => write('stderr', `${safeOutput(text)}\n`),
+    annotate: (stream, command) => write(stream, `${escapeLineBreaks(escapeControls(command))}\n`),
+    fileWriter: (stream) => (fstatSync(process[stream].fd).isFile() ? (bytes) => write(stream, bytes) : undefined),
     progress(text) {
+      const line = escapeLineBreaks(text);
       if (!isInteractive) {
         if (performance.now() - progressMs < progressEveryMs) return;
         progressMs = performance.now();
-        process.stderr.write(`${text}\n`);
+        terminal.log(line);
         return;
       }
-      clear();
-      process.stderr.write(text.slice(0, (process.stderr.columns || 80) - 1));
+      write('stderr', safeOutput(line).slice(0, (process.stderr.columns || 80) - 1));
       hasProgress = true;
     },
     ...(isInteractive && isatty(0) && { ask }),
   };
+  // Protocol code prints to stderr, so that the output of `--json` stays one object.
+  for (const method of ['log', 'info', 'debug', 'warn', 'error'] as const) {
+    console[method] = (...values: unknown[]) => terminal.log(format(...values));
+  }
   subscribe('tutti:progress', (text) => terminal.progress(String(text)));
   return terminal;
 }
@@ -74,7 +79,7 @@ export function processTerminal(): Terminal {
 /** The terminal itself edits the line, so Ctrl-C ends the process as usual. The end of the input is an empty answer. */
 async function ask(question: string): Promise<string> {
   const { createInterface } = await import('node:readline');
-  process.stderr.write(question);
+  process.stderr.write(safeOutput(question));
   const lines = createInterface({ input: process.stdin, terminal: false });
   const { value = '' } = await lines[Symbol.asyncIterator]().next();
   lines.close();

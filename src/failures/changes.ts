@@ -1,8 +1,10 @@
 /** Finds what has changed since a failure was recorded: the code, binaries, and the scenario file. */
+import { existsSync, realpathSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { changedFiles } from '../harness/fingerprint.ts';
+import { type ChangedEntry, changedEntries, changedFiles } from '../harness/fingerprint.ts';
 import type { PreparedScenario } from '../harness/prepare.ts';
 import { scenariosIn } from '../harness/scenarios-in.ts';
+import { isTrustedPath } from '../harness/trust.ts';
 import { asFound, type Failure } from './failure.ts';
 
 export interface Changes {
@@ -10,6 +12,8 @@ export interface Changes {
   readonly isChanged: boolean;
   /** The files that the recorded run has read, and that differ now. The paths start in the folder of the scenario. */
   readonly changedFiles: readonly string[];
+  /** The changes in the folders that the recorded run has listed. */
+  readonly changedEntries: readonly ChangedEntry[];
   /** The values of `--set` that have changed the stored scenario. */
   readonly sets: readonly string[];
   /** Whether the file's Linux programs ran on another architecture. Then no binary counts as changed. */
@@ -26,16 +30,19 @@ export interface ChangedScenario {
   readonly sections: readonly string[];
 }
 
-/** These describe programs and their claims. `chaos` adds to the other sections, so those differ for each run. */
+/** The sections that describe the programs and their claims. `chaos` changes the other sections for each run. */
 export const systemSections = ['compose', 'programs', 'guarantees', 'deadlines', 'heal'];
 
-export function changesSinceRecording(failure: Failure, prepared: PreparedScenario): Changes {
+/** `filesRead` are those of a new run of the failure, if there is one. */
+export function changesSinceRecording(
+  failure: Failure,
+  prepared: PreparedScenario,
+  filesRead: Iterable<string> = [],
+): Changes {
   const { sets, folder } = prepared;
   const isOtherArchitecture = (failure.architecture ?? process.arch) !== process.arch;
-  const files = changedFilesOf(failure, prepared);
   return {
-    isChanged: hasOtherFingerprint(failure, prepared) || files.length > 0,
-    changedFiles: files,
+    ...codeChangesOf(failure, prepared, filesRead),
     sets,
     isOtherArchitecture,
     changedBinaries: isOtherArchitecture ? [] : changedBinariesOf(failure, prepared),
@@ -45,7 +52,7 @@ export function changesSinceRecording(failure: Failure, prepared: PreparedScenar
 }
 
 export function isCodeChanged(failure: Failure, prepared: PreparedScenario): boolean {
-  return hasOtherFingerprint(failure, prepared) || changedFilesOf(failure, prepared).length > 0;
+  return codeChangesOf(failure, prepared, []).isChanged;
 }
 
 /** False for a protocol that was passed as an object instead of a file: its code is unknown, and its hash is empty. */
@@ -53,8 +60,22 @@ function hasOtherFingerprint({ fingerprint: recorded }: Failure, { fingerprint: 
   return recorded !== current && recorded !== '' && current !== '';
 }
 
-function changedFilesOf({ files = {} }: Failure, { folder }: PreparedScenario): readonly string[] {
-  return folder === undefined ? [] : changedFiles(files, folder);
+/**
+ * The paths come from the failure file, which must not make tutti read outside the project. A program may do that,
+ * through a mount or a linked package. So such a path is compared only if the new run has read it too.
+ */
+function codeChangesOf(failure: Failure, prepared: PreparedScenario, filesRead: Iterable<string>) {
+  const { folder } = prepared;
+  const { files = {}, folders = {} } = failure;
+  const readByRun = new Set([...filesRead].filter((path) => existsSync(path)).map((path) => realpathSync(path)));
+  const isGone = (path: string) => !existsSync(path);
+  const mayRead = (path: string) => readByRun.has(path) || isGone(path) || isTrustedPath(path);
+  const changes = {
+    changedFiles: folder === undefined ? [] : changedFiles(files, folder, mayRead),
+    changedEntries: folder === undefined ? [] : changedEntries(folders, folder, mayRead),
+  };
+  const hasChangedPaths = changes.changedFiles.length + changes.changedEntries.length > 0;
+  return { ...changes, isChanged: hasChangedPaths || hasOtherFingerprint(failure, prepared) };
 }
 
 function changedBinariesOf({ binaries = {} }: Failure, prepared: PreparedScenario): readonly string[] {

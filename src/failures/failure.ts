@@ -5,7 +5,7 @@
 
 import { isAbsolute, relative } from 'node:path';
 import type { Finding, Role, Violation } from '../contract/index.ts';
-import { fileHashes } from '../harness/fingerprint.ts';
+import { fileHashes, folderListings } from '../harness/fingerprint.ts';
 import { type PreparedScenario, runOptionsOf, scenarioForSchedule } from '../harness/prepare.ts';
 import {
   brokenRuleOf,
@@ -57,6 +57,8 @@ export interface Failure {
   readonly fingerprint: string;
   /** For programs: a hash of each file of the user that the run has read. The paths start in `folder`. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The names in each folder of the user that the run has listed, separated by slashes. The paths start in `folder`. */
+  readonly folders?: Readonly<Record<string, string>>;
   /** For programs, by name: the first 16 hex digits of each binary's SHA-256, and the version of `Node.js`. */
   readonly binaries?: Readonly<Record<string, string>>;
   /** `process.arch`, if a Linux program ran. */
@@ -156,6 +158,7 @@ export function failureOfRun(
   const { protocolSpecifier, mutant, fingerprint, data, folder, services, scenarioFile } = prepared;
   const struckFaults = struckFaultsOf(execution);
   const binaries = prepared.binaries();
+  const folders = folder === undefined ? {} : folderListings(execution.filesRead, folder);
   const [, ...otherKinds] = new Set(result.violations.map(kindOfFinding));
   const isTimeout = endsAtRealLimit(violation.signature);
   return {
@@ -169,6 +172,7 @@ export function failureOfRun(
     ...(mutant !== undefined && { mutant }),
     fingerprint,
     ...(folder !== undefined && { files: fileHashes(execution.filesRead, folder, services) }),
+    ...(Object.keys(folders).length > 0 && { folders }),
     ...(binaries.size > 0 && { binaries: Object.fromEntries(binaries) }),
     ...(prepared.scenario.programs?.some(({ run }) => run === undefined) && { architecture: process.arch }),
     ...(services?.secretFiles.length && { secretFiles: services.secretFiles }),
@@ -198,7 +202,7 @@ function nodeCountsOf({ participantsAndUsers }: Simulator): NodeCounts {
   return counts;
 }
 
-/** The input that a shrunk failure was found with. */
+/** A shrunk failure keeps the file name of its original run. */
 export interface FileNameParts {
   readonly inputHash: string;
   /** For failures of `explore --exhaustive`, which uses no seeds, the violated check. */
@@ -217,7 +221,7 @@ export function failureFileName(
   const protocolLabel = mutant === undefined ? protocol : `${protocol}+${mutant}`;
   const name = `${String(scenario.name)}-${protocolLabel}-${violation.kind ?? violation.property}-${seedInFileName(seed)}-${inputHash}.json`;
   // The parts may come from the file of a shard, and must not lead out of the folder.
-  return name.replace(/[/\\]/g, '_');
+  return name.replace(/[/\\\p{Cc}\p{Bidi_Control}]/gu, '_');
 }
 
 /**
@@ -332,7 +336,7 @@ export interface Counterexample {
   readonly elements: readonly CounterexampleElement[];
   /** The values without which the run holds: `a text with line breaks`. */
   readonly values?: readonly string[];
-  /** Their number, if several count as one, as they do in `sizeBeforeShrinking`. */
+  /** The number of elements, if a group of them counts as one. `sizeBeforeShrinking` counts in the same way. */
   readonly size?: number;
   /** Number of elements before shrinking. */
   readonly sizeBeforeShrinking: number;

@@ -5,6 +5,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { type Node as JsonNode, parseTree } from 'jsonc-parser';
 import { z } from 'zod';
 import { findingKinds, makeMessage, type Operation, roles } from '../contract/index.ts';
+import { kindOf } from '../files/read.ts';
 import {
   type ChosenProtocol,
   chooseProtocol,
@@ -12,7 +13,7 @@ import {
   type PreparedScenario,
   prepare,
 } from '../harness/prepare.ts';
-import { refusalOfProtocol } from '../harness/trust.ts';
+import { isTrustedPath, refusalOfProtocol, trustProjectAround } from '../harness/trust.ts';
 import { ScheduleError, type SetupError } from '../run/index.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { InvalidScenario, ScenarioError, SourceLocation } from '../scenario/index.ts';
@@ -125,6 +126,10 @@ export const failureSchema = z.strictObject({
   mutant: z.string().optional(),
   fingerprint: z.string().describe("hash of the protocol's code: 16 hex digits; empty if the protocol was not a file"),
   files: z.record(z.string(), z.string()).optional().describe('hash of each file of the project that the run has read'),
+  folders: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('the names in each folder of the project that the run has listed, separated by slashes'),
   binaries: z
     .record(z.string(), z.string())
     .optional()
@@ -228,7 +233,7 @@ export function readFailure(text: string, file: string): Failure | ScenarioError
   }
 }
 
-/** Prefers unknown keys to missing ones: often a key is misspelled. */
+/** A misspelled key is both unknown and missing. Reports the unknown key, and suggests the missing one. */
 function schemaError(issues: readonly z.core.$ZodIssue[], text: string, file: string): ScenarioError {
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
   const path = (issue?.path ?? []).map((step) => (typeof step === 'symbol' ? String(step) : step));
@@ -351,6 +356,7 @@ export function prepareFailure(
   set?: readonly string[],
 ): PreparedScenario | InvalidScenario {
   const { file, text, failure } = failureFile;
+  trustProjectAround(file);
   try {
     const chosen = protocol === undefined ? protocolOfFailure(failureFile) : chooseProtocol(protocol);
     const folder = findProgramsFolder(failure, file);
@@ -424,23 +430,25 @@ export function findProgramsFolder(failure: Failure, file: string): string | und
   const programs = Object.values((scenario.programs ?? {}) as Readonly<Record<string, { readonly run?: string }>>);
   const paths = [...programs.map((program) => program?.run), scenario.compose].flat();
   const known = paths.find((path): path is string => typeof path === 'string' && !isAbsolute(path));
-  // Any of these files shows where tutti ran.
+  // The folder where tutti ran is the one from which the scenario or a program can be found.
   const signs = [scenarioFile, known && join(folder, known)].flatMap((path) => path ?? []);
   const base = signs.map((path) => findBaseFolder(file, path)).find((each) => each !== undefined);
   return join(base ?? (existsSync(folder) ? '.' : (findBaseFolder(file, folder) ?? '.')), folder);
 }
 
 /**
- * The file of a failure's scenario, relative to the current folder. Undefined if it is gone. A regression has moved
- * with its scenario, so only the name counts.
+ * The file of a failure's scenario, relative to the current folder. Undefined if it is gone, or lies outside the user's
+ * projects. A regression moves with its scenario, so it finds the scenario by its name alone.
  */
 export function findScenarioFile({ scenarioFile, expect }: Failure, file: string): string | undefined {
   if (scenarioFile === undefined) return undefined;
-  const paths =
-    expect === 'held' && isInRegressionFolder(file)
-      ? scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)))
-      : [join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile)];
-  return paths.find((path) => existsSync(path));
+  const isFile = (path: string) => existsSync(path) && kindOf(path) === 'file';
+  if (expect === 'held' && isInRegressionFolder(file)) {
+    const paths = scenarioFoldersOf(file).map((folder) => join(folder, basename(scenarioFile)));
+    return paths.find(isFile);
+  }
+  const path = join(findBaseFolder(file, scenarioFile) ?? '.', scenarioFile);
+  return isFile(path) && isTrustedPath(dirname(path)) ? path : undefined;
 }
 
 export function isInRegressionFolder(file: string): boolean {
@@ -462,8 +470,8 @@ export function regressionFoldersOf(scenarioFile: string): readonly [string, str
 }
 
 /**
- * Paths in a failure file start in the folder where tutti ran: one above the file, or else the current folder. That may
- * be another project, whose files have the same names.
+ * Paths in a failure file start in the folder where tutti ran. This looks for that folder above the file. The current
+ * folder comes later, because it may be another project whose files have the same names.
  */
 function findBaseFolder(file: string, path: string): string | undefined {
   const folders: string[] = [];

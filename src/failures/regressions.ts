@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { kindOf, readFolder, readText } from '../files/read.ts';
 import { scenarioTextOf } from '../harness/own-protocol.ts';
 import { type ChosenProtocol, isProtocolFile, type PreparedScenario } from '../harness/prepare.ts';
+import { trustProjectAround } from '../harness/trust.ts';
 import { errorAt, InputError } from '../scenario/errors.ts';
 import type { Expectation, InvalidScenario, ScenarioError } from '../scenario/index.ts';
 import { readSections } from '../scenario/parse.ts';
@@ -66,7 +67,7 @@ function isJson(text: string): boolean {
   }
 }
 
-/** What a command or a test has chosen in place of the scenario's own values. */
+/** Options of a command or a test that override the scenario. */
 interface Choices {
   readonly set?: readonly string[] | undefined;
   readonly mutant?: string | undefined;
@@ -111,16 +112,16 @@ export function prepareRegression(failureFile: FailureFile): Regression | Invali
 }
 
 /**
- * The failure with the known findings that its scenario file has now. A regression also gets the `systemSections`,
- * or the file of the protocol.
- * `set` applies to the scenario file. Without that file, the failure stays as it is.
+ * Updates a failure with the `known` section of its current scenario file. A regression also gets the `systemSections`
+ * and the protocol's path. `set` applies to the scenario file. If that file is gone, the failure stays as it is.
  *
  * @throws FileError; InputError if the scenario of a regression cannot be read.
  */
 export function withCurrentScenario(failureFile: FailureFile, set: readonly string[] = []): FailureFile {
   const { file, failure } = failureFile;
+  trustProjectAround(file);
   const scenarioFile = findScenarioFile(failure, file);
-  if (scenarioFile === undefined || kindOf(scenarioFile) !== 'file') return failureFile;
+  if (scenarioFile === undefined) return failureFile;
   const isRegression = failure.expect === 'held';
   const read = readSections(scenarioTextOf(scenarioFile, readText(scenarioFile)), scenarioFile, set);
   if ('errors' in read) {
@@ -145,16 +146,16 @@ export function withCurrentScenario(failureFile: FailureFile, set: readonly stri
     ...(takesProtocol && { protocol }),
     ...(failure.found && { found: { ...failure.found, scenario: update(failure.found.scenario) } }),
   };
-  // Errors name lines of the text, so it stays if it can.
+  // Errors give line numbers, so an unchanged failure keeps its original text.
   return isDeepStrictEqual(updated, failure) ? failureFile : { file, text: failureText(updated), failure: updated };
 }
 
 /**
- * Leaves out what only describes the code that had the bug. A failure whose shrinking has not ended lists thousands of
- * decisions, so the run is then kept as it was found.
+ * Drops the hashes and checkpoints, which describe the code with the bug. A partly shrunk failure lists thousands of
+ * decisions, so its regression uses the original run.
  */
 export function asRegression(given: Failure): Failure {
-  const { files, binaries, architecture, checkpoints, ...failure } = given.counterexample?.isMinimal
+  const { files, folders, binaries, architecture, checkpoints, ...failure } = given.counterexample?.isMinimal
     ? given
     : asFound(given);
   return { ...failure, expect: 'held' };

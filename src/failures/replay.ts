@@ -140,7 +140,7 @@ export function replay(
   const isSameRun =
     failure.digest === undefined ? isSameViolation(violation, failure.violation) : result.digest === failure.digest;
   // The place of the first difference matters only if the run was to be the same.
-  const changes = changesSinceRecording(failure, prepared);
+  const changes = changesSinceRecording(failure, prepared, execution.filesRead);
   const divergenceRange =
     isSameRun || sets.length > 0 || changes.isOtherArchitecture
       ? undefined

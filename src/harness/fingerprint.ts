@@ -1,9 +1,9 @@
 /** Hashes of the code under test, to report that it has changed since a failure was recorded. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, isAbsolute, relative, resolve } from 'node:path';
+import { basename, isAbsolute, join, relative, resolve } from 'node:path';
 import { kindOf } from '../files/read.ts';
-import { binariesOf, commandsOf, imageOfProgram, mountsOf } from '../programs/index.ts';
+import { binariesOf, commandsOf, imageOfProgram, mountsOf, visibleNamesIn } from '../programs/index.ts';
 import type { Translation } from '../scenario/compose/translate.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
@@ -47,10 +47,55 @@ export function fileHashes(files: Iterable<string>, folder: string, services?: T
   return Object.fromEntries(paths.sort().map((file) => [relative(base, file), hashOfFile(file).slice(0, 8)]));
 }
 
-/** The paths in `hashes` whose files have other content now, or are gone. */
-export function changedFiles(hashes: Readonly<Record<string, string>>, folder: string): readonly string[] {
+/** No file name contains it. */
+const nameSeparator = '/';
+
+/** By the path from `folder`, the names in each of the `paths` that is a folder. */
+export function folderListings(paths: Iterable<string>, folder: string): Record<string, string> {
   const base = realpathSync(folder);
-  return Object.keys(hashes).filter((path) => hashOfFile(resolve(base, path)).slice(0, 8) !== hashes[path]);
+  const folders = [...paths].filter((path) => kindOf(path) === 'folder').map((path) => realpathSync(path));
+  return Object.fromEntries(
+    folders.sort().map((each) => [relative(base, each) || '.', visibleNamesIn(each).join(nameSeparator)]),
+  );
+}
+
+export function namesOfListing(listing: string): readonly string[] {
+  return listing === '' ? [] : listing.split(nameSeparator);
+}
+
+/** Whether a path from a failure file may be read. It gets the absolute path. */
+type MayRead = (path: string) => boolean;
+
+/** The paths in `hashes` whose files have other content now, or are gone. */
+export function changedFiles(hashes: Readonly<Record<string, string>>, folder: string, mayRead: MayRead): string[] {
+  const base = realpathSync(folder);
+  return Object.keys(hashes).filter((path) => {
+    const file = resolve(base, path);
+    return mayRead(file) && hashOfFile(file).slice(0, 8) !== hashes[path];
+  });
+}
+
+/** A file or folder that has appeared in a listed folder, or has disappeared from it. */
+export interface ChangedEntry {
+  readonly path: string;
+  readonly change: 'new' | 'gone';
+}
+
+export function changedEntries(
+  listings: Readonly<Record<string, string>>,
+  folder: string,
+  mayRead: MayRead,
+): ChangedEntry[] {
+  const base = realpathSync(folder);
+  return Object.entries(listings).flatMap(([path, listing]) => {
+    const listed = resolve(base, path);
+    if (!mayRead(listed)) return [];
+    const before = new Set(namesOfListing(listing));
+    const now = new Set(existsSync(listed) ? visibleNamesIn(listed) : []);
+    return [...new Set([...now, ...before])]
+      .filter((name) => now.has(name) !== before.has(name))
+      .map((name): ChangedEntry => ({ path: join(path, name), change: now.has(name) ? 'new' : 'gone' }));
+  });
 }
 
 /** Empty for a file that cannot be read. */

@@ -144,11 +144,13 @@ export function prepare(
   ];
   if (errors.length > 0) return { errors };
   const mutant = input.mutant ?? scenario.mutant;
+  const isUsersFile = !isUntrusted && kindOf(file) === 'file';
+  if (isUsersFile) trustFile(dirname(file));
   return {
     ...parsed,
     ...loaded,
     file,
-    scenarioFile: isUntrusted || kindOf(file) !== 'file' ? input.scenarioFile : file,
+    scenarioFile: isUsersFile ? file : input.scenarioFile,
     chosen,
     mutant,
     sets: input.set ?? [],
@@ -160,7 +162,7 @@ function composeReaderOf({ file, folder = dirname(file), isUntrusted }: Scenario
   return (request) => {
     for (const path of [request.compose].flat()) {
       if (!isUntrusted) trustFile(resolve(folder, path));
-      const refusal = refusalOfCompose(path, folder);
+      const refusal = isUntrusted && refusalOfCompose(path, folder);
       if (refusal) return { problem: refusal.message, remedy: refusal.remedy };
     }
     return readCompose(request, folder);

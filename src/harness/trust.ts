@@ -1,10 +1,19 @@
 /**
- * A failure file may come from a stranger, so it gets no access that the user has not given. It may use the project in
- * which tutti runs, installed binaries, and whatever the user's own scenarios and options name.
+ * A failure file may come from a stranger, so its content never chooses a project. The user chooses projects with the
+ * working directory and with the paths on the command line. A failure file may use these projects, installed binaries,
+ * and whatever the scenarios of these projects name.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { binariesOf, identityOf, isInProjectOf, isInstalled, locate, mountsOf } from '../programs/index.ts';
+import { dirname, join, resolve } from 'node:path';
+import {
+  binariesOf,
+  foldersBelowHome,
+  identityOf,
+  isInProjectOf,
+  isInstalled,
+  locate,
+  mountsOf,
+} from '../programs/index.ts';
 import type { ProgramPlan } from '../scenario/index.ts';
 import { versionsOf } from '../scenario/programs.ts';
 import { entryFilesOf } from './fingerprint.ts';
@@ -23,6 +32,14 @@ export interface Refusal {
 
 /** The accesses of the scenarios and protocols that the user has given to this thread. */
 const granted = new Set<string>();
+
+/** A real folder in each project that holds a failure file which the user has named. */
+const chosenProjects = new Set<string>();
+
+export interface Trust {
+  readonly accesses: readonly string[];
+  readonly projects: readonly string[];
+}
 
 const keyOf = ({ kind, name }: Access): string => `${kind} ${name}`;
 const fileAccess = (file: string): Access => ({
@@ -55,21 +72,40 @@ export function trustProgram(program: ProgramPlan, folder: string): void {
 }
 
 /** For `inheritTrust` in another thread. */
-export function currentTrust(): readonly string[] {
-  return [...granted];
+export function currentTrust(): Trust {
+  return { accesses: [...granted], projects: [...chosenProjects] };
 }
 
-export function inheritTrust(trust: readonly string[]): void {
-  for (const key of trust) granted.add(key);
+export function inheritTrust({ accesses, projects }: Trust): void {
+  for (const key of accesses) granted.add(key);
+  for (const folder of projects) chosenProjects.add(folder);
 }
 
-/** For a protocol or a compose file. */
+/**
+ * The user has named this failure file, and with it the project in which it lies. A folder of downloads is no project:
+ * it has no package, no repository and no scenario.
+ */
+export function trustProjectAround(failureFile: string): void {
+  const start = dirname(failureFile);
+  if (!existsSync(start) || isInChosenProject(realpathSync(start))) return;
+  const hasMarker = (folder: string) => ['package.json', '.git'].some((name) => existsSync(join(folder, name)));
+  const project = foldersBelowHome(start).find((folder) => hasMarker(folder) || scenariosIn(folder).length > 0);
+  if (project !== undefined) chosenProjects.add(project);
+}
+
+/** Whether a failure file may name this file or folder. */
+export function isTrustedPath(path: string): boolean {
+  return isAllowed(fileAccess(path));
+}
+
+/** For a protocol, a compose file or the folder of a scenario. */
 export function trustFile(file: string): void {
   granted.add(keyOf(fileAccess(file)));
 }
 
 /** Undefined if a failure file may run the program and its next version. Their `cwd` and `run` must exist. */
 export function refusalOfProgram(program: ProgramPlan, folder: string): Refusal | undefined {
+  if (!isTrustedPath(folder)) return refusalOf(fileAccess(folder));
   const refused = accessesOf(program, folder).find((access) => !isAllowed(access) && !isNamedIn(folder, access));
   return refused && refusalOf(refused);
 }
@@ -82,6 +118,7 @@ export function refusalOfProtocol(file: string): Refusal | undefined {
 
 /** Undefined if a failure file may use the compose file. The user wrote that file, so it may name any other. */
 export function refusalOfCompose(path: string, folder: string): Refusal | undefined {
+  if (!isTrustedPath(folder)) return refusalOf(fileAccess(folder));
   const access = fileAccess(resolve(folder, path));
   const isNamed = () => scenariosIn(folder).some(({ scenario }) => [scenario.compose].flat().includes(path));
   return isAllowed(access) || isNamed() ? undefined : refusalOf(access);
@@ -90,18 +127,19 @@ export function refusalOfCompose(path: string, folder: string): Refusal | undefi
 function isAllowed(access: Access): boolean {
   const { kind, name } = access;
   if (granted.has(keyOf(access))) return true;
-  // tutti's own installation has the examples.
-  const isInProject = ['.', import.meta.dirname].some((folder) => isInProjectOf(folder, name));
-  return kind === 'path' ? isInProject : kind === 'binary' && (isInProject || isInstalled(name));
+  if (kind === 'path') return isInChosenProject(name);
+  return kind === 'binary' && (isInChosenProject(name) || isInstalled(name));
 }
 
-/**
- * Whether a scenario file in the folder names the access. It also gives access to its own project, because
- * the user may have run it from another folder.
- */
+function isInChosenProject(realPath: string): boolean {
+  // tutti's own installation has the examples.
+  const folders = ['.', import.meta.dirname, ...chosenProjects];
+  return folders.some((folder) => existsSync(folder) && isInProjectOf(folder, realPath));
+}
+
+/** Whether a scenario file in the folder names the access. The folder must be trusted. */
 function isNamedIn(folder: string, access: Access): boolean {
   const programs = scenariosIn(folder).flatMap(({ scenario }) => scenario.programs ?? []);
-  if (access.kind === 'path' && programs.length > 0 && isInProjectOf(folder, access.name)) return true;
   return programs.some((program) => namedBy(program, folder).map(keyOf).includes(keyOf(access)));
 }
 
@@ -109,7 +147,7 @@ function refusalOf({ kind, name }: Access): Refusal {
   const [reason, remedy] = {
     path: [
       `${name}, which is outside the project of the current folder, ${resolve()}`,
-      'run tutti in the project of the failure; the home folder is no project',
+      'run tutti in the project of the failure, or move the file there; the home folder is no project',
     ],
     binary: [
       `the binary ${name}, which is neither in the project nor on the PATH`,

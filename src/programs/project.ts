@@ -95,10 +95,15 @@ function locateCommands(program: ProgramPlan, version: ProgramPlan, scenarioFold
 
 /** Whether a real path lies in the project or repository of a folder. A folder that holds the home folder is none. */
 export function isInProjectOf(folder: string, path: string): boolean {
+  const folders = foldersBelowHome(folder);
+  const roots = [projectOf(folders, [], realpathSync(folder)), nearestWith('.git', folders)];
+  return roots.some((root) => root && contains(root, path));
+}
+
+/** The real paths of a folder and of those above it, nearest first. Leaves out each one that holds the home folder. */
+export function foldersBelowHome(folder: string): readonly string[] {
   const home = existsSync(homedir()) ? realpathSync(homedir()) : homedir();
-  const start = realpathSync(folder);
-  const folders = ancestorsOf(start).filter((each) => !contains(each, home));
-  return [projectOf(folders, [], start), nearestWith('.git', folders)].some((root) => root && contains(root, path));
+  return ancestorsOf(realpathSync(folder)).filter((each) => !contains(each, home));
 }
 
 /** The smallest of the nested `folders` that holds the program's package, workspace, dependencies and `paths`. */

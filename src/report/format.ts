@@ -1,6 +1,7 @@
 /** Numbers, columns and colours. Independent of the locale, so that output is the same everywhere. */
 
 import { Chalk } from 'chalk';
+import { escapeLineBreaks } from '../base/escape.ts';
 
 /** `1234567` as `1,234,567`. Integers only. */
 export function formatCount(count: number): string {
@@ -61,7 +62,7 @@ export function formatRow(row: readonly string[], widths: readonly number[], col
     const painted = column?.paint === undefined || cell === '' ? cell : column.paint(cell);
     cells.push(column?.align === 'right' ? padding + painted : painted + padding);
   });
-  return cells.join('  ').trimEnd();
+  return escapeLineBreaks(cells.join('  ').trimEnd());
 }
 
 /** Colours by meaning. Without colours, each function returns its text unchanged. */

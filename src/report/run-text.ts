@@ -248,12 +248,7 @@ function formatWallTime(wallMs: number): string {
   return shortDuration(Math.round(wallMs) * 1000);
 }
 
-/**
- * One run: verdict, violations, and what it exercised. Without a final line end.
- *
- * @example
- * console.log(runText(simulate('tutti.yaml')));
- */
+/** One run: verdict, violations, and what it exercised. Without a final line end. */
 export function runText(run: RunResult, colors: Colors = noColors): string {
   return [
     runHeadline(run, colors),
@@ -285,12 +280,7 @@ export interface CounterexampleTextOptions {
   readonly file?: string | undefined;
 }
 
-/**
- * A replayed failure: the violation, the events that led to it, what remains after shrinking, and how to repeat it.
- *
- * @example
- * console.log(counterexampleText(replay('failures/lost.json')));
- */
+/** A replayed failure: its violation, its timeline, what remains after shrinking, and how to repeat it. */
 export function counterexampleText(
   { failure, result }: Pick<Replay, 'failure' | 'result'>,
   { colors = noColors, file }: CounterexampleTextOptions = {},

@@ -1,8 +1,9 @@
 /** The labelled sections of a text report: guarantees, what the runs exercised, warnings and notes. */
 
+import { escapeLineBreaks } from '../base/escape.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
-import type { ChangedScenario } from '../failures/changes.ts';
+import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
 import { nameOfRun, type Percentiles, type RunResult } from '../run/index.ts';
 import { commandLine } from './command.ts';
@@ -120,11 +121,13 @@ export function crashLines(runs: readonly RunResult[]): string[] {
 
 /** Lines with a label in the left margin. Empty if there are no lines. */
 export function section(label: string, lines: readonly string[], color: (text: string) => string): string[] {
-  return lines.map((text, index) =>
-    index === 0
-      ? `  ${color(label)}${' '.repeat(Math.max(2, labelWidth + 1 - label.length))}${text}`
-      : `${' '.repeat(labelWidth + 3)}${text}`,
-  );
+  return lines
+    .map(escapeLineBreaks)
+    .map((text, index) =>
+      index === 0
+        ? `  ${color(label)}${' '.repeat(Math.max(2, labelWidth + 1 - label.length))}${text}`
+        : `${' '.repeat(labelWidth + 3)}${text}`,
+    );
 }
 
 /** A list, wrapped between its items. */
@@ -312,6 +315,7 @@ export interface ChangesSinceRecording {
   readonly isChanged: boolean;
   readonly isOtherArchitecture: boolean;
   readonly changedFiles: readonly string[];
+  readonly changedEntries: Changes['changedEntries'];
   readonly changedBinaries: readonly string[];
   readonly changedScenario: ChangedScenario | undefined;
   /** Name and version of this tutti. */
@@ -322,10 +326,11 @@ const maxChangedFiles = 3;
 
 /** `file` is the failure file. */
 export function changesSinceRecordingSection(changes: ChangesSinceRecording, file: string, colors: Colors): string[] {
-  const { failure, isChanged, changedFiles, isOtherArchitecture, changedBinaries, changedScenario, toolVersion } =
-    changes;
-  const more = changedFiles.length > maxChangedFiles ? ` and ${changedFiles.length - maxChangedFiles} more` : '';
-  const names = changedFiles.length === 0 ? '' : `: ${changedFiles.slice(0, maxChangedFiles).join(', ')}${more}`;
+  const { failure, isChanged, isOtherArchitecture, changedBinaries, changedScenario, toolVersion } = changes;
+  const entries = new Map(changes.changedEntries.map(({ path, change }) => [path, `${path} is ${change}`]));
+  const paths = [...changes.changedFiles.filter((path) => !entries.has(path)), ...entries.values()];
+  const more = paths.length > maxChangedFiles ? ` and ${paths.length - maxChangedFiles} more` : '';
+  const names = paths.length === 0 ? '' : `: ${paths.slice(0, maxChangedFiles).join(', ')}${more}`;
   const lines = isChanged ? [`the code under test has changed since the file was written${names}`] : [];
   if (isOtherArchitecture)
     lines.push(`the file was written on ${failure.architecture}, so this replay compares only the finding`);

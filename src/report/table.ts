@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../base/assert.ts';
+import { escapeLineBreaks } from '../base/escape.ts';
 import { nameOfKind, type RunResult } from '../run/index.ts';
 import type { PlanTable, TriedSituation } from '../search/plan-table.ts';
 import { triedLines } from './bounds.ts';
@@ -259,7 +260,8 @@ export function tableText({ columns, rows, facts, advice }: ResultTable, colors:
   const indent = ' '.repeat(widths.reduce((total, width) => total + width + 3, 2));
   const lines = grid.map(({ name, cells }) => {
     const texts = cells.map(
-      ({ text, mark }, column) => ' '.repeat(widthOf(column + 1) - text.length) + (text && colors[mark](text)),
+      ({ text, mark }, column) =>
+        ' '.repeat(widthOf(column + 1) - text.length) + (text && colors[mark](escapeLineBreaks(text))),
     );
     const paths = cells.flatMap(({ files }) => files).join(`\n${indent}`);
     return `  ${[name.padEnd(widthOf(0)), ...texts, paths].join('   ')}`.trimEnd();

@@ -1,5 +1,6 @@
 /** A failure as text: the violation, its timeline, the state of the disks, and the shrunk counterexample. */
 
+import { escapeLineBreaks } from '../base/escape.ts';
 import type { Counterexample, Failure, NodeCounts } from '../failures/failure.ts';
 import type { CopiesBeforeLoss, FailureReport } from '../run/index.ts';
 import { type CommandCall, commandLine } from './command.ts';
@@ -22,10 +23,10 @@ export function findingLines(run: FailureReport, colors: Colors, { source, repea
       : findingHeadline({ ...violation, description: withRemark(violation.description, run) }, colors);
   const [first, ...rest] = headline.split('\n');
   return [
-    `  ${first}${source === undefined ? '' : `   ${colors.strong(source)}`}`,
+    `  ${first}${source === undefined ? '' : `   ${colors.strong(escapeLineBreaks(source))}`}`,
     ...rest.map((line) => `    ${line}`),
-    ...timelineLines(run, colors),
-    ...lastOutputLines(run, colors),
+    ...timelineLines(run, colors).map(escapeLineBreaks),
+    ...lastOutputLines(run, colors).map(escapeLineBreaks),
     ...section('on disk', run.copiesBeforeLoss ? describeCopiesBeforeLoss(run.copiesBeforeLoss) : [], colors.warn),
     ...section('repeat', repeat === undefined ? [] : [commandLine(repeat)], colors.strong),
   ];

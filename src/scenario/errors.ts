@@ -1,5 +1,6 @@
-/** Errors in the user's input. Imports nothing, so that every command can load it quickly. */
+/** Errors in the user's input. Imports only `base`, so that every command can load it quickly. */
 
+import { escapeLineBreaks, escapeOutput } from '../base/escape.ts';
 import { itemAt } from '../base/lists.ts';
 
 /** A position in a file, counted from 1. With `line` 0, `file` names a whole file, a folder or an option. */
@@ -23,9 +24,9 @@ export const maxErrors = 20;
 /** `file:line:column: message`, and the remedy indented on a line of its own. */
 export function formatError(error: ScenarioError): string {
   const location = error.line === 0 ? error.file : `${error.file}:${error.line}:${error.column}`;
-  return error.remedy === undefined
-    ? `${location}: ${error.message}`
-    : `${location}: ${error.message}\n  ${error.remedy}`;
+  const lines = `${escapeLineBreaks(location)}: ${error.message}${error.remedy === undefined ? '' : `\n  ${error.remedy}`}`;
+  // A quoted name may have line breaks, and must not look like a line of tutti.
+  return lines.replace(/\n(?=\S)/g, '\n  ');
 }
 
 /** A message may quote a name of any length, or the output of tools. */
@@ -58,7 +59,8 @@ export class InputError extends Error {
   readonly errors: readonly ScenarioError[];
 
   constructor(errors: readonly ScenarioError[]) {
-    super(errors.map(formatError).join('\n'));
+    // A test runner prints this message as it is.
+    super(escapeOutput(errors.map(formatError).join('\n')));
     this.errors = errors;
   }
 

@@ -16,6 +16,7 @@ import { type JobOptions, Jobs, type PlanListener } from './jobs.ts';
 import { type ExplorationResults, isInShard, type Shard, type TestCase, testCaseOf, unsharded } from './results.ts';
 import { isSameJob, type Job, type JobRunner, type SeedListener, SeedLoop, type SeedLoopOptions } from './seed-loop.ts';
 import { countVariations, type ShrinkListener, shrinkFailures } from './shrink-failures.ts';
+import { type TestedCode, testedCodeOf } from './tested-code.ts';
 import { openPool, type PoolOptions } from './workers/pool.ts';
 import type { TestCaseSource } from './workers/tasks.ts';
 
@@ -106,6 +107,7 @@ export async function explore(plan: ExplorePlan, given: ExplorationOptions): Pro
   return {
     toolVersion: options.toolVersion,
     fingerprint: explorationFingerprint(plan, options),
+    ...(options.shard && { code: codeOf(plan, loop) }),
     testCases,
     isTimeLimited: missing > 0 || options.seeds === undefined,
     plans: searches
@@ -178,19 +180,18 @@ function missingJobs(searches: readonly Jobs[], options: ExplorationOptions, loo
   return missing.reduce((sum, count) => sum + count, 0);
 }
 
-/** A hash of scenarios, code and options. Shards with the same hash belong together. */
+function codeOf({ regressions, scenarios }: ExplorePlan, { filesRead }: SeedLoop): readonly TestedCode[] {
+  const testCases = [...regressions, ...scenarios];
+  return testCases.map(({ prepared }, testCase) => testedCodeOf(prepared, filesRead.get(testCase) ?? new Set()));
+}
+
+/** A hash of scenarios and options. Shards with the same hash belong together. */
 function explorationFingerprint({ regressions, scenarios }: ExplorePlan, options: ExplorationOptions): string {
   const { seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst } = options;
   const optionsText = JSON.stringify({ seeds, firstSeed, situations, forMs, selfCheckPpm, shrinkRuns, stopOnFirst });
   const texts = [
-    ...regressions.map(({ failureFile, prepared }) => [failureFile.text, prepared.fingerprint]),
-    ...scenarios.map(({ input, prepared }) => [
-      input.text,
-      input.set,
-      prepared.mutant,
-      prepared.protocolSpecifier,
-      prepared.fingerprint,
-    ]),
+    ...regressions.map(({ failureFile }) => failureFile.text),
+    ...scenarios.map(({ input, prepared }) => [input.text, input.set, prepared.mutant, prepared.protocolSpecifier]),
   ];
   return fingerprintOf([['', optionsText], ...texts.map((text, index) => [`${index}`, JSON.stringify(text)] as const)]);
 }

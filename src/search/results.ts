@@ -15,6 +15,7 @@ import {
 } from '../run/index.ts';
 import type { Expectation, KnownFinding, ScenarioError } from '../scenario/index.ts';
 import type { RunCost } from '../simulator/index.ts';
+import type { TestedCode } from './tested-code.ts';
 
 /** A scenario or a regression that is explored. */
 export interface TestCase {
@@ -157,8 +158,10 @@ export interface Timing {
 export interface ExplorationResults {
   /** The name and version of tutti. */
   readonly toolVersion: string;
-  /** A hash of scenarios, code and options, equal for all shards of an exploration. */
+  /** A hash of scenarios and options, equal for all shards of an exploration. */
   readonly fingerprint: string;
+  /** Only for a shard: the code of each test case. */
+  readonly code?: readonly TestedCode[];
   readonly testCases: readonly TestCase[];
   /** Whether a time limit decided the number of runs. */
   readonly isTimeLimited: boolean;

@@ -6,6 +6,7 @@
 
 import { defined } from '../base/assert.ts';
 import { itemAt } from '../base/lists.ts';
+import { getOrCreate } from '../base/maps.ts';
 import type { Profile } from '../chaos/index.ts';
 import type { Deadline } from '../harness/deadline.ts';
 import type { RunResult } from '../run/index.ts';
@@ -83,6 +84,8 @@ export interface Job extends JobId {
 export class SeedLoop {
   /** By test case. A test case with an error gets no more runs. */
   readonly setupErrors = new Map<number, ScenarioError>();
+  /** By test case, the real paths of the files and folders that its runs have read. */
+  readonly filesRead = new Map<number, Set<string>>();
   bug: { readonly message: string; readonly stack: string } | undefined;
   readonly testCases: readonly TestCase[];
   readonly #pool: Pool;
@@ -265,6 +268,8 @@ export class SeedLoop {
     if (generated !== undefined) this.#generated.set(result, generated);
     const ran = { testCase, jobIndex, result, selfCheck: undefined, ...(syncPoint && { syncPoint }) };
     this.#runs.push(ran);
+    const filesRead = getOrCreate(this.filesRead, testCase, () => new Set());
+    for (const path of reply.filesRead) filesRead.add(path);
     const exits = reply.failures.filter(({ failure }) => isAllowedExit(failure.violation));
     for (const exit of exits) {
       const during = result.situations.findLast(({ startUs }) => startUs <= exit.failure.violation.atUs)?.name;

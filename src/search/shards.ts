@@ -5,10 +5,12 @@
  */
 
 import { createHash } from 'node:crypto';
+import { z } from 'zod';
 import { itemAt } from '../base/lists.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { failureText, readFailure } from '../failures/file.ts';
-import { errorAt } from '../scenario/errors.ts';
+import { FileError } from '../files/file-error.ts';
+import { errorAt, InputError } from '../scenario/errors.ts';
 import type { ScenarioError } from '../scenario/index.ts';
 import { savedFailures } from './failure-groups.ts';
 import type {
@@ -20,6 +22,7 @@ import type {
   RunWithoutResult,
   Shard,
 } from './results.ts';
+import { differencesBetween } from './tested-code.ts';
 
 export interface ShardFile {
   readonly file: string;
@@ -38,9 +41,14 @@ export interface MergeResult {
   readonly problems: readonly ShardProblem[];
 }
 
-/** Leaves out shards of other explorations and duplicates, and reports them and missing shards as problems. */
+/**
+ * Leaves out shards of other explorations and duplicates, and reports them and missing shards as problems.
+ *
+ * @throws InputError if two shards ran different code. Nothing shows which of them is current.
+ */
 export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeResult {
   const reference = mostCommonExploration(files);
+  requireSameCode(files.filter((one) => explorationKey(one) === explorationKey(reference)));
   const problems: ShardProblem[] = [];
   const byIndex = new Map<number, ShardFile>();
   const { of } = reference.results.shard ?? { of: 1 };
@@ -59,6 +67,30 @@ export function mergeShards(files: readonly [ShardFile, ...ShardFile[]]): MergeR
   }
   const all = [...byIndex].sort(([one], [another]) => one - another).map(([, { results }]) => results);
   return { results: joinResults(all, reference.results, byIndex.size < of), problems };
+}
+
+const maxNamedDifferences = 3;
+
+function requireSameCode(files: readonly ShardFile[]): void {
+  for (const [index, one] of files.entries()) {
+    for (const earlier of files.slice(0, index)) {
+      const differences = differencesInCode(earlier.results, one.results);
+      if (differences.length === 0) continue;
+      const named = differences.slice(0, maxNamedDifferences).join(', ');
+      const more =
+        differences.length > maxNamedDifferences ? `, and ${differences.length - maxNamedDifferences} more` : '';
+      const message = `this shard and ${earlier.file} ran different code: ${named}${more}`;
+      throw InputError.of(one.file, message, 'run all shards with the same commit, packages and binaries');
+    }
+  }
+}
+
+function differencesInCode(one: ExplorationResults, other: ExplorationResults): readonly string[] {
+  const differences = (one.code ?? []).flatMap((code, testCase) => {
+    const otherCode = other.code?.[testCase];
+    return otherCode === undefined ? [] : differencesBetween(code, otherCode);
+  });
+  return [...new Set(differences)];
 }
 
 function joinResults(
@@ -117,12 +149,12 @@ function mostCommonExploration(files: readonly [ShardFile, ...ShardFile[]]): Sha
   return files.reduce((best, one) => (sameExploration(one) > sameExploration(best) ? one : best), files[0]);
 }
 
-function explorationKey({ results: { fingerprint, toolVersion, shard } }: ShardFile): string {
-  return `${toolVersion} ${fingerprint} ${shard?.of ?? 1}`;
+function explorationKey({ results: { fingerprint, toolVersion, shard, testCases } }: ShardFile): string {
+  return `${toolVersion} ${fingerprint} ${shard?.of ?? 1} ${testCases.length}`;
 }
 
 /** Incremented when the format changes. */
-const blobFormat = 13;
+const blobFormat = 14;
 
 /** Such as `shard-2-of-4.json`. */
 export function blobName({ index, of }: Shard): string {
@@ -147,8 +179,16 @@ export function* blobLines({ runs, ...results }: ExplorationResults): Generator<
 /** The last line begins with this. */
 const checksumMark = 'sha256 ';
 
+/** The error for a shard whose content is not what tutti writes. */
+export function damagedShard(file: string, reason?: string): ScenarioError {
+  const message = `is incomplete or damaged${reason === undefined ? '' : `: ${reason}`}`;
+  return errorAt({ file, line: 0, column: 0 }, message, remedy);
+}
+
+const remedy = 'run this shard again';
+
+/** A checksum shows accidents only: anybody can compute one. So the content is checked too. @throws FileError */
 export function readBlob(lines: Iterable<string>, file: string): ExplorationResults | ScenarioError {
-  const fileError = (message: string) => errorAt({ file, line: 0, column: 0 }, message, 'run this shard again');
   const checksum = createHash('sha256');
   const parts: unknown[] = [];
   let last = '';
@@ -160,23 +200,69 @@ export function readBlob(lines: Iterable<string>, file: string): ExplorationResu
       parts.push(JSON.parse(line, mapFromJson));
     }
   } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-    return fileError('is incomplete or damaged');
+    if (error instanceof FileError) throw error;
+    return damagedShard(file);
   }
   const [header, ...runs] = parts as [BlobHeader | null, ...RunRecord[]];
-  if (parts.length > 0 && header?.blob !== blobFormat) return fileError('was written by another version of tutti');
-  if (header == null || last !== checksumMark + checksum.digest('hex')) return fileError('is incomplete or damaged');
-  const { blob: _, ...results } = header;
+  if (typeof header?.blob !== 'number') return damagedShard(file);
+  const { blob, ...results } = header;
+  if (blob !== blobFormat)
+    return errorAt({ file, line: 0, column: 0 }, 'was written by another version of tutti', remedy);
+  if (last !== checksumMark + checksum.digest('hex')) return damagedShard(file);
+  const mistake = mistakeInFrame({ ...results, runs });
+  if (mistake !== undefined) return damagedShard(file, mistake);
   const recorded: RecordedFailure[] = [];
   for (const one of results.recorded) {
     const failure = readFailure(JSON.stringify(one.failure), file);
-    if (!('schedule' in failure)) return failure;
+    if (!('schedule' in failure)) return damagedShard(file, `a failure: ${failure.message}`);
     recorded.push({ ...one, failure });
   }
   return { ...results, recorded, runs };
 }
 
 type BlobHeader = Omit<ExplorationResults, 'runs'> & { readonly blob: number };
+
+/** Checks the fields that merging reads, and those that the JSON report lacks. `tutti merge` checks that report. */
+function mistakeInFrame(results: ExplorationResults): string | undefined {
+  const testCases = Array.isArray(results.testCases) ? results.testCases.length : 0;
+  const [issue] = frameSchema(testCases).safeParse(results).error?.issues ?? [];
+  return issue && `${issue.path.join('.')}: ${issue.message}`;
+}
+
+/** As many as `--shard` allows. */
+const maxShards = 999_999;
+
+function frameSchema(testCases: number) {
+  const count = z.int().nonnegative();
+  const testCase = count.lt(testCases);
+  const job = z.object({ testCase, jobIndex: count });
+  const named = z.object({ name: z.string() });
+  const timeline = z.array(z.object({ atUs: z.number(), text: z.string(), remark: z.string().optional() }));
+  const texts = z.record(z.string(), z.string());
+  const code = z.object({ fingerprint: z.string(), binaries: texts, files: texts, folders: texts });
+  const shard = z.object({ index: count.min(1), of: count.max(maxShards) }).refine(({ index, of }) => index <= of);
+  return z
+    .object({
+      toolVersion: z.string(),
+      fingerprint: z.string(),
+      testCases: z.array(named.extend({ file: z.string(), inputHash: z.string() })).min(1),
+      code: z.array(code).length(testCases).optional(),
+      shard: shard.optional(),
+      isTimeLimited: z.boolean(),
+      plans: z.array(z.object({ testCase, entries: z.array(named), outcomes: z.array(job.extend(named.shape)) })),
+      runs: z.array(job),
+      runsWithoutResult: z.array(job),
+      runsCutOff: z.array(job),
+      runsNotStarted: count,
+      recorded: z.array(job.extend({ failure: z.object({}), report: z.object({ timeline }) })),
+      errors: z.array(z.object({ file: z.string(), message: z.string() })),
+      testCasesEndedByError: z.array(testCase),
+      bug: z.object({ message: z.string(), stack: z.string() }).optional(),
+      ended: z.enum(['done', 'interrupted', 'first-failure', 'partial']),
+      timing: z.object({ wallMs: z.number(), workers: count }),
+    })
+    .refine(({ shard, code }) => shard === undefined || code !== undefined, { path: ['code'], error: 'is missing' });
+}
 
 /** JSON has no maps. */
 interface MapJson {

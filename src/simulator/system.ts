@@ -87,7 +87,7 @@ export interface SystemLayout {
   readonly finalReaders?: readonly NodeId[];
   readonly readBack?: ReadBack;
   readonly diagnosis?: Diagnosis;
-  /** The real paths of the user's files that the nodes have read so far. */
+  /** The real paths of the user's files that the nodes have read so far, and of the folders that they have listed. */
   readonly filesRead?: ReadonlySet<string>;
   /** Reports each read in a shared volume that another node writes. Like a packet, it may carry a message. */
   watchVolumes?(onContact: (writer: NodeId, reader: NodeId) => void): void;

@@ -9,7 +9,8 @@ export function fakeTerminal(watch: (progress: string) => void = () => {}) {
     colors: colorsAt(0),
     print: (text) => printed.push(text),
     log: (text) => logged.push(text),
-    write: (stream, bytes) => (stream === 'stdout' ? printed : logged).push(Buffer.from(bytes).toString()),
+    annotate: (stream, command) => (stream === 'stdout' ? printed : logged).push(command),
+    fileWriter: () => undefined,
     progress: watch,
   };
   return { terminal, printed, logged };

@@ -1,9 +1,21 @@
 /** `tutti merge`: combines the blobs of an exploration that several machines ran, each with one shard of the seeds. */
 import { InputError } from '../../api/inputs.ts';
 import { readLines } from '../../files/read.ts';
+import {
+  annotations,
+  colorsAt,
+  explorationReport,
+  explorationText,
+  foundTexts,
+  jobSummary,
+  junitText,
+  reportSchema,
+} from '../../report/index.ts';
 import { formatError, type ScenarioError } from '../../scenario/index.ts';
-import { mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
-import { errorJson, fileProblem, usageError } from '../errors.ts';
+import type { ExplorationResults } from '../../search/results.ts';
+import { damagedShard, mergeShards, readBlob, type ShardFile } from '../../search/shards.ts';
+import { summarize } from '../../search/summary.ts';
+import { errorJson, fileProblem, toError, usageError } from '../errors.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { filesIn } from '../inputs.ts';
 import { defaultFolder, defineCommand, folderOption, jsonOption, type OptionValues } from '../options.ts';
@@ -18,7 +30,7 @@ export const mergeCommand = defineCommand({
   options: mergeOptions,
   example: 'tutti merge shards --reporter junit',
   details: `Exit codes: those of explore, and 2 if a shard is missing or unreadable. The other shards are
-reported even then.`,
+reported even then. If the shards ran different code, the exit code is 2 and nothing is reported.`,
   action: mergeReports,
 });
 
@@ -34,6 +46,9 @@ export async function mergeReports(
   const [first, ...others] = shards;
   if (first === undefined) throw new InputError(errors);
   const { results, problems } = mergeShards([first, ...others]);
+  const mistake = whyNotReportable(results);
+  if (mistake !== undefined)
+    throw InputError.of(folder, `the shards do not fit together: ${mistake}`, 'run them again');
   const knownErrors = [...errors, ...problems.map(({ file = folder, description }) => usageError(file, description))];
   for (const error of knownErrors) if (!json) terminal.log(formatError(error));
   const output = new OutputFolder(out, (problem) => terminal.log(formatError(problem)));
@@ -52,7 +67,7 @@ function readShards(folder: string): ShardFiles {
   const errors: ScenarioError[] = [];
   for (const file of findBlobs(folder)) {
     try {
-      const resultsOrError = readBlob(readLines(file), file);
+      const resultsOrError = readShard(file);
       if ('testCases' in resultsOrError) shards.push({ file, results: resultsOrError });
       else errors.push(resultsOrError);
     } catch (error) {
@@ -60,6 +75,36 @@ function readShards(folder: string): ShardFiles {
     }
   }
   return { shards, errors };
+}
+
+/** @throws FileError */
+function readShard(file: string): ExplorationResults | ScenarioError {
+  const results = readBlob(readLines(file), file);
+  const mistake = 'testCases' in results ? whyNotReportable(results) : undefined;
+  return mistake === undefined ? results : damagedShard(file, mistake);
+}
+
+const wrongTypeCodes = ['invalid_type', 'invalid_value', 'invalid_union'];
+
+/**
+ * Builds the reports without writing them, and checks the JSON report against its schema. This finds wrong content
+ * without a second description of all results. The machine that wrote the shard has built its report from the same data.
+ */
+function whyNotReportable(results: ExplorationResults): string | undefined {
+  const out = defaultFolder;
+  const options = { colors: colorsAt(0), out, unwritten: new Set<string>() };
+  try {
+    const summary = summarize(results);
+    const errors = results.errors.map(errorJson);
+    const report = explorationReport(summary, { exitCode: 0, errors, out });
+    const issue = reportSchema.safeParse(report).error?.issues.find(({ code }) => wrongTypeCodes.includes(code));
+    if (issue !== undefined) return `${issue.path.join('.')}: ${issue.message}`;
+    for (const buildText of [foundTexts, explorationText]) buildText(summary, options);
+    for (const buildForCi of [annotations, jobSummary, junitText]) buildForCi(summary, errors, out);
+    return undefined;
+  } catch (error) {
+    return `no report can be made (${toError(error).message})`;
+  }
 }
 
 function findBlobs(folder: string): readonly string[] {

@@ -212,6 +212,7 @@ function replayJson(
     variations: changes.variations ? variationsJson(changes.variations, failure, saved) : null,
     codeChanged: isChanged,
     ...(failure.files && { changedFiles: changes.changedFiles }),
+    ...(failure.folders && { changedEntries: changes.changedEntries }),
     ...(changes.sets.length > 0 && { set: changes.sets }),
     ...(failure.binaries && { changedBinaries: changes.changedBinaries }),
     ...(changes.isOtherArchitecture && { recordedOn: failure.architecture }),

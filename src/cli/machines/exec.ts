@@ -8,7 +8,8 @@ import type { SimNode, TraceEntry } from '../../simulator/index.ts';
 import { optionsOfVisit } from '../exec-words.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { allowOnly } from '../options.ts';
-import type { Terminal } from '../terminal.ts';
+import type { StreamName, Terminal } from '../terminal.ts';
+import { commandOutput } from './command-output.ts';
 import { type MachineRequest, planVisit, type Visit } from './visit.ts';
 
 const flag = '--exec';
@@ -26,8 +27,11 @@ export function execOnMachine(
   if (line === '') throw InputError.of(flag, 'expected a node and a command', "for example --exec db 'ls /data'");
   const words = command.length === 1 ? splitLine(line) : command;
   const visit = planVisit(given, request, { flag, name, until, checkNode: requireCommands }, terminal);
-  const write: Terminal['write'] = (stream, bytes) => terminal.write(stream, new Uint8Array(bytes));
+  const outputs = { stdout: commandOutput('stdout', terminal), stderr: commandOutput('stderr', terminal) };
+  const write = (stream: StreamName, bytes: Uint8Array) => outputs[stream].write(bytes);
   const outcome = execAt(visit.options, visit.moment, visit.node.id, { words, write });
+  outputs.stdout.end();
+  outputs.stderr.end();
   if (outcome.type !== 'exited') throw errorOf(outcome, visit, words);
   if (outcome.code === 0) return ExitCode.asExpected;
   terminal.log(`the command ends with ${outcome.signal ?? `exit code ${outcome.code}`}`);

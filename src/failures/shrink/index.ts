@@ -164,14 +164,16 @@ function shrunkFailureOf(run: FailingRun, original: Failure, { verdictWithout, .
   const failure = failureOfRun(run.prepared, run.schedule, original.toolVersion, run);
   // `checkpoints` stay the last key of the failure file.
   const { checkpoints, ...fields } = defined(failure, 'the failure of a failing run');
-  // The run as it was found may have read more files. After a change of the code, its hashes and counts are stale.
+  // The original run may have read more files, so its hashes stay. They are stale if the code has changed since.
   const isSameCode = !isCodeChanged(original, run.prepared);
   const files = isSameCode && original.files ? { ...original.files, ...fields.files } : fields.files;
+  const folders = isSameCode && original.folders ? { ...original.folders, ...fields.folders } : fields.folders;
   const variations = isSameCode ? original.variations : undefined;
   return {
     ...fields,
     ...(original.situations && { situations: original.situations }),
     ...(files && { files }),
+    ...(folders && { folders }),
     ...(variations && { variations }),
     counterexample,
     found: failureAsFound(original),

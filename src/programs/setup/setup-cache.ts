@@ -23,7 +23,7 @@ interface Entry {
   readonly inputs: readonly (readonly [access: Access, path: string, fingerprint: string])[];
   /** Undefined after a first start that has failed, so that it is tried only once. */
   readonly tree: SavedNode | undefined;
-  /** The real paths of the user's files that the command has read. */
+  /** The real paths of the user's files and folders that the command has read. */
   readonly filesRead: ReadonlySet<string>;
 }
 

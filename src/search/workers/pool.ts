@@ -110,8 +110,10 @@ class WorkerThread {
       workerData: sources,
       resourceLimits: { maxOldGenerationSizeMb: memoryMb },
       stdout: true,
+      stderr: onOutput !== undefined,
     });
     this.#worker.stdout.setEncoding('utf8').on('data', (text: string) => onOutput?.(text));
+    if (onOutput !== undefined) this.#worker.stderr.setEncoding('utf8').on('data', onOutput);
     this.#worker
       .on('message', (message: 'ready' | TaskStatus | TaskResult) => {
         if (message === 'ready') {

@@ -72,6 +72,8 @@ export interface RanReply {
   /** Each with the kind of its finding. */
   readonly failures: readonly (ExplainedFailure & { readonly kind: string })[];
   readonly profile?: Profile | undefined;
+  /** The real paths of the user's files and folders that the run has read. */
+  readonly filesRead: ReadonlySet<string>;
 }
 
 export type SeedReply =
@@ -132,15 +134,15 @@ export function scenarioOfRun(
 
 function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedReply {
   const { seed, planned = [], buildsTimeline, measuresProfile, recording } = task;
-  if ('failureFile' in testCase)
-    return { kind: 'ran', result: runRegression(testCase, task.jobIndex, hooks), failures: [] };
+  if ('failureFile' in testCase) return runRegression(testCase, task.jobIndex, hooks);
   const schedule = scheduleOfSeed(seed);
   const ran = executePrepared(testCase.prepared, schedule, {
     ...hooks,
     keepsTrace: buildsTimeline || measuresProfile || undefined,
   });
   const result = { ...ran.result, planned, timeline: buildsTimeline ? ran.timelineOf(ran.result) : [] };
-  if (recording === undefined) return { kind: 'ran', result, failures: [] };
+  const { filesRead } = ran.execution;
+  if (recording === undefined) return { kind: 'ran', result, failures: [], filesRead };
   const unexpected = result.asExpected ? [] : unexpectedResults(result, testCaseOf(testCase.prepared));
   const toRecord = unexpected.length > 0 ? unexpected : resultsOfAllowedExits(result, ran.execution);
   const failures = toRecord.flatMap((failed) => {
@@ -152,7 +154,7 @@ function run(task: RunTask, testCase: LoadedTestCase, hooks: TaskHooks): SeedRep
     const timeline = hasTimeline ? result.timeline : ran.timelineOf(failed);
     return { kind, failure, report: failureReportOf({ ...failed, timeline }) };
   });
-  return { kind: 'ran', result, failures, profile: measuresProfile ? ran.profile() : undefined };
+  return { kind: 'ran', result, failures, filesRead, profile: measuresProfile ? ran.profile() : undefined };
 }
 
 /** `nth` is 0 for the recorded run. */
@@ -160,7 +162,7 @@ function runRegression(
   { name, failureFile: { failure }, prepared }: Regression,
   nth: number,
   hooks: TaskHooks,
-): RunResult {
+): RanReply {
   const runRecorded = () => {
     const keepGoing = hooks.keepGoing ?? keepsGoing(failure, prepared);
     const ran = executePrepared(withPreferredViolationKind(prepared, failure.violation), failure.schedule, {
@@ -170,7 +172,14 @@ function runRegression(
     const result = withVerdictOfRecordedRun(ran.result, failure.schedule, ran.execution.nemesis);
     return { ...ran, result, evidence: evidenceOf(result, failure, prepared) };
   };
-  const { result, evidence, timelineOf } = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  const ran = nth === 0 ? runRecorded() : runVariation(failure, prepared, nth, hooks);
+  return { kind: 'ran', result: resultOfRegression(name, ran), failures: [], filesRead: ran.execution.filesRead };
+}
+
+function resultOfRegression(
+  name: string,
+  { result, evidence, timelineOf }: Pick<ReturnType<typeof runVariation>, 'result' | 'evidence' | 'timelineOf'>,
+): RunResult {
   const named = { ...result, scenario: name, asExpected: evidence === 'gone' };
   if (evidence === 'same' || evidence === 'new') return { ...named, timeline: timelineOf(result) };
   if (result.verdict !== 'violated' && result.verdict !== 'stuck') return named;

@@ -84,12 +84,13 @@ describe('a failure file', () => {
     expect(failureFileName(failure, '/z', { inputHash: '/../a' })).not.toMatch(/[/\\]/);
   });
 
-  it('replays where it was found, although its scenario is in another project', async () => {
+  it('replays in the project of its scenario, but not in another project where it was found', async () => {
     const scenario = { ...rest, programs: { main: { run: 'main.cjs' } } };
     const { folder, command } = home({ 'chat/tutti.yaml': JSON.stringify(scenario), 'tools/package.json': '{}' });
     await command(['run', '../chat/tutti.yaml'], 'tools');
     const file = readdirSync(join(folder, 'tools/failures')).find((name) => name.endsWith('.json'));
-    expect((await command(['replay', `failures/${file}`], 'tools')).out).toContain('reproduced');
+    expect(await command(['replay', `failures/${file}`], 'tools')).toMatchObject(refused);
+    expect((await command(['replay', `../tools/failures/${file}`], 'chat')).out).toContain('reproduced');
   });
 
   it('replays from a subfolder of a repository, with the addons of its scenario', async () => {

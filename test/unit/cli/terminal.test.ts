@@ -9,11 +9,11 @@ afterEach(() => {
 describe('progress without a terminal', () => {
   it('is printed once a minute', () => {
     vi.stubEnv('CI', '1');
-    const { log } = console;
+    const methods = { ...console };
     const now = vi.spyOn(performance, 'now').mockReturnValue(1_000);
     const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const terminal = processTerminal();
-    console.log = log;
+    Object.assign(console, methods);
     for (const seconds of [1, 60, 61, 90, 120, 121, 122]) {
       now.mockReturnValue(seconds * 1_000);
       terminal.progress(`after ${seconds}s`);

@@ -43,7 +43,12 @@ async function exploredWith(answer: (task: Task) => TaskResult | undefined, give
   }
 }
 
-const held = (seed: string): TaskResult => ({ kind: 'ran', result: resultWith({ seed }), failures: [] });
+const held = (seed: string): TaskResult => ({
+  kind: 'ran',
+  result: resultWith({ seed }),
+  failures: [],
+  filesRead: new Set(),
+});
 
 function seedsRun({ runs }: ExplorationResults): string[] {
   return runs.map(({ testCase, result }) => `${testCase}:${result.seed}`);

@@ -58,7 +58,7 @@ function replyTo(task: Task): TaskResult {
   if (task.kind !== 'run') return { kind: 'shrunk', shrunk: undefined };
   const place = Number(task.seed) - 1;
   const ran: RunRecord = place < 2 ? ranAt(place) : failingAt(place, 'ordered/gap', 100 - place);
-  return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)] };
+  return { kind: 'ran', result: ran.result, failures: place < 2 ? [] : [recordedAt(ran)], filesRead: new Set() };
 }
 
 describe('a seed loop', () => {

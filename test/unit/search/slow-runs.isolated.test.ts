@@ -29,7 +29,13 @@ async function finishedRuns(workers: number, durationMsOf: (jobIndex: number) =>
     const failing = planned.find((name) => name.startsWith('loses-power'));
     const violations = failing === undefined ? [] : [violationOf('persisted/accepted-lost')];
     const result = resultWith({ seed, planned, violations, situations: situationsOf(planned, failing) });
-    return { kind: 'ran', result, failures: [], profile: measuresProfile ? clusterProfile : undefined };
+    return {
+      kind: 'ran',
+      result,
+      failures: [],
+      filesRead: new Set<string>(),
+      profile: measuresProfile ? clusterProfile : undefined,
+    };
   };
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());

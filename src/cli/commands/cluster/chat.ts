@@ -219,7 +219,7 @@ class Screen {
   }
 }
 
-/** Control characters of other users must not reach the terminal. */
+/** A message takes one line, so that its sender cannot forge the lines of others. */
 function lineOf({ room, position, sender, text }: ChatMessage): string {
   return `${room}#${position} ${sender}: ${text}`.replace(/\p{Cc}/gu, '·');
 }

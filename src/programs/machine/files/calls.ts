@@ -108,6 +108,6 @@ export interface FileCalls {
    * slash it covers only that directory.
    */
   changedPaths(knownCount: number): readonly string[];
-  /** The guest has read this file of the user from the real disk, without a system call. */
+  /** The guest has read this file or folder of the user from the real disk, without a system call. */
   addFileRead(realPath: string): void;
 }

@@ -57,7 +57,7 @@ export interface DiskImage {
   readonly firstInodeNumber?: number;
   /** Default: `realFiles`. */
   readonly real?: RealFiles;
-  /** Collects the real paths of the user's files that the machine reads. */
+  /** Collects the real paths of the user's files that the machine reads, and of the folders that it lists. */
   readonly filesRead?: Set<string> | undefined;
 }
 
@@ -68,6 +68,13 @@ export const realFiles: RealFiles = {
   read: readFileSync,
   readlink: readlinkSync,
 };
+
+/** The names that a program sees in a real folder. tutti's own output is not among them. */
+export function visibleNamesIn(realFolder: string): readonly string[] {
+  const tree = new SourceTree(realFiles, realFolder, '/folder');
+  const folder = defined(tree.child(tree.root, 'folder'), 'the mounted folder');
+  return tree.list(folder).map(({ name }) => name);
+}
 
 const largeFileBytes = 2 ** 17;
 const noBytes = new Uint8Array(0);
@@ -159,6 +166,7 @@ export class Overlay {
   }
 
   list({ source, entries }: Inode): readonly DirectoryEntry[] {
+    for (const folder of source?.ownFolders ?? []) this.addFileRead(folder);
     const lower = source === undefined ? [] : this.#source.list(source).map((node) => [node.name, node] as const);
     return [...new Map<string, { kind: FileKind } | undefined>([...lower, ...entries])]
       .flatMap(([name, node]) => (node === undefined ? [] : { name, kind: node.kind }))

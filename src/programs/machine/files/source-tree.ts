@@ -79,7 +79,7 @@ export class SourceNode {
   readonly path: string;
   /** The real file, or the real directories that are merged here, in order of precedence. */
   realPaths: readonly string[] = [];
-  /** The real file of the user whose change would change this one. For a bytecode cache, that is its source. */
+  /** The user's real file behind this one. For a bytecode cache, that is its source file. */
   ownFile: string | undefined;
   /** Of a symbolic link. */
   target = '';
@@ -105,6 +105,11 @@ export class SourceNode {
     this.mode = defaultModes[kind];
     this.parent = parent ?? this;
     this.path = parent === undefined ? '/' : childPath(parent.path, name);
+  }
+
+  /** The real directories of the user that a listing of this directory shows. */
+  get ownFolders(): readonly string[] {
+    return this.origin === 'system' ? [] : this.realPaths;
   }
 
   get status(): FileStatus {

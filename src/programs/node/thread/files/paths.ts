@@ -6,7 +6,7 @@
 import { type Failure, isFailure } from '../../../machine/failure.ts';
 import type { DirectoryEntry, FileStatus } from '../../../machine/files/calls.ts';
 import { internal, processSpec, replace, simulator } from '../system.ts';
-import { findIfUnchanged, sourceTree } from './source.ts';
+import { findIfUnchanged, listSourceDirectory } from './source.ts';
 import { decodePath, orThrow, type Path } from './work.ts';
 
 const { parseFileMode, validateString } = internal('internal/validators');
@@ -60,5 +60,5 @@ export function realpathOf(path: Path): string | Failure {
 export function entriesOf(path: Path): readonly DirectoryEntry[] | Failure {
   const found = findIfUnchanged(path.length === 0 ? '' : `${absolute(path)}/`, true);
   if (found === undefined) return simulator.files.readdir(absolute(path));
-  return isFailure(found) ? found : sourceTree().list(found);
+  return isFailure(found) ? found : listSourceDirectory(found);
 }

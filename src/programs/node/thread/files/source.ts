@@ -51,6 +51,11 @@ export function readSourceFile(file: SourceNode): Uint8Array | undefined {
   return sourceTree().read(file);
 }
 
+export function listSourceDirectory(directory: SourceNode): readonly SourceNode[] {
+  for (const folder of directory.ownFolders) onRead(folder);
+  return sourceTree().list(directory);
+}
+
 /** Returns the real paths that `action` reads, instead of reporting them to the simulator. */
 export function withFilesRead<Value>(action: () => Value): { value: Value; filesRead: readonly string[] } {
   const outer = onRead;

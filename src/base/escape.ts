@@ -1,0 +1,33 @@
+/**
+ * Makes text from files and programs safe for terminals and for the logs of CI. Every escape has the form `\u001b`, so
+ * JSON stays valid and keeps its value.
+ */
+
+/** C0 except tab and line feed, DEL, C1, the controls of text direction, and Unicode's own line breaks. */
+const controlCharacters = /(?![\t\n])[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+
+/** GitHub Actions obeys `::name` at the start of a line, also after spaces. */
+const lineCommands = /^([^\S\n]*):(?=:)/gm;
+
+/** GitHub Actions obeys `##[name]` anywhere in a line, and Azure Pipelines obeys `##vso[name]`. */
+const inlineCommands = /#(?=#(?:vso)?\[)/gi;
+
+export function escapeControls(text: string): string {
+  return text.replace(controlCharacters, escapeCharacter);
+}
+
+/** Escapes control characters, and the commands that a CI runner reads from a log. */
+export function escapeOutput(text: string): string {
+  return escapeControls(text)
+    .replace(lineCommands, (_, indent: string) => indent + escapeCharacter(':'))
+    .replace(inlineCommands, escapeCharacter);
+}
+
+/** For a value inside a line of a report. Its line breaks would let it forge the following lines. */
+export function escapeLineBreaks(text: string): string {
+  return text.replaceAll('\n', escapeCharacter);
+}
+
+function escapeCharacter(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

@@ -1,0 +1,74 @@
+/**
+ * Records the code that a shard has tested, and finds differences between shards. Shards make different runs, and so
+ * read different files. Two shards differ only if their records contradict each other.
+ */
+import { realpathSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+import { fileHashes, folderListings, namesOfListing } from '../harness/fingerprint.ts';
+import type { PreparedScenario } from '../harness/prepare.ts';
+
+/** For one test case. Paths start in the folder of its scenario. */
+export interface TestedCode {
+  /** A hash of the protocol, or of the programs' entry files. */
+  readonly fingerprint: string;
+  /** The hash or version of each binary and image. */
+  readonly binaries: Readonly<Record<string, string>>;
+  /** The hash of each file that a run has read. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The names in the folders that a run has listed, and in those above the `files`. They show which files are absent. */
+  readonly folders: Readonly<Record<string, string>>;
+}
+
+export function testedCodeOf(prepared: PreparedScenario, filesRead: ReadonlySet<string>): TestedCode {
+  const { fingerprint, folder, services } = prepared;
+  if (folder === undefined) return { fingerprint, binaries: {}, files: {}, folders: {} };
+  const files = fileHashes(filesRead, folder, services);
+  const base = realpathSync(folder);
+  const parents = new Set(
+    Object.keys(files)
+      .flatMap(stepsTo)
+      .map(({ parent }) => resolve(base, parent)),
+  );
+  const folders = folderListings([...filesRead, ...parents], folder);
+  return { fingerprint, binaries: Object.fromEntries(prepared.binaries()), files, folders };
+}
+
+/** In words, such as `settings.mjs differs`. Empty if both may have run the same code. */
+export function differencesBetween(one: TestedCode, other: TestedCode): readonly string[] {
+  const differing = [...differingKeys(one.files, other.files), ...differingKeys(one.binaries, other.binaries)];
+  const absent = [...filesAbsentFrom(one, other), ...filesAbsentFrom(other, one)];
+  const differences = [
+    ...differing.map((name) => `${name} differs`),
+    ...absent.map((path) => `only one of them has ${path}`),
+  ];
+  const hasOtherEntry = differences.length === 0 && one.fingerprint !== other.fingerprint;
+  return hasOtherEntry ? ['the protocol or an entry file differs'] : differences;
+}
+
+function differingKeys(one: TestedCode['files'], other: TestedCode['files']): readonly string[] {
+  return Object.keys(one).filter((key) => Object.hasOwn(other, key) && one[key] !== other[key]);
+}
+
+/** The files that `reader` has read, and that `lister` does not have. A file that nobody reads, such as a log, is no code. */
+function filesAbsentFrom(lister: TestedCode, reader: TestedCode): readonly string[] {
+  const listings = new Map(
+    Object.entries(lister.folders).map(([path, names]) => [path, new Set(namesOfListing(names))]),
+  );
+  const isAbsent = ({ parent, name }: Step) => listings.get(parent)?.has(name) === false;
+  return Object.keys(reader.files).filter((path) => !Object.hasOwn(lister.files, path) && stepsTo(path).some(isAbsent));
+}
+
+interface Step {
+  readonly parent: string;
+  readonly name: string;
+}
+
+/**
+ * Each name of a path, with its folder. A path that leads upwards gives only its last name, because machines may differ
+ * above the scenario's folder.
+ */
+function stepsTo(path: string): readonly Step[] {
+  const names = path.split(sep);
+  const steps = names.map((name, depth) => ({ parent: join('.', ...names.slice(0, depth)), name }));
+  return names[0] === '..' ? steps.slice(-1) : steps;
+}
