@@ -70,7 +70,7 @@ export class RunFaults implements Property {
     this.#addInstant(name, this.#placeOf(node));
   }
 
-  /** A user logs out alone. Only a machine can lose its network silently. */
+  /** A user disconnects alone. Only a machine can lose its network silently. */
   requested(node: NodeId, operation: Operation): void {
     if (operation.kind === 'connect') this.#end(this.#disconnected, node);
     if (operation.kind !== 'disconnect') return;

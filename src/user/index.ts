@@ -10,7 +10,9 @@ export interface UserRequests {
   readonly broadcast: { readonly room: string; readonly text: string };
   readonly join: { readonly room: string };
   readonly leave: { readonly room: string };
+  /** The network is back, like a browser's event `online`. */
   readonly connect: object;
+  /** The network is gone, and its connections are broken, like a browser's event `offline`. */
   readonly disconnect: object;
   /**
    * Load at most `limit` messages, beginning with the room's `from`th (1 is the oldest). Answer with `user.returned`,
@@ -370,6 +372,7 @@ function splitByDevice(channel: UserChannel): (device: string) => UserChannel {
   });
 }
 
+const disconnectedText = 'the client is disconnected';
 const defaultTimeoutMs = 5000;
 /** The delay between connections doubles until one works: the service answers, or it lasts for the longest delay. */
 const minDelayMs = 200;
@@ -447,7 +450,9 @@ interface Assignment {
 interface Session {
   state: 'open' | 'ending' | 'abandoned';
   readonly subscribedRooms: Set<string>;
-  readonly signal: AbortSignal;
+  readonly closing: AbortController;
+  /** Each gives up the wait for one call. */
+  readonly waits: Set<(reason: GivenUp) => void>;
   /** The sends whose outcome is not reported yet, oldest first. */
   readonly sends: Send[];
   /** The messages of failed sends, oldest first. The next session begins with them. */
@@ -466,7 +471,8 @@ interface Send {
   readonly answer: Promise<unknown>;
 }
 
-class Timeout extends Error {}
+/** The client no longer waits for a call, which may still run. */
+class GivenUp extends Error {}
 
 class Client<Connection, Cursor> {
   readonly #definition: ClientDefinition<Connection, Cursor>;
@@ -494,18 +500,23 @@ class Client<Connection, Cursor> {
   async run(): Promise<never> {
     for (;;) {
       while (!this.#isOnline) await this.#change();
-      const closing = new AbortController();
-      const { signal } = closing;
-      const session: Session = { state: 'open', subscribedRooms: new Set(), signal, sends: [], retries: [] };
+      const session: Session = {
+        state: 'open',
+        subscribedRooms: new Set(),
+        closing: new AbortController(),
+        waits: new Set(),
+        sends: [],
+        retries: [],
+      };
       this.#session = session;
       await this.#serve(session).catch((error) => this.#fail(session, 'connect', error));
-      closing.abort();
+      session.closing.abort();
       await this.#abandon(session);
       await this.#backOff();
     }
   }
 
-  /** Connects, sends until the session ends, and closes. The sends in progress may finish. */
+  /** Connects, sends until the session ends, and closes. The sends in progress may finish, unless it is broken. */
   async #serve(session: Session): Promise<void> {
     const connection = await this.#connect(session);
     const connectedMs = performance.now();
@@ -552,9 +563,9 @@ class Client<Connection, Cursor> {
   async #connect(session: Session): Promise<Connection> {
     const lost = (reason?: unknown) => this.#fail(session, 'the connection', reason);
     const { name, device } = this.#assignment;
-    const login = { name, device, rooms: [...this.#rooms], signal: session.signal, lost };
+    const login = { name, device, rooms: [...this.#rooms], signal: session.closing.signal, lost };
     const connecting = Promise.resolve(this.#definition.connect?.(login) as Connection);
-    const connection = await this.#inTime(connecting).catch((error) => {
+    const connection = await this.#inTime(connecting, session).catch((error) => {
       connecting.then((late) => this.#close(late)).catch(() => {});
       throw error;
     });
@@ -595,11 +606,12 @@ class Client<Connection, Cursor> {
         this.#wake();
       });
     }
-    // A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+    // A client without a connection keeps trying while its machine is offline. A shared machine stays online.
     if (this.#definition.connect === undefined && !this.#assignment.shared) return;
     this.#on('disconnect', () => {
       this.#isOnline = false;
       this.#endOnRequest();
+      this.#break(this.#session);
     });
     this.#on('connect', () => {
       this.#isOnline = true;
@@ -615,7 +627,7 @@ class Client<Connection, Cursor> {
     const { room, text } = message;
     const id = text.replace(/ .*/s, '');
     const answer = new Promise((resolve) => {
-      const sending = this.#definition.send?.(connection, { room, id, text, signal: session.signal });
+      const sending = this.#definition.send?.(connection, { room, id, text, signal: session.closing.signal });
       if (!hasMethod(sending, 'then'))
         misused('has a `send` that returns no promise; make it async, and await the confirmation');
       resolve(sending);
@@ -625,17 +637,17 @@ class Client<Connection, Cursor> {
     if (session.sends.length === 1) void this.#awaitAnswers(session);
   }
 
-  /** Awaits the answers in order. After one timeout, it takes only the answers that have already come. */
+  /** Awaits the answers in order. Once it has given up one, it takes only the answers that have already come. */
   async #awaitAnswers(session: Session): Promise<void> {
-    let timeout: Timeout | undefined;
+    let givenUp: GivenUp | undefined;
     for (let send = session.sends[0]; send !== undefined; send = session.sends[0]) {
       const { message, answer } = send;
       try {
-        await (timeout === undefined ? this.#inTime(answer) : Promise.race([answer, Promise.reject(timeout)]));
+        await (givenUp === undefined ? this.#inTime(answer, session) : Promise.race([answer, Promise.reject(givenUp)]));
         this.#delayMs = minDelayMs;
         this.#channel.report({ type: 'accepted', text: message.text });
       } catch (error) {
-        if (error instanceof Timeout) timeout = error;
+        if (error instanceof GivenUp) givenUp = error;
         this.#unconfirmed(session, message, error);
       }
       session.sends.shift();
@@ -661,7 +673,8 @@ class Client<Connection, Cursor> {
 
   async #command(session: Session, connection: Connection, command: UserRequests['command']): Promise<void> {
     try {
-      await this.#inTime(this.#definition.command?.(connection, { ...command, signal: session.signal }));
+      const { signal } = session.closing;
+      await this.#inTime(this.#definition.command?.(connection, { ...command, signal }), session);
     } catch (error) {
       this.#fail(session, `command ${command.name}`, error);
     }
@@ -669,7 +682,7 @@ class Client<Connection, Cursor> {
 
   async #receive(session: Session, connection: Connection, room: string): Promise<void> {
     if (this.#definition.receive === undefined) return;
-    const { signal } = session;
+    const { signal } = session.closing;
     try {
       const receiving = this.#definition.receive(connection, {
         room,
@@ -753,18 +766,31 @@ class Client<Connection, Cursor> {
     this.#wake();
   }
 
+  /** No answer comes over a broken connection. */
+  #break(session: Session | undefined): void {
+    for (const giveUp of session?.waits ?? []) giveUp(new GivenUp(disconnectedText));
+    session?.closing.abort();
+  }
+
   #change(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
     });
   }
 
-  #inTime<Result>(work: Result | PromiseLike<Result>): Promise<Result> {
+  /** Gives up after the time limit, or when the session breaks. An answer that has already come still counts. */
+  #inTime<Result>(work: Result | PromiseLike<Result>, session?: Session): Promise<Result> {
     const { timeoutMs = defaultTimeoutMs } = this.#definition;
-    let timer: ReturnType<typeof setTimeout>;
-    const timeout = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Timeout(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
+    let giveUp = (_reason: GivenUp) => {};
+    const givenUp = new Promise<never>((_, reject) => {
+      giveUp = reject;
     });
-    return Promise.race([work, timeout]).finally(() => clearTimeout(timer));
+    const timer = setTimeout(() => giveUp(new GivenUp(`no answer within ${timeoutMs} ms (timeoutMs)`)), timeoutMs);
+    session?.waits.add(giveUp);
+    if (session?.closing.signal.aborted) giveUp(new GivenUp(disconnectedText));
+    return Promise.race([work, givenUp]).finally(() => {
+      clearTimeout(timer);
+      session?.waits.delete(giveUp);
+    });
   }
 }

@@ -30,7 +30,8 @@ var (
 	// acknowledge it.
 	ErrAbandoned = errors.New("the connection is abandoned")
 
-	errTimeout = errors.New("no answer")
+	// The client no longer waits for a call, which may still run.
+	errGivenUp = errors.New("no answer")
 )
 
 // Client describes a client with connections of type C. A producer needs no Receive, and a consumer no Send. Send and
@@ -203,6 +204,7 @@ const (
 // A session is one connection.
 type session struct {
 	state           sessionState
+	cancel          func() // Cancels the context of its calls. A disconnect does that at once.
 	subscribedRooms map[string]bool
 	sends           []send     // The sends whose outcome is not reported yet, oldest first.
 	mayOverlap      bool       // The newest send is written, and is part of a pipeline.
@@ -257,7 +259,8 @@ type runner[C any] struct {
 
 func (r *runner[C]) run() {
 	for {
-		s := &session{subscribedRooms: map[string]bool{}}
+		ctx, cancel := context.WithCancel(context.Background())
+		s := &session{cancel: cancel, subscribedRooms: map[string]bool{}}
 		r.mutex.Lock()
 		for !r.isOnline {
 			r.changed.Wait()
@@ -266,7 +269,7 @@ func (r *runner[C]) run() {
 		lost := func(reason error) { r.fail(s, "the connection", reason) }
 		login := Login{Name: r.assignment.Name, Device: r.assignment.Device, Rooms: r.assignment.Rooms, Lost: lost}
 		r.mutex.Unlock()
-		r.serve(s, login)
+		r.serve(ctx, s, login)
 		r.abandon(s)
 		r.backOff()
 	}
@@ -305,10 +308,9 @@ func (r *runner[C]) backOff() {
 	}
 }
 
-// serve connects, sends until the session ends, and closes. The sends in progress may finish.
-func (r *runner[C]) serve(s *session, login Login) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
+// serve connects, sends until the session ends, and closes. The sends in progress may finish, unless it is broken.
+func (r *runner[C]) serve(ctx context.Context, s *session, login Login) {
+	defer s.cancel()
 	connection, err := r.connect(ctx, login)
 	if err != nil {
 		r.fail(s, "connect", err)
@@ -337,8 +339,8 @@ func (r *runner[C]) serve(s *session, login Login) {
 	}
 	r.outbox = append(s.retries, r.outbox...)
 	r.mutex.Unlock()
-	cancel() // The Close of a pool waits until Receive has released its connection.
-	if err := r.inTime(r.closerOf(connection), nil); err != nil {
+	s.cancel() // The Close of a pool waits until Receive has released its connection.
+	if err := r.inTime(context.Background(), r.closerOf(connection), nil); err != nil {
 		r.logFailure("close", err)
 	}
 }
@@ -348,7 +350,7 @@ func (r *runner[C]) connect(ctx context.Context, login Login) (none C, err error
 		return none, nil
 	}
 	var connection C
-	err = r.inTime(func() (err error) {
+	err = r.inTime(ctx, func() (err error) {
 		connection, err = r.Connect(ctx, login)
 		return err
 	}, func() {
@@ -386,7 +388,7 @@ func (r *runner[C]) canSend() bool {
 // listen shows tutti that the client has logged in.
 func (r *runner[C]) listen() {
 	kinds := []string{"join", "leave"}
-	// A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+	// A client without a connection keeps trying while its machine is offline. A shared machine stays online.
 	if r.Connect != nil || r.tag != "" {
 		kinds = append(kinds, "disconnect", "connect")
 	}
@@ -430,6 +432,7 @@ func (r *runner[C]) handle(next request) {
 	case "disconnect":
 		r.isOnline = false
 		r.endOnRequest()
+		r.session.cancel() // No answer comes over a broken connection.
 	case "join", "leave":
 		r.assignment.Rooms = without(r.assignment.Rooms, room)
 		if kind == "join" {
@@ -460,7 +463,7 @@ func (r *runner[C]) next(ctx context.Context, s *session, connection C) func() {
 }
 
 func (r *runner[C]) perform(ctx context.Context, s *session, connection C, command Command) {
-	if err := r.inTime(func() error { return r.Command(ctx, connection, command) }, nil); err != nil {
+	if err := r.inTime(ctx, func() error { return r.Command(ctx, connection, command) }, nil); err != nil {
 		r.fail(s, "command "+command.Name, err)
 	}
 }
@@ -474,7 +477,7 @@ func (r *runner[C]) startSend(ctx context.Context, s *session, connection C) {
 	s.mayOverlap = false
 	s.sends = append(s.sends, send{message, func() error { return (<-written)() }})
 	if len(s.sends) == 1 {
-		go r.awaitAnswers(s, s.sends[0])
+		go r.awaitAnswers(ctx, s, s.sends[0])
 	}
 }
 
@@ -491,12 +494,12 @@ func (r *runner[C]) write(ctx context.Context, s *session, connection C, message
 	return wait
 }
 
-// awaitAnswers awaits the answers in order. After one timeout, it gives up all sends of the session.
-func (r *runner[C]) awaitAnswers(s *session, oldest send) {
+// awaitAnswers awaits the answers in order. Once it has given up one, it gives up all sends of the session.
+func (r *runner[C]) awaitAnswers(ctx context.Context, s *session, oldest send) {
 	var err error
 	for hasMore := true; hasMore; {
-		if !errors.Is(err, errTimeout) {
-			err = r.inTime(oldest.wait, nil)
+		if !errors.Is(err, errGivenUp) {
+			err = r.inTime(ctx, oldest.wait, nil)
 		}
 		if err != nil && !errors.Is(err, ErrRefused) {
 			r.fail(s, "send", err)
@@ -645,23 +648,28 @@ func (r *runner[C]) change(update func()) {
 	r.changed.Broadcast()
 }
 
-// inTime gives up on the work after the time limit. If the work succeeds later, undo is called, unless it is nil.
-func (r *runner[C]) inTime(work func() error, undo func()) error {
+// inTime gives up on the work after the time limit, or when ctx is canceled. If the work succeeds later, undo is
+// called, unless it is nil.
+func (r *runner[C]) inTime(ctx context.Context, work func() error, undo func()) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()
 	timer := time.NewTimer(r.Timeout)
 	defer timer.Stop()
+	var reason error
 	select {
 	case err := <-done:
 		return err
 	case <-timer.C:
-		go func() {
-			if <-done == nil && undo != nil {
-				undo()
-			}
-		}()
-		return fmt.Errorf("%w within %v (Timeout)", errTimeout, r.Timeout)
+		reason = fmt.Errorf("%w within %v (Timeout)", errGivenUp, r.Timeout)
+	case <-ctx.Done():
+		reason = fmt.Errorf("%w: the client is disconnected", errGivenUp)
 	}
+	go func() {
+		if <-done == nil && undo != nil {
+			undo()
+		}
+	}()
+	return reason
 }
 
 func (r *runner[C]) report(reports ...report) {

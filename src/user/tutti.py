@@ -102,15 +102,16 @@ def _place_of(error):
     return entry and f"{os.path.basename(entry.tb_frame.f_code.co_filename)}:{entry.tb_lineno}"
 
 
-class _Timeout(TimeoutError):
-    """A call has exceeded the time limit, and still runs."""
+class _GivenUp(TimeoutError):
+    """The client no longer waits for a call, which still runs."""
 
 
 class _Call:
     """Runs a function in a thread, so that the caller can give up waiting."""
 
-    def __init__(self, function, *arguments):
-        self._done = threading.Event()
+    def __init__(self, session, function, *arguments):
+        self._session = session
+        self._is_done = False
         self._value = self._error = None
         _start(self._run, function, arguments)
 
@@ -119,11 +120,20 @@ class _Call:
             self._value = function(*arguments)
         except Exception as error:
             self._error = error
-        self._done.set()
+        with self._session.calls_changed:
+            self._is_done = True
+            self._session.calls_changed.notify_all()
 
-    def result(self, timeout):
-        if not self._done.wait(timeout):
-            raise _Timeout(f"no answer within {timeout} s (timeout)")
+    def result(self, timeout, outlives_session=False):
+        """Gives up after the time limit, or when the session breaks. An answer that has already come still counts."""
+
+        def is_broken():
+            return self._session.is_broken and not outlives_session
+
+        with self._session.calls_changed:
+            self._session.calls_changed.wait_for(lambda: self._is_done or is_broken(), timeout)
+        if not self._is_done:
+            raise _GivenUp("the client is disconnected" if is_broken() else f"no answer within {timeout} s (timeout)")
         if self._error is not None:
             raise self._error
         return self._value
@@ -140,6 +150,15 @@ class _Session:
         self.sends = collections.deque()  # The (message, call) whose outcome is not reported yet, oldest first.
         self.may_overlap = False  # The newest send is written, and is part of a pipeline.
         self.retries = []  # The messages of failed sends, oldest first. The next session begins with them.
+        self.is_broken = False
+        self.calls_changed = threading.Condition()  # A call has ended, or the session has broken.
+
+    def set_broken(self):
+        """No answer comes over a broken connection."""
+        with self.calls_changed:
+            self.is_broken = True
+            self.calls_changed.notify_all()
+        self.closed.set()
 
 
 class _Process:
@@ -242,8 +261,8 @@ class _Client:
         return lambda reason="it is closed": self._fail(session, "the connection", reason)
 
     def _serve(self, session, login):
-        """Connects, sends until the session ends, and closes. The sends in progress may finish."""
-        connecting = _Call(self._connect or (lambda _login: None), login)
+        """Connects, sends until the session ends, and closes. The sends in progress may finish, unless it is broken."""
+        connecting = _Call(session, self._connect or (lambda _login: None), login)
         try:
             connection = connecting.result(self._timeout)
         except Exception as error:
@@ -269,7 +288,7 @@ class _Client:
             self._outbox.extendleft(reversed(session.retries))
         session.closed.set()  # `close` may wait for `receive`.
         try:
-            _Call(self._close_connection, connection).result(self._timeout)
+            _Call(session, self._close_connection, connection).result(self._timeout, outlives_session=True)
         except Exception as error:
             self._print(f"close failed: {error!r}")
 
@@ -280,7 +299,7 @@ class _Client:
         self._is_listening = True
         kinds = ["join", "leave"] + (["broadcast"] if self._send else []) + (["command"] if self._command else [])
         kinds += ["hold"] if self._receive else []
-        # A client without a connection cannot log out, so its machine loses the network instead, unless others share it.
+        # A client without a connection keeps trying while its machine is offline. A shared machine stays online.
         kinds += ["disconnect", "connect"] if self._connect or self.tag else []
         reports = [dict(type="listens", kind=kind) for kind in kinds]
         reports += [dict(type="receives")] if self._receive else []
@@ -306,6 +325,7 @@ class _Client:
         elif kind == "disconnect":
             self._is_online = False
             self._end_on_request()
+            self._session.set_broken()
         else:
             self._rooms = [other for other in self._rooms if other != room] + ([room] if kind == "join" else [])
             self._end_on_request()
@@ -325,7 +345,7 @@ class _Client:
             if not self._commands:
                 message = self._outbox.popleft()
                 session.may_overlap = False
-                session.sends.append((message, _Call(self._write, session, connection, message)))
+                session.sends.append((message, _Call(session, self._write, session, connection, message)))
                 self._changed.notify_all()
                 return True
         self._perform(session, connection, self._commands.popleft())
@@ -342,7 +362,7 @@ class _Client:
         return wait
 
     def _await_answers(self, session):
-        """Awaits the answers in order. After one timeout, it gives up all sends of the session."""
+        """Awaits the answers in order. Once it has given up one, it gives up all sends of the session."""
         error = None
         while True:
             with self._changed:
@@ -350,19 +370,19 @@ class _Client:
                 if not session.sends:
                     return
                 message, call = session.sends[0]
-            if not isinstance(error, _Timeout):
-                error = self._error_of(call)
+            if not isinstance(error, _GivenUp):
+                error = self._error_of(session, call)
             with self._changed:
                 self._report_outcome(session, message, error)
                 session.sends.popleft()
                 self._changed.notify_all()
 
-    def _error_of(self, call):
+    def _error_of(self, session, call):
         """None if the send is confirmed."""
         try:
             wait = call.result(self._timeout)
             if self._pipeline:
-                _Call(wait).result(self._timeout)
+                _Call(session, wait).result(self._timeout)
         except Exception as error:
             return error
 
@@ -386,7 +406,7 @@ class _Client:
 
     def _perform(self, session, connection, command):
         try:
-            _Call(self._command, connection, command).result(self._timeout)
+            _Call(session, self._command, connection, command).result(self._timeout)
         except Exception as error:
             self._fail(session, f"command {command.name}", error)
 
@@ -438,7 +458,7 @@ class _Client:
 
     def _close_late(self, connecting):
         with contextlib.suppress(Exception):
-            self._close_connection(connecting.result(None))
+            self._close_connection(connecting.result(None, outlives_session=True))
 
     def _close_connection(self, connection):
         if self._close is not None:

@@ -24,7 +24,7 @@ import type {
   ThrownError,
 } from './guest.ts';
 import { GuestProcess } from './guest-process.ts';
-import { type Hosts, NetworkStack, type Packet } from './network/index.ts';
+import { type Hosts, type LinkState, NetworkStack, type Packet } from './network/index.ts';
 import type { PreemptionBudget } from './preemption-budget.ts';
 import { ReadyChecks } from './ready-checks.ts';
 import { commandEvent, execEvent } from './run-command.ts';
@@ -71,11 +71,8 @@ export class ProgramMachine implements Machine<Packet> {
   #readyChecks: ReadyChecks | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
-  /**
-   * The users that are not connected. `logged-out`: the program got a `disconnect` request. `offline`: the machine lost
-   * its network.
-   */
-  readonly #disconnections = new Map<NodeId, 'logged-out' | 'offline'>();
+  /** The users that are disconnected, each with the state that this gives the machine's link. */
+  readonly #disconnections = new Map<NodeId, LinkState>();
 
   constructor(host: MachineHost<Packet>, options: MachineOptions) {
     const { hosts, diagnostics } = options;
@@ -121,8 +118,8 @@ export class ProgramMachine implements Machine<Packet> {
     };
     const env = { ...processSpec.env, ...this.#users.environment() };
     const guest = createGuest({ ...processSpec, env, seed }, calls);
-    if (this.#disconnections.get(host.id) === 'offline') this.#network.setLink('up');
     this.#disconnections.clear();
+    this.#updateNetwork();
     this.#signals.clear();
     diagnostics.started();
     for (const user of this.#options.users.values()) user.started();
@@ -232,23 +229,31 @@ export class ProgramMachine implements Machine<Packet> {
   }
 
   /**
-   * A client that does not handle `disconnect` loses its network. If `isSilent`, every client does, and its packets
-   * vanish without a reset.
+   * The machine loses its network: its connections are reset, or its packets vanish if `isSilent`. The kernel cannot
+   * tell which sockets of a shared process belong to one user. There the client library drops that user's connection.
    */
   #disconnect(user: NodeId, isSilent: boolean): void {
     if (this.#disconnections.has(user)) return;
     this.#users.onDisconnect(user);
-    const logsOut = !isSilent && (this.#users.isShared || this.#options.diagnostics.handledRequests.has('disconnect'));
-    this.#disconnections.set(user, logsOut ? 'logged-out' : 'offline');
-    if (logsOut) this.#users.request(user, { kind: 'disconnect' });
-    else this.#network.setLink(isSilent ? 'silent' : 'down');
+    const isAlone = this.#options.users.size === 1;
+    if (isSilent) this.#disconnections.set(user, 'silent');
+    else this.#disconnections.set(user, isAlone ? 'down' : 'up');
+    this.#updateNetwork();
+    if (!isSilent) this.#users.request(user, { kind: 'disconnect' });
   }
 
   #connect(user: NodeId): void {
-    const disconnection = this.#disconnections.get(user);
-    if (disconnection === 'offline') this.#network.setLink('up');
-    if (disconnection === 'logged-out') this.#users.request(user, { kind: 'connect' });
+    const link = this.#disconnections.get(user);
+    if (link === undefined) return;
     this.#disconnections.delete(user);
+    this.#updateNetwork();
+    if (link !== 'silent') this.#users.request(user, { kind: 'connect' });
+  }
+
+  /** Only the machine's own user changes the link: any other shares the process, and cannot disconnect silently. */
+  #updateNetwork(): void {
+    this.#network.setLink(this.#disconnections.get(this.#host.id) ?? 'up');
+    this.#network.resetsOnClose = this.#disconnections.size > 0;
   }
 
   #preemptionCalls(): PreemptionCalls {

@@ -40,6 +40,8 @@ export class RequestQueue {
 
   add(request: UserRequest): void {
     const { kind } = request;
+    // The outage is over before the program has heard of it, and must not break a later connection.
+    if (kind === 'connect') this.#held = this.#held.filter((other) => other.kind !== 'disconnect');
     const isFirst = !this.#held.some((other) => other.kind === kind);
     if (isFirst && requiredListeners.has(kind) && !this.#diagnostics.handledRequests.has(kind)) {
       this.#host.setTimer(`listener ${kind}`, listenerLimitUs, () => this.#requireListener(kind));

@@ -56,7 +56,7 @@ export class Users {
   }
 
   /** Whether the process may run several users. */
-  get isShared(): boolean {
+  get #isShared(): boolean {
     return this.#own.adapter.assignment?.shared === true;
   }
 
@@ -95,13 +95,13 @@ export class Users {
   }
 
   processEnded(): void {
-    if (this.isShared) this.#host.clearTimer('logins');
+    if (this.#isShared) this.#host.clearTimer('logins');
     for (const { requests } of this.#byId.values()) requests.processEnded();
   }
 
   /** Empty if the report could be that of any user. */
   #authorsOf(report: UserReport): readonly User[] {
-    if (!this.isShared || report.type === 'sometimes') return [this.#own];
+    if (!this.#isShared || report.type === 'sometimes') return [this.#own];
     if (report.type === 'returned') return [this.#readers.get(report.read) ?? this.#own];
     if (report.device === undefined && report.type === 'listens' && kindsOfProcess.includes(report.kind))
       return [...this.#byId.values()];

@@ -6,6 +6,7 @@
  */
 export { addressOf } from './addresses.ts';
 export { Capture } from './capture/capture.ts';
+export type { LinkState } from './connection-table.ts';
 export { Hosts } from './hosts.ts';
 export { codec, type Packet } from './packets.ts';
 export { NetworkStack } from './stack.ts';

@@ -72,6 +72,11 @@ export class NetworkStack {
       isLoopback(address) ? 'localhost' : (this.#options.hosts.reverse(unmapIpv4(address)) ?? { errno: 'EAI_NONAME' }),
   };
   readonly udp: Udp;
+  /**
+   * Set while a user is disconnected, so that the server sees a reset when the client library drops that user's
+   * connection. Other users of the process close sockets too, so a socket with unacknowledged bytes closes as usual.
+   */
+  resetsOnClose = false;
   readonly #options: NetworkOptions;
   readonly #address: string;
   readonly #table: ConnectionTable;
@@ -322,13 +327,19 @@ export class NetworkStack {
   #close(socket: Socket): void {
     this.#sockets.delete(socket.id);
     this.#bindings.release(socket);
-    socket.connection?.close();
+    if (socket.connection !== undefined) this.#closeConnection(socket.connection);
     if (socket.backlog === undefined) return;
     this.#options.hosts.setOpenPorts(this.#options.host.id, 'tcp', this.#bindings.openPorts);
     for (const waiting of [...socket.backlog.handshakes, ...socket.backlog.acceptQueue.toArray()]) {
       waiting.connection?.abort();
       this.#changed(waiting);
     }
+  }
+
+  #closeConnection(connection: TcpConnection): void {
+    const mayReset = this.resetsOnClose && connection.medium === 'ethernet';
+    if (mayReset && connection.status.unacknowledgedBytes === 0) connection.setOptions({ resetsOnClose: true });
+    connection.close();
   }
 
   #resolve(given: string): readonly string[] | Failure {
