@@ -2,7 +2,7 @@
 import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import type { NodeId, Violation } from '../contract/index.ts';
-import { allowedExitProperty, type JudgedExits } from '../simulator/diagnosis.ts';
+import { allowedExitProperty, type ExitRule, type JudgedExits } from '../simulator/diagnosis.ts';
 import type { Diagnosis, NodeOutput, RealUsage, Remarks, RootCause, Symptom } from '../simulator/index.ts';
 import { cpuClock } from '../simulator/sandbox/time-limit.ts';
 import type { Crash, Diagnostics } from './machine/diagnostics.ts';
@@ -144,22 +144,22 @@ export class ProgramDiagnosis implements Diagnosis {
   }
 
   /** The exit status decides, and the output only explains. The machine itself reports a failure without a supervisor. */
-  judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits {
+  judgeExits(isAllowed: ExitRule): JudgedExits {
     const exits = this.#programs
-      .flatMap((node) => [...this.#judgeCrashes(node, followsFault), ...judgeFinalExit(node)])
+      .flatMap((node) => [...this.#judgeCrashes(node, isAllowed), ...judgeFinalExit(node)])
       .sort((one, other) => one.event - other.event);
     const allowed = exits.filter(({ property }) => property === allowedExitProperty);
     return {
-      fatal: exits.find(({ property }) => property !== allowedExitProperty),
+      fatal: exits.filter(({ property }) => property !== allowedExitProperty),
       allowed: allowed.filter((exit) => exit === allowed.find(({ check }) => check === exit.check)),
     };
   }
 
-  #judgeCrashes({ id, name, status }: ProgramNode, followsFault: (node: NodeId, atUs: number) => boolean) {
+  #judgeCrashes({ id, name, isClient, status }: ProgramNode, isAllowed: ExitRule) {
     const startupCount = this.#startupCrashCounts.get(id) ?? status.crashes.length;
-    return status.crashes.map(({ isSegfault, isRequested, ...crash }, index): Violation => {
+    return status.crashes.map(({ isNeverAllowed, ...crash }, index): Violation => {
       const text = `${name} crashes with ${crash.error}`;
-      if (isSegfault) return fatalExit(id, crash, text);
+      if (isNeverAllowed) return fatalExit(id, crash, text);
       const allowed = { ...crash, property: allowedExitProperty, nodes: [id] };
       if (index < startupCount)
         return {
@@ -167,9 +167,9 @@ export class ProgramDiagnosis implements Diagnosis {
           check: `${status.name}-at-startup`,
           description: `${text}; before the workload, this fails no run`,
         };
-      if (isRequested || followsFault(id, crash.atUs))
+      if (isAllowed({ node: id, isClient }, crash.atUs))
         return { ...allowed, check: status.name, description: `${text}; after a fault, this fails no run` };
-      return fatalExit(id, crash, `${text}, without a recent fault on it or on anything that it talks to`);
+      return fatalExit(id, crash, `${text}, without a recent fault on it or on a server that it depends on`);
     });
   }
 

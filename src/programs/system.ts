@@ -12,6 +12,7 @@ import type { ProgramPlan, ReadyCheck } from '../scenario/types.ts';
 import type { ProgramNodeSpec, RunCost, SystemLayout, SystemUnderTest } from '../simulator/index.ts';
 import { Accounts, defaultAccount } from './accounts.ts';
 import { containerAccount, containerProcess, imageOfProgram, withImageDefaults } from './container.ts';
+import { Dependencies } from './dependencies.ts';
 import { ProgramDiagnosis } from './diagnosis.ts';
 import { trimCache } from './images/cache.ts';
 import type { Image } from './images/image.ts';
@@ -119,6 +120,8 @@ function layoutOf(
     placed.map(({ name, runsOn }) => (runsOn === undefined ? name : undefined)),
     programs,
   );
+  const dependencies = dependenciesOf(copies);
+  hosts.onRoute = (from, to) => dependencies.add(from, to);
   const usages = new Map(programs.map((program) => [program, new Usage()]));
   const finalReaders = copies.filter(({ isFinalReader }) => isFinalReader).map(({ id }) => id);
   const shared = { hosts, preemptionBudget: new PreemptionBudget(finalReaders.length > 0) };
@@ -159,11 +162,26 @@ function layoutOf(
     watchVolumes(onContact) {
       const ids = new Map(copies.map(({ name, id }) => [name, id]));
       const idOf = (name: string) => defined(ids.get(name), 'the id of a machine');
-      volumes.onContact = (writer, reader) => onContact(idOf(writer), idOf(reader));
+      volumes.onContact = (writer, reader) => {
+        dependencies.add(idOf(reader), idOf(writer));
+        onContact(idOf(writer), idOf(reader));
+      };
     },
     readBack: programReadBack({ programs, nodes, finalReaders, hosts }),
+    dependenciesOf: (server) => dependencies.of(server),
     diagnosis: new ProgramDiagnosis(nodes, finalReaders),
   };
+}
+
+/** Begins with those that `after` states. */
+function dependenciesOf(copies: readonly Copy[]): Dependencies {
+  const servers = copies.filter(({ program }) => program.role === 'server');
+  const dependencies = new Dependencies(new Map(servers.map(({ id, program }) => [id, program.name])));
+  for (const { id, program } of servers) {
+    const earlier = program.after.map(({ name }) => name);
+    for (const other of servers) if (earlier.includes(other.program.name)) dependencies.add(id, other.id);
+  }
+  return dependencies;
 }
 
 function programsOf(plans: readonly ProgramPlan[], scenarioFolder: string): readonly Program[] {

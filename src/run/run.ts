@@ -156,7 +156,7 @@ function completeViolations(
   return [
     // That reason also says more than an overdue message.
     ...found.filter(({ check }) => !isStuck || check !== 'overdue'),
-    ...(isExplained || fatal === undefined ? [] : [fatal]),
+    ...(isExplained ? [] : fatal.slice(0, 1)),
     ...allowed.filter((exit) => kindOfFinding(exit) === leadingKind),
   ];
 }

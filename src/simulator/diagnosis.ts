@@ -42,17 +42,19 @@ export interface Diagnosis {
   findBrokenClient(): Mistake | undefined;
   /** The failures before this event that a user should see at once. Each is returned only once. */
   takeNotices(beforeEvent: number): readonly string[];
-  /** `followsFault`: whether a recent fault has hit the node, or anything that it talks to. */
-  judgeExits(followsFault: (node: NodeId, atUs: number) => boolean): JudgedExits;
+  judgeExits(isAllowed: ExitRule): JudgedExits;
   remarks(): Remarks;
   usage(): RealUsage | undefined;
 }
 
+/** Whether a recent fault allows the program to exit at this time. */
+export type ExitRule = (program: { readonly node: NodeId; readonly isClient: boolean }, atUs: number) => boolean;
+
 export const allowedExitProperty = 'allowed-exit';
 
 export interface JudgedExits {
-  /** The first exit that fails the run, even if every message has arrived. */
-  readonly fatal: Violation | undefined;
+  /** All exits that fail the run, in order, even if every message has arrived. */
+  readonly fatal: readonly Violation[];
   /** Of each program, the first allowed exit before the workload, and the first after a fault. */
   readonly allowed: readonly Violation[];
 }
@@ -94,7 +96,7 @@ export const noDiagnosis: Diagnosis = {
   explainMisuse: () => undefined,
   findBrokenClient: () => undefined,
   takeNotices: () => [],
-  judgeExits: () => ({ fatal: undefined, allowed: [] }),
+  judgeExits: () => ({ fatal: [], allowed: [] }),
   usage: () => undefined,
   remarks: () => ({ warnings: [], crashes: [] }),
 };

@@ -91,6 +91,8 @@ export interface SystemLayout {
   readonly filesRead?: ReadonlySet<string>;
   /** Reports each read in a shared volume that another node writes. Like a packet, it may carry a message. */
   watchVolumes?(onContact: (writer: NodeId, reader: NodeId) => void): void;
+  /** The servers that this one has needed so far, and itself. A fault of one of them allows it to exit. */
+  dependenciesOf?(server: NodeId): ReadonlySet<NodeId>;
   sparedVolumes?(): readonly SparedVolume[];
   /** Undefined for a node whose files cannot be parsed. */
   newDiskReader?(node: NodeId): DiskReader | undefined;

@@ -23,7 +23,7 @@ import {
 
 export interface Fault extends Interval, FaultPlace {
   readonly name: string;
-  /** A program has exited by itself, with no fault near it. A system cannot excuse itself in this way. */
+  /** A program has exited by itself, and no fault allows that. A system cannot excuse itself in this way. */
   readonly isSpontaneous: boolean;
 }
 
@@ -61,7 +61,8 @@ export class FaultLog {
 
   start(event: EventOf<'fault' | 'recovered'>): void {
     const { scope, node, peers, hitsAllUsers, onlyDelays, name = scope, seq: startSeq, atUs: startUs } = event;
-    const isSpontaneous = name === 'exit' && node !== undefined && this.near(node, startUs ?? 0) === undefined;
+    const isExit = name === 'exit' && node !== undefined;
+    const isSpontaneous = isExit && !this.allowsExit({ node, isClient: scope === 'client' }, startUs ?? 0);
     const fault = {
       scope,
       node,
@@ -113,17 +114,33 @@ export class FaultLog {
    * those that have ended by the event `recoveredSeq`.
    */
   near(node: NodeId, atUs: number, recoveredSeq = -1): Fault | undefined {
+    return this.#allNear(node, atUs).findLast(({ endSeq }) => endSeq > recoveredSeq);
+  }
+
+  /**
+   * A fault allows the exit of the program that it hits, and of those that depend on that program. A client depends on
+   * all that its traffic has reached. No server depends on a client, or on a client's link.
+   */
+  allowsExit({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, atUs: number): boolean {
+    const faults = this.#allNear(node, atUs);
+    if (isClient) return faults.length > 0;
+    const dependencies = this.#options.dependenciesOf?.(node);
+    const isDependency = (server: NodeId | undefined) => server === undefined || (dependencies?.has(server) ?? true);
+    const ofServers = faults.filter(({ scope }) => scope !== 'client');
+    return ofServers.some((fault) => isDependency(fault.node) || fault.peers?.some(isDependency));
+  }
+
+  #allNear(node: NodeId, atUs: number): readonly Fault[] {
     const isRecent = ({ name, isSpontaneous, onlyDelays, startUs = 0, endUs = never }: Fault) => {
+      if (isSpontaneous || onlyDelays) return false;
       // Otherwise each exit of a crash loop would explain the next.
       const recoveryUs = name === 'exit' ? 0 : this.#options.recoveryLimitUs;
-      return !isSpontaneous && !onlyDelays && startUs <= atUs && atUs < endUs + recoveryUs;
+      return startUs <= atUs && atUs < endUs + recoveryUs;
     };
     const isNear = (fault: Fault) =>
       this.hits(fault, node) || (fault.node !== undefined && this.contacts.arePeers(fault.node, node));
     const ofClients = [...this.#byClient.values(), ...this.#byMachine.values()].flat().filter(isNear);
-    return [...this.#shared, ...ofClients].findLast(
-      (fault) => fault.endSeq > recoveredSeq && isRecent(fault) && this.#isReached(fault, [node]),
-    );
+    return [...this.#shared, ...ofClients].filter((fault) => isRecent(fault) && this.#isReached(fault, [node]));
   }
 
   /** The crashes that lasted beyond this event: `db lost power and server restarted`. Undefined without any. */

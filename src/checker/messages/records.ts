@@ -37,6 +37,8 @@ export interface MessageCheckerOptions {
   readonly happensBefore?: ((seq: number, other: number) => boolean) | undefined;
   /** The time of the latest packet from or to the node. A recorded history does not know. */
   readonly lastTrafficUs?: ((node: NodeId) => number | undefined) | undefined;
+  /** The servers that a server needs, and itself. A recorded history does not know: any that it reaches may be one. */
+  readonly dependenciesOf?: ((server: NodeId) => ReadonlySet<NodeId>) | undefined;
   /** Whether the server lost power while it was down. A recorded history does not know. */
   readonly lostPower?: ((node: NodeId, downtime: Interval) => boolean) | undefined;
   /** The client whose process runs this user. Default: each client has its own. */

@@ -30,9 +30,8 @@ export interface Crash extends Pick<Violation, 'event' | 'atUs' | 'where'> {
 }
 
 interface RestartedCrash extends Crash {
-  readonly isSegfault: boolean;
-  /** Whether an injected signal had asked the process to end. */
-  readonly isRequested: boolean;
+  /** SIGSEGV, or SIGABRT after a stop signal. */
+  readonly isNeverAllowed: boolean;
 }
 
 export class Diagnostics implements ProgramStatus {

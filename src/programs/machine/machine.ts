@@ -333,7 +333,11 @@ export class ProgramMachine implements Machine<Packet> {
       this.#reportFailure(exit);
       return;
     }
-    if (hasFailed) diagnostics.crashed({ ...crash, isRequested, isSegfault: isEndedBy(exit, 'SIGSEGV') });
+    // A database may abort on purpose after a disk error. A stop signal allows any exit code, but no abort.
+    const fatalSignals = isRequested ? ['SIGSEGV', 'SIGABRT'] : ['SIGSEGV'];
+    const isNeverAllowed = fatalSignals.some((name) => isEndedBy(exit, name));
+    const isCrash = isRequested ? hasFailed && isNeverAllowed : hasFailed;
+    if (isCrash) diagnostics.crashed({ ...crash, isNeverAllowed });
     host.exit({ restartUs, hasFailed, isRequested });
   }
 

@@ -60,6 +60,7 @@ const emptyLayout: Omit<Layout, 'contractViolations'> = {
   finalReaders: [],
   filesRead: new Set<string>(),
   watchVolumes: () => undefined,
+  dependenciesOf: (server) => new Set([server]),
   sparedVolumes: () => [],
   newDiskReader: () => undefined,
   readBack: noReadBack,

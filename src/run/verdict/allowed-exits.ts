@@ -8,7 +8,7 @@ import type { Execution } from '../execution.ts';
 import type { RunResult } from '../result.ts';
 
 export function judgeExits({ diagnosis, checker }: Execution): JudgedExits {
-  return diagnosis.judgeExits((node, atUs) => checker.messages.faults.near(node, atUs) !== undefined);
+  return diagnosis.judgeExits((program, atUs) => checker.messages.faults.allowsExit(program, atUs));
 }
 
 /** For each allowed exit, the result as the replay of its file has it. */

@@ -187,10 +187,10 @@ describe('a program that exits by itself', () => {
     expect(run.violations[0]?.where).toMatch(/server.cjs:\d+/);
   });
 
-  it('is counted if it throws while it shuts down, also beside another finding', () => {
+  it('has not crashed if it throws while it shuts down', () => {
     const run = runChat('throw-at-exit skip', { faults: [{ at: '2s', signal: 'server', restart: '100ms' }] });
     expect(outcomeOf(run)).toBe('out-of-order');
-    expect(run.crashes).toEqual([{ program: 'server', reason: expect.stringMatching(/^TypeError/) }]);
+    expect(run.crashes).toEqual([]);
   });
 
   it('is only counted if it throws after it has lost its server', () => {

@@ -30,6 +30,8 @@ interface Route {
 
 export class Hosts {
   readonly fences = new Fences();
+  /** A machine opens a connection or a UDP flow to another. */
+  onRoute: (from: NodeId, to: NodeId) => void = () => undefined;
   readonly #addresses = new Map<string, readonly string[]>();
   /** In lower case. Copies may share one. */
   readonly #ownNames = new Map<NodeId, string>();
@@ -82,10 +84,12 @@ export class Hosts {
     const index = admitting ?? open[0] ?? first % copies.length;
     if (open.length > 0) this.fences.connecting(client, copyAt(index));
     latest.set(client, index);
-    if (transport === 'udp') return copies[index];
+    const node = copyAt(index);
+    this.onRoute(client, node);
+    if (transport === 'udp') return node;
     if (copies.some((copy) => this.#haveListened.has(copy))) this.#earlyTargets.delete(client);
     else this.#earlyTargets.set(client, route.name);
-    return copies[index];
+    return node;
   }
 
   /** The ports on which other machines can reach the node. */
