@@ -134,6 +134,18 @@ export class Checker implements Events {
     this.cluster?.durability.synced(node);
   }
 
+  clockStepped(node: NodeId, byUs: number): void {
+    this.faults.clockStepped(node, byUs);
+  }
+
+  commandStarted(node: NodeId): void {
+    this.faults.commandStarted(node);
+  }
+
+  commandEnded(node: NodeId): void {
+    this.faults.commandEnded(node);
+  }
+
   delivered(node: NodeId, room: RoomId, position: number, message: Message): void {
     for (const listener of this.#deliveryListeners) listener.delivered?.(node, room, position, message);
   }

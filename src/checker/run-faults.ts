@@ -65,9 +65,23 @@ export class RunFaults implements Property {
     }
   }
 
-  /** A fault without a duration, such as a step of the clock. */
+  /** A fault without a duration, such as a signal. */
   struck(name: string, node: NodeId): void {
     this.#addInstant(name, this.#placeOf(node));
+  }
+
+  clockStepped(node: NodeId, stepUs: number): void {
+    const place = this.#placeOf(node);
+    this.#add({ type: 'fault', name: 'clock-step', stepUs, ...place });
+    this.#add({ type: 'recovered', ...place });
+  }
+
+  commandStarted(node: NodeId): void {
+    this.#add({ type: 'fault', name: 'command', ...this.#placeOf(node) });
+  }
+
+  commandEnded(node: NodeId): void {
+    this.#add({ type: 'recovered', name: 'command', ...this.#placeOf(node) });
   }
 
   /** A user disconnects alone. Only a machine can lose its network silently. */

@@ -118,9 +118,10 @@ function eventAt(recording: Recording, seq: number): HistoryEvent {
       return { type, node, isDurable: recording.detailsOf<typeof type>(seq).durable, seq, atUs };
     case 'fault': // `scope` is the part that the fault hits, such as a client or the network.
     case 'recovered': {
-      const { scope, name, onlyDelays, peers: names } = recording.detailsOf<typeof type>(seq);
+      const { scope, name, onlyDelays, stepMs, peers: names } = recording.detailsOf<typeof type>(seq);
       const peers = names?.map((peer) => recording.nodes.numberOf(peer));
-      return { type, scope, node: node < 0 ? undefined : node, peers, name, onlyDelays, seq, atUs };
+      const stepUs = stepMs === undefined ? undefined : Math.round(stepMs * 1_000);
+      return { type, scope, node: node < 0 ? undefined : node, peers, name, onlyDelays, stepUs, seq, atUs };
     }
     case 'contact': {
       const { scope, peer } = recording.detailsOf<typeof type>(seq);

@@ -84,6 +84,7 @@ function lineOf(event: HistoryEvent, nameOf: ExportedRun['nameOf']): WrittenLine
         peers: event.peers?.map(nameOf),
         name: event.name,
         onlyDelays: event.onlyDelays,
+        stepMs: event.stepUs === undefined ? undefined : event.stepUs / 1_000,
       };
     case 'contact':
       return { event: event.type, scope: event.scope, node: nameOf(event.node), peer: nameOf(event.peer) };

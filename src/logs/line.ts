@@ -29,7 +29,11 @@ const fault = {
     .describe('a server loses its memory; any other fault of servers; a fault of the client `node`; lost packets'),
   node: name.optional(),
   peers: z.array(name).optional().describe('the fault hits only the links from `node` to these nodes'),
-  name: z.string().optional().describe('for reports; `exit` means that a program has ended by itself'),
+  name: z
+    .string()
+    .optional()
+    .describe('for reports; `exit` means that a program has ended by itself, and `command` that an operator acts'),
+  stepMs: z.number().optional().describe("the node's wall clock steps forward, or back if this is negative"),
   onlyDelays: z.boolean().optional().describe('the fault cannot lose a message'),
 };
 

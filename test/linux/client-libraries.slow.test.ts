@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { simulate } from '../../src/api/index.ts';
 import { outcomeOf } from '../support/fixture-chat.ts';
 import { craftedImage, isolateImages, tarOf } from '../support/images.ts';
@@ -49,7 +49,7 @@ function run(command: object, traits: string, keys: object = {}, clients?: objec
   return simulate(join(folder, 'tutti.yaml'));
 }
 
-const logout = { at: '200ms', disconnect: 'c2', for: '600ms' };
+const offline = { at: '200ms', disconnect: 'c2', for: '600ms' };
 const lateCrash = { at: '2s', crash: 'server', restart: '100ms' };
 
 const burst = (broadcasts: number) => ({ workload: { broadcasts, every: '1us', senders: ['c1'] } });
@@ -63,7 +63,7 @@ function suite(command: object): void {
     expect(Object.fromEntries(result.sometimes)).toEqual({ 'closed-late': 3, closed: 1 });
   });
 
-  it('resumes after crashes and logouts, follows joins and leaves, and serves the final read', () => {
+  it('resumes after crashes and disconnects, follows joins and leaves, and serves the final read', () => {
     const result = run(command, 'retry refuses', {
       topology: { rooms: { general: {}, random: { members: ['c1'] }, third: { members: ['c1'] } } },
       workload: { broadcasts: 30, every: '100ms' },
@@ -71,20 +71,20 @@ function suite(command: object): void {
         { at: '1s', client: 'c2', join: 'random' },
         { at: '1200ms', client: 'c2', leave: 'general' },
       ],
-      faults: [logout, { at: '1600ms', crash: 'c2', restart: '100ms' }, lateCrash],
+      faults: [offline, { at: '1600ms', crash: 'c2', restart: '100ms' }, lateCrash],
     });
     expect(outcomeOf(result)).toBe('held');
     expect(result).toMatchObject({ persistence: 'tested', outcomes: { refused: 1, unknown: 0 } });
   });
 
-  it('runs many users in one process, through a logout of one, a storm, a hold and a crash of the process', () => {
+  it('runs many users in one process, through a disconnect of one, a storm, a hold and a crash of the process', () => {
     const result = run(
       command,
       'retry',
       {
         workload: { broadcasts: 10, every: '200ms', senders: ['c1', 'c9'] },
         faults: [
-          { ...logout, disconnect: 'c8' },
+          { ...offline, disconnect: 'c8' },
           { at: '300ms', 'slow-handler': 'c1', for: '300ms' },
           { at: '1s', storm: 'client', for: '100ms' },
           { at: '1600ms', crash: 'c2', restart: '100ms' },
@@ -97,6 +97,32 @@ function suite(command: object): void {
     expect(result.deliveries).toBeGreaterThanOrEqual(12 * 10);
   });
 
+  describe.each([
+    ['alone', 'c1', { count: 2 }],
+    ['as the first user of a process', 'c1', { count: 1, users: 3 }],
+    ['as a further user of a process', 'c3', { count: 1, users: 3 }],
+  ])('a client that disconnects %s', (_, name, size) => {
+    /** The server confirms 60 ms after it has stored the message. */
+    const runWith = (traits: string) => {
+      const keys = {
+        workload: { broadcasts: 1, senders: [name] },
+        faults: [{ after: { synced: 'server' }, nth: 1, wait: '30ms', disconnect: name, for: '300ms' }],
+      };
+      return run(command, traits, keys, { client: { ...clientOf(command, traits), ...size } });
+    };
+
+    it('loses the confirmation that is under way', () => {
+      expect(outcomeOf(runWith('retry no-dedupe'))).toBe('duplicated');
+    });
+
+    it('resets its own connection, and no other', () => {
+      const result = runWith('counts-resets');
+      expect(outcomeOf(result)).toBe('held');
+      expect(result.outcomes.unknown).toBe(1);
+      expect(Object.fromEntries(result.sometimes)).toEqual({ reset: 1, closed: 1 });
+    });
+  });
+
   it('leaves the outcome unknown if only a retry is refused', () => {
     const result = run(command, 'retry refuses-retry callback');
     expect(outcomeOf(result)).toBe('held');
@@ -107,12 +133,12 @@ function suite(command: object): void {
     ['connected', 'held'],
     ['subscribed', 'not-delivered'],
   ])('reports subscriptions, so a server without history and `to: %s` gives %s', (to, outcome) => {
-    expect(outcomeOf(run(command, 'live', { guarantees: { to }, faults: [logout] }))).toBe(outcome);
+    expect(outcomeOf(run(command, 'live', { guarantees: { to }, faults: [offline] }))).toBe(outcome);
   });
 
   it.each([
     ['retry late-answer no-dedupe', [], 'duplicated'],
-    ['skips', [logout], 'not-delivered'],
+    ['skips', [offline], 'not-delivered'],
   ])('does not hide the bug of a server with the traits %s', (traits, faults, kind) => {
     expect(run(command, traits, { faults }).violations[0]?.kind).toBe(kind);
   });
@@ -124,7 +150,7 @@ function suite(command: object): void {
     const keys = {
       guarantees: { to: 'one' },
       workload: { broadcasts: 16, every: '100ms', senders: ['producer'] },
-      faults: [{ ...logout, disconnect: 'worker1' }],
+      faults: [{ ...offline, disconnect: 'worker1' }],
     };
     const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
     expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
@@ -148,8 +174,8 @@ function suite(command: object): void {
     expect(result.faults.get('held-message')).toBe(1);
   });
 
-  it.each(['', 'callback no-await'])('reports held messages once and in order, across a logout: %s', (traits) => {
-    const result = run(command, traits, { faults: [{ at: '100ms', 'slow-handler': 'c2', for: '2s' }, logout] });
+  it.each(['', 'callback no-await'])('reports held messages once and in order, across a disconnect: %s', (traits) => {
+    const result = run(command, traits, { faults: [{ at: '100ms', 'slow-handler': 'c2', for: '2s' }, offline] });
     expect(outcomeOf(result)).toBe('held');
     expect(result.faults.get('held-message')).toBeGreaterThan(0);
   });
@@ -158,7 +184,7 @@ function suite(command: object): void {
     ['list', 'held'],
     ['list stays-pending', 'lost'],
   ])('reports lists with their pending entries and their start: %s gives %s', (traits, outcome) => {
-    const faults = [{ at: '100ms', 'slow-handler': 'c2', for: '1s' }, logout];
+    const faults = [{ at: '100ms', 'slow-handler': 'c2', for: '1s' }, offline];
     expect(outcomeOf(run(command, traits, { faults }))).toBe(outcome);
   });
 
@@ -222,14 +248,14 @@ for (const { name, binaries, command } of languages) {
       isolateImages();
       const image = craftedImage([tarOf({ path: 'empty' })]);
       const container = { image, mounts: { '/main': './main' }, exec: '/main', user: '5:5' };
-      expect(outcomeOf(run(container, '', { faults: [logout] }))).toBe('held');
+      expect(outcomeOf(run(container, '', { faults: [offline] }))).toBe('held');
     });
   });
 }
 
 describeLinux('defineClient', ['node'], () => {
   it('works under `exec`', () => {
-    expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [logout] }))).toBe('held');
+    expect(outcomeOf(run({ exec: 'node client.mjs' }, '', { faults: [offline] }))).toBe('held');
   });
 
   it.each([

@@ -31,6 +31,13 @@ export class Contacts {
     return leadsThere(node) || (this.#peers[this.#machineOf(node)] ?? []).some(leadsThere);
   }
 
+  /** All servers that the traffic of these clients has reached. Undefined in a history without contacts. */
+  serversOf(clients: readonly NodeId[]): readonly NodeId[] | undefined {
+    if (this.#peers.length === 0) return undefined;
+    const peers = clients.flatMap((client) => this.#peers[this.#machineOf(client)] ?? []);
+    return [...new Set(peers.flatMap((peer) => [...(this.#groups.get(peer) ?? [peer])]))];
+  }
+
   arePeers(node: NodeId, other: NodeId): boolean {
     const lists = (one: NodeId, peer: NodeId) => this.#peers[this.#machineOf(one)]?.includes(peer) === true;
     return this.#peers.length === 0 || lists(node, other) || lists(other, node);

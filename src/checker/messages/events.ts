@@ -59,8 +59,15 @@ export type HistoryFact =
   | { readonly type: 'restarted'; readonly node: NodeId; readonly isDurable?: boolean | undefined }
   /** The client's connection ends. A message that is overdue now is late, even if the next connection brings it. */
   | { readonly type: 'disconnected'; readonly node: NodeId }
-  /** A fault begins or ends. Faults may overlap. The name `exit` means that a program has ended by itself. */
-  | ({ readonly type: 'fault' | 'recovered'; readonly name?: string | undefined } & FaultPlace)
+  /**
+   * A fault begins or ends. Faults may overlap. The name `exit` means that a program has ended by itself, and `command`,
+   * in both events, that an operator acts. With `stepUs`, the node's wall clock steps forward, or back if it is negative.
+   */
+  | ({
+      readonly type: 'fault' | 'recovered';
+      readonly name?: string | undefined;
+      readonly stepUs?: number | undefined;
+    } & FaultPlace)
   /** The first packet between a client and its peer, or between two servers. */
   | { readonly type: 'contact'; readonly scope: 'client' | 'server'; readonly node: NodeId; readonly peer: NodeId }
   /** The message is not owed to the client, for a reason that only the system knows, such as retention. */

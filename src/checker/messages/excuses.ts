@@ -104,6 +104,12 @@ const rows = {
       facts.guarantees.delivery === 'at-most-once' &&
       (findLoss(miss, facts, ({ startSeq }) => startSeq < miss.skippedSeq) ?? findSubscriptionFault(miss, facts)),
   },
+  // 1. c2 is offline. 2. m1 is confirmed to c1, under `history: 1d`. 3. A server's clock steps forward by two days.
+  'clock-step': {
+    state: 'tolerated',
+    text: "a step of a server's clock made it look older than the claimed history",
+    applies: findExpiry,
+  },
   // 1. c1 sends m1, and reports no outcome. 2. A server crashes. 3. c1 shows m1, and nobody else does.
   echo: {
     state: 'undecided',
@@ -283,6 +289,13 @@ function brokenSubscriptions(miss: Miss, facts: Facts) {
 /** A fault that can lose the message, and from which the path is not known to have recovered. */
 function findLoss(miss: Miss, { faults }: Facts, filter: (fault: Fault) => boolean): Fault | undefined {
   return faults.find(miss, (fault) => !fault.onlyDelays && filter(fault) && !faults.hasRecovered(miss, fault));
+}
+
+/** The step must come before the receiver skipped the message, and before the message was overdue. */
+function findExpiry(miss: Miss, { faults, timeOf }: Facts): Fault | undefined {
+  const { skippedSeq: seq, message } = miss;
+  const step = faults.findEarlyExpiry(miss, { seq, atUs: seq === never ? undefined : timeOf(seq) });
+  return step === undefined || faults.isOverdue(miss, message.sentUs, step.startUs) ? undefined : step;
 }
 
 /** A fault that may have ended the subscription. The client may notice the end long after the fault. */

@@ -9,6 +9,7 @@ import { assert } from '../../base/assert.ts';
 import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import type { NodeId, RoomId } from '../../contract/index.ts';
+import { ClockSteps } from './clock-steps.ts';
 import { Contacts } from './contacts.ts';
 import type { EventOf, FaultPlace, Moment } from './events.ts';
 import {
@@ -25,6 +26,8 @@ export interface Fault extends Interval, FaultPlace {
   readonly name: string;
   /** A program has exited by itself, and no fault allows that. A system cannot excuse itself in this way. */
   readonly isSpontaneous: boolean;
+  /** An operator's command explains a loss that the guarantees tolerate, but no delay and no exit. */
+  readonly isCommand: boolean;
 }
 
 /** A message on its way to one receiver, or to any consumer of a queue. */
@@ -48,6 +51,7 @@ export class FaultLog {
   readonly #byClient = new Map<NodeId | undefined, Fault[]>();
   /** Those that hit all users of a machine. */
   readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
+  readonly #clockSteps: ClockSteps<Fault>;
   readonly #machineOf: (node: NodeId) => NodeId;
   readonly #options: MessageCheckerOptions;
   readonly #rooms: ReadonlyMap<RoomId, Room>;
@@ -57,6 +61,7 @@ export class FaultLog {
     this.#options = options;
     this.#machineOf = options.machineOf ?? ((node) => node);
     this.contacts = new Contacts(this.#machineOf);
+    this.#clockSteps = new ClockSteps(this.contacts);
   }
 
   start(event: EventOf<'fault' | 'recovered'>): void {
@@ -71,6 +76,7 @@ export class FaultLog {
       onlyDelays,
       name,
       isSpontaneous,
+      isCommand: name === 'command',
       startSeq,
       startUs,
       endSeq: never,
@@ -81,13 +87,16 @@ export class FaultLog {
     this.count++;
     faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
+    const isOfServer = scope !== 'client' && node !== undefined;
+    if (isOfServer && event.stepUs !== undefined) this.#clockSteps.add(node, fault, event.stepUs);
   }
 
-  end(event: FaultPlace & Moment): void {
-    const { scope, node, peers, seq, atUs } = event;
+  end(event: EventOf<'fault' | 'recovered'>): void {
+    const { scope, node, peers, name, seq, atUs } = event;
+    const isOpen = (each: Fault) => each.endSeq === never && each.isCommand === (name === 'command');
+    const isAtPlace = (each: Fault) => each.scope === scope && each.node === node;
     const fault = this.#listFor(event).findLast(
-      (each) =>
-        each.endSeq === never && each.scope === scope && each.node === node && each.peers?.join() === peers?.join(),
+      (each) => isOpen(each) && isAtPlace(each) && each.peers?.join() === peers?.join(),
     );
     if (fault === undefined) return;
     fault.endSeq = seq;
@@ -122,7 +131,7 @@ export class FaultLog {
    * all that its traffic has reached. No server depends on a client, or on a client's link.
    */
   allowsExit({ node, isClient }: { readonly node: NodeId; readonly isClient: boolean }, atUs: number): boolean {
-    const faults = this.#allNear(node, atUs);
+    const faults = this.#allNear(node, atUs).filter(({ isCommand }) => !isCommand);
     if (isClient) return faults.length > 0;
     const dependencies = this.#options.dependenciesOf?.(node);
     const isDependency = (server: NodeId | undefined) => server === undefined || (dependencies?.has(server) ?? true);
@@ -162,6 +171,21 @@ export class FaultLog {
   mayHaveCrashed(fromSeq: number, untilSeq = never): boolean {
     const crash = this.crashes.find(({ endSeq }) => endSeq > fromSeq);
     return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < Math.min(untilSeq, this.auditCrashSeq);
+  }
+
+  /**
+   * The step of a server's clock that has made the message look older than the claimed history by this moment,
+   * although it was younger. If the moment has no time, only the age at the step is known.
+   */
+  findEarlyExpiry(path: Path, until: Pick<Moment, 'seq' | 'atUs'>): Fault | undefined {
+    const { history } = this.#options.guarantees;
+    const { sentUs } = path.message;
+    if (typeof history !== 'object' || sentUs === undefined) return undefined;
+    const aging = this.#clockSteps.agingOf(path.message, clientsOf(path), until.seq);
+    if (aging === undefined) return undefined;
+    const ageUs = Math.max(0, (until.atUs ?? aging.step.startUs ?? 0) - sentUs);
+    const isEarly = ageUs < history.ageUs;
+    return isEarly && ageUs + aging.extraUs >= history.ageUs ? aging.step : undefined;
   }
 
   /** All faults within the bounds of place, at any time. */
@@ -227,7 +251,7 @@ export class FaultLog {
   ): boolean {
     const { recoveryLimitUs } = this.#options;
     if (fromUs === undefined || untilUs === undefined || untilUs - fromUs <= recoveryLimitUs) return false;
-    const busy = [...this.on(path).filter(({ isSpontaneous }) => !isSpontaneous), ...progress];
+    const busy = [...this.on(path).filter(({ isSpontaneous, isCommand }) => !isSpontaneous && !isCommand), ...progress];
     let dueUs = fromUs + recoveryLimitUs;
     for (const { startUs = 0, endUs = never } of busy.sort((a, b) => (a.startUs ?? 0) - (b.startUs ?? 0))) {
       if (startUs <= dueUs) dueUs = Math.max(dueUs, endUs + recoveryLimitUs);

@@ -90,6 +90,7 @@ export class LatencyCheck {
     const sentUs = defined(message.sentUs, 'the time of sending');
     const ownPath = { message, receivers: [wait.receiver] };
     const fault = faults.find(path, (each) => {
+      if (each.isCommand) return false;
       const isOfConsumer = each.scope === 'client' && !faults.hits(each, message.sender);
       return (
         (each.startUs ?? 0) <= sentUs + latencyLimitUs && !faults.hasRecovered(isOfConsumer ? path : ownPath, each)

@@ -507,9 +507,11 @@ export class MessageChecker {
     return `; if only the newest messages are kept, claim \`guarantees: { history: ${items.length} }\`, or their age`;
   }
 
-  /** A history in memory may lose a message at any later restart of a server on its path. */
-  #excuseOfUnread(message: MessageRecord): Excuse | undefined {
+  /** A message may expire early. A history in memory may also lose it at any later restart of a server on its path. */
+  #excuseOfUnread(message: MessageRecord, read: EventOf<'read'>): Excuse | undefined {
     const { guarantees, listsAllFaults } = this.#options;
+    const step = this.faults.findEarlyExpiry({ message, receivers: [] }, read);
+    if (step !== undefined) return { reason: 'clock-step', fault: step };
     if (guarantees.persisted) return undefined;
     const faults = this.faults.on({ message, receivers: [] });
     const crashes = faults.filter(({ scope, endSeq }) => scope === 'crash' && endSeq > message.sentSeq);
@@ -520,7 +522,7 @@ export class MessageChecker {
 
   #reportUnread(message: MessageRecord, read: EventOf<'read'>, gaps: ReadGaps, advice: string): void {
     const commit = describeCommit(message, this.#options);
-    const excuse = this.#excuseOfUnread(message);
+    const excuse = this.#excuseOfUnread(message, read);
     if (excuse !== undefined) {
       this.#anomalies.excuse('lost', message, excuse.reason);
       if (read.extent === 'final') this.#readLedger.addExcused(message, read.node, excuse);

@@ -71,6 +71,8 @@ export class ProgramMachine implements Machine<Packet> {
   #readyChecks: ReadyChecks | undefined;
   /** The signals that the process has received, each with its restart delay. */
   readonly #signals = new Map<string, number>();
+  /** Each ends an operator's command that is running. */
+  readonly #commands = new Set<() => void>();
   /** The users that are disconnected, each with the state that this gives the machine's link. */
   readonly #disconnections = new Map<NodeId, LinkState>();
 
@@ -156,6 +158,8 @@ export class ProgramMachine implements Machine<Packet> {
     if (this.#process === undefined) return;
     this.#process.kill();
     this.#process = undefined;
+    for (const end of this.#commands) end();
+    this.#commands.clear();
     this.#readyChecks?.stop();
     this.#options.diagnostics.hasPassedCheck = false;
     this.#network.processEnded();
@@ -210,11 +214,15 @@ export class ProgramMachine implements Machine<Packet> {
     else this.#users.request(user, operation);
   }
 
-  /** A command may fail because of a fault, so its failure is no finding. */
+  /** A command may fail because of a fault, so its failure is no finding. The end of a request is not known. */
   #command(user: NodeId, operation: Extract<Operation, { kind: 'command' }>): void {
     const { commands = [], diagnostics } = this.#options;
     const declared = commands.find(({ name }) => name === operation.name);
+    const end = this.#host.startCommand(user);
+    if (this.#process === undefined) end();
+    else this.#commands.add(end);
     const onEnd = (failure: string | undefined) => {
+      if (this.#commands.delete(end)) end();
       if (failure === undefined) return;
       this.#host.observe.printed(`command ${operation.name} failed: it ${failure}\n`);
       diagnostics.stepFailed(`command ${operation.name}`, `it ${failure}`);
@@ -225,7 +233,10 @@ export class ProgramMachine implements Machine<Packet> {
       this.#process?.notify(commandEvent({ words: declared.words, env }, onEnd, onOutput));
     } else if (declared !== undefined && !diagnostics.handledRequests.has('command')) {
       onEnd("has no listener; give defineClient a `command`, or call user.on('command', …)");
-    } else this.#users.request(user, operation);
+    } else {
+      this.#users.request(user, operation);
+      onEnd(undefined);
+    }
   }
 
   /**

@@ -26,7 +26,8 @@ export class ClockControl {
 
   /** Sets the wall clock forward, or back if `byUs` is negative. `heal` does not undo this. */
   step(id: NodeId, byUs: number): void {
-    this.#log.counters.count('clock-step', id);
+    this.#log.observer.clockStepped(id, byUs);
+    this.#log.counters.count('clock-step');
     this.largestStepUs = Math.max(this.largestStepUs, Math.abs(byUs));
     this.#recordChange(id, { what: 'step', byUs });
     this.#node(id).clock.step(byUs);

@@ -119,6 +119,10 @@ export class NodeControl {
       event: () => this.#log.event,
       hasFaultHappened: () => this.#log.counters.all.size > 0,
       countHeldMessage: () => this.#log.counters.count('held-message'),
+      startCommand: (user: NodeId) => {
+        this.#log.observer.commandStarted(user);
+        return () => this.#log.observer.commandEnded(user);
+      },
       reportExitReason: (reason: string, frame?: string) => ProcessHost.reportExitReason(base, reason, frame),
       traceSocket: this.#log.tracer && ((call: SocketCall, peer: NodeId) => this.#log.trace(call, node.id, peer)),
       traceOutput:

@@ -14,6 +14,11 @@ import type { Happening, PacketStep, Tracer } from './trace.ts';
 export interface RunObserver extends Observations, EnvironmentEvents {
   /** Whether a violation was found that ends the run. */
   readonly isDecided: boolean;
+  /** `byUs` is negative for a step back. */
+  clockStepped(node: NodeId, byUs: number): void;
+  /** An operator's command for a program. Commands may overlap. */
+  commandStarted(node: NodeId): void;
+  commandEnded(node: NodeId): void;
 }
 
 export class EventLog {

@@ -50,6 +50,8 @@ export interface MachineHost<Packet extends AnyPacket = AnyPacket> extends Host<
   /** Whether any fault has happened in the run, on any node. Only for reports. */
   hasFaultHappened(): boolean;
   countHeldMessage(): void;
+  /** An operator's command runs for a user of the machine, until the returned function is called. */
+  startCommand(user: NodeId): () => void;
   /** Traces why the process has ended, such as `exit code 3`. */
   reportExitReason(reason: string, frame?: string): void;
   /** Undefined unless the run is traced. The digest ignores these calls. */

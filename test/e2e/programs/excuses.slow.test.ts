@@ -37,6 +37,29 @@ it.each([
   expect(outcomeOf(runFeed({}, keys))).toBe('held');
 });
 
+it("an operator's command may lose messages like a fault, until heal.within has passed", () => {
+  const keys = { operations: [{ at: '3s', node: 'server', command: 'rebalance' }] };
+  expect(outcomeOf(runFeed({ COMMAND_S: '4' }, keys))).toBe('held');
+  expect(outcomeOf(runFeed({ COMMAND_S: '20' }, keys))).toBe('lost');
+});
+
+it.each([
+  ['1d', 'held'],
+  ['3d', 'lost'],
+])('a server that keeps a day, and whose clock steps by two, under `history: %s` gives %s', (history, outcome) => {
+  const program = (name: string) => ({
+    run: resolve(`test/fixtures/clients/${name}.mjs`),
+    env: { TRAITS: 'keeps-a-day' },
+  });
+  const client = { ...program('client'), role: 'client', count: 2, after: ['server'] };
+  const faults = [
+    { at: '300ms', disconnect: 'c2', for: '600ms' },
+    { at: '700ms', 'clock-step': 'server', by: '2d', direction: 'forward' },
+  ];
+  const run = runChat('', { programs: { server: program('server'), client }, guarantees: { history }, faults });
+  expect(outcomeOf(run)).toContain(outcome);
+});
+
 it('a fault of a program that was called only at the start excuses nothing', () => {
   const faults = [{ at: '5s', pause: 'unused', for: '25s' }];
   expect(runFeed({ MISTAKE: 'drops', GREETS: 'unused' }, { faults }).counts.violated).toEqual({ lost: 5 });

@@ -38,6 +38,55 @@ it.each([
   expect(run.crashes).toMatchObject([{ program: 'job' }]);
 });
 
+it.each([
+  ['process.exit(1)', /^held$/, 0],
+  ['throw new Error("closed twice")', /^held$/, 0],
+  ['process.abort()', finding, 1],
+  ['process.kill(process.pid, "SIGSEGV")', finding, 1],
+])('judges %s after the stop signal of a deploy', (ending, outcome, crashCount) => {
+  const run = runWithJob(`process.on('SIGTERM', () => { ${ending} })`, 0, [{ at: '500ms', deploy: 'job' }]);
+  expect(outcomeOf(run)).toMatch(outcome);
+  expect(run.crashes).toHaveLength(crashCount);
+});
+
+/** Clients connect to `relay`, and that to `store`. The `fragile` program exits when one of its connections ends. */
+function runChain(fragile: string, fault: object) {
+  const folder = temporaryFolder({
+    'node.cjs': `const net = require('net');
+      const { HOSTNAME: name, NEXT, FRAGILE } = process.env;
+      const watch = (socket) => socket.resume().on('error', () => {}).on('close', () => name === FRAGILE && process.exit(1));
+      net.createServer(watch).listen(3000);
+      if (NEXT) watch(net.connect(3000, NEXT));
+      if (name === 'c1') {
+        const { user } = require('tutti/user');
+        user.on('broadcast', ({ room, text }) => [user.accepted(text), user.delivered(room, text)]);
+      }`,
+  });
+  const program = (next: string) => ({
+    run: `${folder}/node.cjs`,
+    restart: '1s',
+    env: { NEXT: next, FRAGILE: fragile },
+    after: next ? [next] : [],
+  });
+  const programs = { store: program(''), relay: program('store'), client: { ...program('relay'), role: 'client' } };
+  const workload = { broadcasts: 4, every: '1s' };
+  const guarantees = { persisted: false };
+  return runChat('', { programs, workload, guarantees, faults: [{ at: '100ms', ...fault }] });
+}
+
+it.each([
+  ['relay', { crash: 'store', restart: '100ms' }, true],
+  ['c1', { crash: 'relay', restart: '100ms' }, true],
+  ['c1', { disconnect: 'c1', for: '100ms' }, true],
+  ['store', { crash: 'relay', restart: '100ms' }, false],
+  ['relay', { crash: 'c1', restart: '100ms' }, false],
+  ['relay', { disconnect: 'c1', for: '100ms' }, false],
+])('allows %s to exit after %o: %s', (fragile, fault, isAllowed) => {
+  const run = runChain(fragile, fault);
+  expect(run.crashes).toHaveLength(1);
+  expect(run.violations.some(({ description }) => description.startsWith(`${fragile} crashes`))).toBe(!isAllowed);
+});
+
 it.each([['run'], ['explore', '--seeds', '1', '--workers', '1']])(
   '%s saves an allowed exit, and replay shows its timeline',
   async (command, ...options) => {

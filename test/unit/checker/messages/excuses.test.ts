@@ -95,6 +95,72 @@ describe('a fault near a message that is lost at 100 s', () => {
   });
 });
 
+describe('an exit of a server', () => {
+  it.each([
+    ['of a client', { scope: 'client', node: 'a' }],
+    ["of a client's link", { scope: 'client', node: 'a', peers: ['api'] }],
+    ['that is a command', { scope: 'server', node: 'api', name: 'command' }],
+  ])('excuses no loss after a fault %s', (_, place) => {
+    const exit = fault(99, 101, { name: 'exit', node: 'api' });
+    expect(outcome(inMemory, fault(90, 91, place), exit, confirmed(100))).toMatch(/ own-exit$/);
+  });
+});
+
+describe("an operator's command", () => {
+  const command = (from: number, to: number, node = 'db') =>
+    fault(from, to, { scope: 'server', node, name: 'command' });
+
+  it('excuses a tolerated loss on its path, until the path works again', () => {
+    expect(outcome(atMostOnce, command(99, 101), confirmed(100))).toBe('held at-most-once');
+    expect(outcome({}, command(99, 101), confirmed(100))).toBe('lost');
+    expect(outcome(atMostOnce, command(99, 101, 'metrics'), confirmed(100))).toBe('lost');
+    expect(outcome(atMostOnce, command(70, 80), works(90, 'proof'), confirmed(100))).toBe('lost');
+  });
+
+  it('excuses no delay, and does not end another fault', () => {
+    expect(outcome(withinASecond, command(99, 105), confirmed(100), arrives(105))).toBe('late');
+    const pause = fault(91, 105, { scope: 'server' });
+    expect(outcome(withinASecond, command(90, 92), pause, confirmed(100), arrives(105))).toBe('held delayed');
+  });
+});
+
+describe('under a history of an hour, a step of a clock', () => {
+  const anHour = { guarantees: { history: { ageUs: 3_600_000_000 } } };
+  const step = (seconds: number, bySeconds: number, node = 'db', scope = 'server') =>
+    fault(seconds, seconds, { scope, node, name: 'clock-step', stepMs: bySeconds * 1000 });
+  const read = (seconds: number) => ({ event: 'read', node: 'a', extent: 'final', time: seconds * 1000 });
+  /** The read at 200 s lacks the message of 100 s. */
+  const unread = [...works(100, 'm'), { ...read(200), messages: ['first'] }];
+
+  it.each([
+    ['that takes its age to an hour', step(150, 3500)],
+    ['in two parts', [...step(150, 2000), ...step(150, 2000)]],
+    ['that is undone later', [...step(150, 4000), ...step(160, -4000)]],
+    ['before the sending, if another server may stamp it', step(50, 4000)],
+    ['back, of a server that may stamp it', step(50, -4000, 'api')],
+  ])('excuses a message that a read lacks: %s', (_, lines) => {
+    expect(outcome(anHour, lines, unread)).toBe('held clock-step');
+  });
+
+  it.each([
+    ['that is a second too small', step(150, 3499)],
+    ['back', step(150, -4000)],
+    ['of all servers, before the sending', [...step(50, 4000), ...step(50, 4000, 'api')]],
+    ['after the read', step(201, 4000)],
+    ['of a server that no traffic has reached', step(150, 4000, 'metrics')],
+    ['of a client', step(150, 4000, 'a', 'client')],
+  ])('does not excuse it: %s', (_, lines) => {
+    expect(outcome(anHour, lines, unread)).toBe('lost');
+  });
+
+  it('excuses a missing delivery, unless it was skipped or overdue before', () => {
+    expect(outcome(anHour, confirmed(100), step(110, 4000))).toBe('held clock-step');
+    expect(outcome({}, confirmed(100), step(110, 4000))).toBe('lost');
+    expect(outcome(anHour, confirmed(100), works(105, 'later'), step(110, 4000))).toBe('lost');
+    expect(outcome(anHour, confirmed(100), step(170, 4000))).toBe('lost');
+  });
+});
+
 describe('a message is overdue', () => {
   it('even if it comes later', () => {
     expect(outcome({}, fault(90, 110), confirmed(100), arrives(170))).toBe('held');

@@ -1,0 +1,65 @@
+/**
+ * How much older a message may look to servers whose wall clocks were stepped. A history that is kept by age may then
+ * drop it early. One server stamps the message before it is confirmed, and the same or another one reads the stamp:
+ *
+ * 1. m1 is confirmed, under `history: 1d`.
+ * 2. The clock of the only server steps forward by two days.
+ * 3. m2 is confirmed. m1 looks two days old, and m2 is new.
+ * 4. If an unstepped server on the path has stamped m2, m2 looks two days old too.
+ */
+import { getOrCreate } from '../../base/maps.ts';
+import type { NodeId } from '../../contract/index.ts';
+import type { Contacts } from './contacts.ts';
+import type { Interval, MessageRecord } from './records.ts';
+
+/** A server's clock is ahead by `offsetUs` from this step on. */
+interface Reading<Step> {
+  readonly step: Step;
+  readonly offsetUs: number;
+}
+
+interface Aging<Step> {
+  /** The step that the extra age comes from. */
+  readonly step: Step;
+  readonly extraUs: number;
+}
+
+export class ClockSteps<Step extends Interval> {
+  readonly #byServer = new Map<NodeId, Reading<Step>[]>();
+  readonly #contacts: Contacts;
+
+  constructor(contacts: Contacts) {
+    this.#contacts = contacts;
+  }
+
+  /** `byUs` is negative for a step back. */
+  add(server: NodeId, step: Step, byUs: number): void {
+    const readings = getOrCreate(this.#byServer, server, () => []);
+    readings.push({ step, offsetUs: (readings.at(-1)?.offsetUs ?? 0) + byUs });
+  }
+
+  /** The largest extra age before the event `untilSeq`, on the servers that these clients reach. */
+  agingOf(message: MessageRecord, clients: readonly NodeId[], untilSeq: number): Aging<Step> | undefined {
+    if (this.#byServer.size === 0) return undefined;
+    const servers = this.#contacts.serversOf(clients) ?? [...this.#byServer.keys()];
+    const stampedSeq = Math.min(message.committedSeq, untilSeq);
+    const stamps = servers.flatMap((server) => this.#readingsOf(server, message.sentSeq, stampedSeq));
+    const checks = servers.flatMap((server) => this.#readingsOf(server, message.sentSeq, untilSeq));
+    let largest: Aging<Step> | undefined;
+    for (const stamp of stamps) {
+      for (const check of checks) {
+        const extraUs = (check?.offsetUs ?? 0) - (stamp?.offsetUs ?? 0);
+        const step = (check ?? stamp)?.step;
+        if (step !== undefined && extraUs > (largest?.extraUs ?? 0)) largest = { step, extraUs };
+      }
+    }
+    return largest;
+  }
+
+  /** Each state of the server's clock between two events. Undefined stands for a clock before its first step. */
+  #readingsOf(server: NodeId, fromSeq: number, untilSeq: number): readonly (Reading<Step> | undefined)[] {
+    const readings = (this.#byServer.get(server) ?? []).filter(({ step }) => step.startSeq < untilSeq);
+    const first = readings.findLast(({ step }) => step.startSeq < fromSeq);
+    return [first, ...readings.filter(({ step }) => step.startSeq > fromSeq)];
+  }
+}
