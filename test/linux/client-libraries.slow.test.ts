@@ -105,7 +105,7 @@ function suite(command: object): void {
     /** The server confirms 60 ms after it has stored the message. */
     const runWith = (traits: string) => {
       const keys = {
-        workload: { broadcasts: 1, senders: [name] },
+        workload: { broadcasts: 2, every: '1s', senders: [name] },
         faults: [{ after: { synced: 'server' }, nth: 1, wait: '30ms', disconnect: name, for: '300ms' }],
       };
       return run(command, traits, keys, { client: { ...clientOf(command, traits), ...size } });
@@ -152,7 +152,9 @@ function suite(command: object): void {
       workload: { broadcasts: 16, every: '100ms', senders: ['producer'] },
       faults: [{ ...offline, disconnect: 'worker1' }],
     };
-    const clients = { producer: clientOf(command, 'no-receive'), worker: clientOf(command, 'no-send') };
+    // The process stays online for the other worker, so the socket of `receive` still gets a job.
+    const worker = { ...clientOf(command, 'no-send'), count: 1, users: 2 };
+    const clients = { producer: clientOf(command, 'no-receive'), worker };
     expect(outcomeOf(run(command, traits, keys, clients))).toBe(outcome);
   });
 

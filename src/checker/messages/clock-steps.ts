@@ -32,6 +32,10 @@ export class ClockSteps<Step extends Interval> {
     this.#contacts = contacts;
   }
 
+  get isEmpty(): boolean {
+    return this.#byServer.size === 0;
+  }
+
   /** `byUs` is negative for a step back. */
   add(server: NodeId, step: Step, byUs: number): void {
     const readings = getOrCreate(this.#byServer, server, () => []);
@@ -40,7 +44,7 @@ export class ClockSteps<Step extends Interval> {
 
   /** The largest extra age before the event `untilSeq`, on the servers that these clients reach. */
   agingOf(message: MessageRecord, clients: readonly NodeId[], untilSeq: number): Aging<Step> | undefined {
-    if (this.#byServer.size === 0) return undefined;
+    if (this.isEmpty) return undefined;
     const servers = this.#contacts.serversOf(clients) ?? [...this.#byServer.keys()];
     const stampedSeq = Math.min(message.committedSeq, untilSeq);
     const stamps = servers.flatMap((server) => this.#readingsOf(server, message.sentSeq, stampedSeq));

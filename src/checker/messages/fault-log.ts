@@ -173,6 +173,11 @@ export class FaultLog {
     return !this.#options.listsAllFaults || (crash?.startSeq ?? never) < Math.min(untilSeq, this.auditCrashSeq);
   }
 
+  /** Whether `findEarlyExpiry` may excuse any message. */
+  get mayExpireEarly(): boolean {
+    return typeof this.#options.guarantees.history === 'object' && !this.#clockSteps.isEmpty;
+  }
+
   /**
    * The step of a server's clock that has made the message look older than the claimed history by this moment,
    * although it was younger. If the moment has no time, only the age at the step is known.

@@ -71,7 +71,8 @@ export class LossCheck {
     const isFinished = stage !== 'unfinished';
     // With a log, the gaps of each member are exact, and none can hide.
     const isGapless = guarantees.order === 'total' && guarantees.to === 'members' && guarantees.persisted;
-    const mayHideGap = isGapless && this.#exempt.size === 0 && room.applied.length === 0 && !anomalies.hasViolation;
+    const hasExcusedGaps = this.#exempt.size > 0 || this.#facts.faults.mayExpireEarly;
+    const mayHideGap = isGapless && !hasExcusedGaps && room.applied.length === 0 && !anomalies.hasViolation;
     const hidden = mayHideGap ? findHiddenGap(room, isFinished, this.#facts) : undefined;
     if (hidden !== undefined) anomalies.add(hidden);
     if (isFinished && listsAllFaults) this.#checkOutcomes(room, stage, anomalies);

@@ -125,7 +125,7 @@ export class TcpSocket extends Socket {
   override shutdown(directions: Directions): void {
     const { state } = this.#status;
     if (state === 'established') {
-      if (directions.write) orFail(this.#machine.shutdown(this.#id));
+      if (directions.write) orFail(this.#machine.shutdown(this.#id, { endsReading: directions.read }));
       super.shutdown(directions);
     } else if (state === 'unconnected' || state === 'closed') fail('ENOTCONN');
     else if (directions.read || !this.isListening) this.#disconnect();

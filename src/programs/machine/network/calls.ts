@@ -87,8 +87,8 @@ export interface SocketCalls {
   closedCount(): number;
   /** The number of bytes that fit into the send buffer, or `EAGAIN`. */
   write(socket: SocketId, bytes: Uint8Array): number | Failure;
-  /** `SHUT_WR` */
-  shutdown(socket: SocketId): Failure | undefined;
+  /** `SHUT_WR`, or `SHUT_RDWR` with `endsReading`. */
+  shutdown(socket: SocketId, options?: { readonly endsReading: boolean }): Failure | undefined;
   close(socket: SocketId): void;
   localAddress(socket: SocketId): SocketAddress | Failure;
   /** getpeername(2) fails for a closed connection. accept(2) still returns its address (`evenIfClosed`). */

@@ -58,7 +58,7 @@ export class NetworkStack {
     preview: (id, maxBytes) => this.#preview(id, maxBytes),
     closedCount: () => this.#table.closedCount,
     write: (id, bytes) => this.#use(id, (socket) => this.#write(socket, bytes)),
-    shutdown: (id) => this.#use(id, ({ connection }) => (connection ? connection.shutdown() : { errno: 'ENOTCONN' })),
+    shutdown: (id, options) => this.#use(id, (socket) => this.#shutdown(socket, options?.endsReading === true)),
     close: (id) => void this.#use(id, (socket) => this.#close(socket)),
     localAddress: (id) => this.#use(id, ({ local, family }) => inFamily(local ?? unbound[family], family)),
     peerAddress: (id, options) =>
@@ -327,7 +327,8 @@ export class NetworkStack {
   #close(socket: Socket): void {
     this.#sockets.delete(socket.id);
     this.#bindings.release(socket);
-    if (socket.connection !== undefined) this.#closeConnection(socket.connection);
+    if (this.#resets(socket.connection)) socket.connection?.setOptions({ resetsOnClose: true });
+    socket.connection?.close();
     if (socket.backlog === undefined) return;
     this.#options.hosts.setOpenPorts(this.#options.host.id, 'tcp', this.#bindings.openPorts);
     for (const waiting of [...socket.backlog.handshakes, ...socket.backlog.acceptQueue.toArray()]) {
@@ -336,10 +337,17 @@ export class NetworkStack {
     }
   }
 
-  #closeConnection(connection: TcpConnection): void {
-    const mayReset = this.resetsOnClose && connection.medium === 'ethernet';
-    if (mayReset && connection.status.unacknowledgedBytes === 0) connection.setOptions({ resetsOnClose: true });
-    connection.close();
+  /** A shutdown of both directions is a close, in a program whose threads block on the socket. */
+  #shutdown({ connection }: Socket, endsReading: boolean): Failure | undefined {
+    if (connection === undefined) return { errno: 'ENOTCONN' };
+    if (!endsReading || !this.#resets(connection)) return connection.shutdown();
+    connection.abort();
+    return undefined;
+  }
+
+  #resets(connection: TcpConnection | undefined): boolean {
+    if (!this.resetsOnClose || connection?.medium !== 'ethernet') return false;
+    return connection.status.unacknowledgedBytes === 0;
   }
 
   #resolve(given: string): readonly string[] | Failure {
