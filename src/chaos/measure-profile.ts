@@ -56,7 +56,7 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
     restartUs: spanOf(recovery) || (phases.workloadStartUs ?? 0) + defaults.restartUs,
     timersUs: roundestOf(nodes.flatMap(({ spec }) => [...(spec.program?.timersUs ?? [simulator.longestTimerUs])])),
     maxBytes: trace.reduce((max, entry) => Math.max(max, deliveredBytesOf(entry)), smallBytes),
-    survivesCrash: phases.audit.crash !== 'failed' && !situations.some(isStuckAfterCrash),
+    survivesCrash: survivesCrash(phases.audit.crash, situations),
     events: {
       message: Math.max(5, eventsIn(path)),
       restart: startEvents + eventsIn(recovery),
@@ -65,8 +65,13 @@ export function measureProfile(trace: Trace, { simulator, phases, scenario }: Ex
   };
 }
 
-function isStuckAfterCrash({ name, hasRecovered }: SituationResult): boolean {
-  return name === allCrash.name && !hasRecovered;
+/** A run that is stuck after its own crash of all servers may never get to the audit's. */
+function survivesCrash(
+  auditCrash: Execution['phases']['audit']['crash'],
+  situations: readonly SituationResult[],
+): boolean {
+  if (auditCrash !== 'none') return auditCrash === 'survived';
+  return situations.every(({ name, hasRecovered }) => hasRecovered || name !== allCrash.name);
 }
 
 /** All machines are profiled. Of further users, only the first senders and members are, since copies may be neither. */

@@ -205,7 +205,12 @@ function copiesText(runs: readonly RunResult[]): string {
 
 function auditCrashText(runs: readonly RunResult[]): string {
   const count = runs.filter(({ audit }) => audit?.hasCrashedServers).length;
-  return count === 0 ? '' : `history read again after a crash of all servers${inRuns(count, runs)}`;
+  if (count > 0) return `history read again after a crash of all servers${inRuns(count, runs)}`;
+  const couldCrash = ({ audit, generatedScenario, guarantees }: RunResult) => {
+    const claimsDurableHistory = guarantees.persisted && guarantees.history !== 'none';
+    return claimsDurableHistory && audit !== null && generatedScenario !== null;
+  };
+  return runs.some(couldCrash) ? 'history not read again after a crash of all servers' : '';
 }
 
 function untestedServersText(runs: readonly RunResult[]): string {

@@ -127,10 +127,24 @@ describe('the crash of all servers', () => {
     expect(replay.out).toMatch(/gone after the audit crashed all servers/);
   });
 
-  it('is omitted in later runs if the first run fails at it', async () => {
-    const folder = searchFolder('boots-once', ['crashes']);
-    const { out } = await tutti(folder, ['run', '--situation', 'all-send-at-once']);
+  it('is a finding of the first run, which later runs do not repeat', async () => {
+    const folder = searchFolder('forgets-at-second-restart', ['crashes']);
+    const { out } = await tutti(folder, [
+      'explore',
+      '--situation',
+      'crashes-when-idle',
+      '--workers',
+      '1',
+      '--no-shrink',
+    ]);
+    expect(out).toMatch(/lost .* gone after the audit crashed all servers/);
+    expect(out).toMatch(/crashes when idle +✓/);
+  });
+
+  it('is omitted if the first run is stuck after its own crash', async () => {
+    const { out } = await tutti(searchFolder('boots-once', ['crashes']), ['run', '--situation', 'all-send-at-once']);
     expect(out).toMatch(/✓ +held/);
+    expect(out).toContain('history not read again after a crash of all servers');
   });
 });
 
