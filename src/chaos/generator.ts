@@ -23,8 +23,6 @@ export interface GeneratedScenario {
   readonly data: ScenarioFragment;
   /** Their rows and columns in the table. Undefined for the random run of a protocol. */
   readonly situations?: readonly { readonly kind: string; readonly program: string | null }[] | undefined;
-  /** The service need not answer a larger message. */
-  readonly maxOwedBytes?: number | undefined;
 }
 
 /** One entry of a scenario's `situations`. */
@@ -199,12 +197,17 @@ export class Generator {
       (sum, script) => sum + 2 * (endOf(script) + scenario.heal.withinUs),
       scenario.limits.virtualUs,
     );
+    const triesSizes = !stated.size && kinds.some((kind) => kind.triesSizes);
     const generated = {
       summary: scripts.map(({ name }) => name).join(', '),
       ...environment,
       'event-order': 'random',
       // A service may refuse messages during any outage.
-      workload: { ...(!hasOwnMessages && { broadcasts: 0 }), refused: '100%' },
+      workload: {
+        ...(!hasOwnMessages && { broadcasts: 0 }),
+        refused: '100%',
+        ...(triesSizes && { 'owed-size': `${smallBytes}B` }),
+      },
       ...(scenario.programs === undefined && { deadlines: { response: within, delivery: within }, heal: { within } }),
       ...(this.#auditsCrash && { audit: { crash: true } }),
       limits: { virtual: duration(virtualUs) },
@@ -213,10 +216,9 @@ export class Generator {
       // `at-least: 0`: the run is valid even if a generated fault never happens. The plan reports that itself.
       faults: entriesOf('faults', { 'at-least': 0 }),
     };
-    const triesSizes = !stated.size && kinds.some((kind) => kind.triesSizes);
     const small = withSmallTopology(data, scenario, rooms);
     const sized = kinds.some(({ hasCrowd }) => hasCrowd) ? withClients(small, stated.clients) : small;
-    return { data: withDrawn(sized, generated), maxOwedBytes: triesSizes ? smallBytes : undefined };
+    return { data: withDrawn(sized, generated) };
   }
 }
 

@@ -115,7 +115,7 @@ export class Checker implements Events {
         : { ...finding, ...this.history.moments.of(seq) },
     );
     const isProbe = (message: MessageId) => this.messages.messages.get(message)?.isProbe === true;
-    const violations = this.#violations.findingsWith(ofMessages, isProbe).map((violation) => {
+    const violations = this.#violations.findingsWith(ofMessages).map((violation) => {
       const { messageId, related } = violation;
       return messageId !== undefined && isProbe(messageId) && isProbe(related ?? messageId)
         ? { ...violation, isAboutProbes: true }

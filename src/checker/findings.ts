@@ -45,13 +45,13 @@ export class ViolationLog {
   }
 
   /** In order of events. The first finding lists the properties of the violations that are left out. */
-  findingsWith(ofMessages: readonly Violation[], isProbe: (message: MessageId) => boolean): readonly Violation[] {
+  findingsWith(ofMessages: readonly Violation[]): readonly Violation[] {
     const of = (wanted: Origin) =>
       this.#entries.flatMap(({ violation, origin }) => (origin === wanted ? [violation] : []));
     const firstOf = (origin: Origin) =>
       of(origin)
         .slice(0, 1)
-        .map((first) => this.#withAffected(first, isProbe));
+        .map((first) => this.#withAffected(first));
     const own = of('own');
     const safety = firstOf('safety');
     const isStalled = ({ kind }: Violation) => kind === 'stuck' || kind === 'late';
@@ -66,12 +66,10 @@ export class ViolationLog {
     return [consequences.size === 0 ? first : { ...first, consequences: [...consequences] }, ...others];
   }
 
-  /** Adds the other messages that violate the same check. Probes count only if the violation is about one. */
-  #withAffected(violation: Violation, isProbe: (message: MessageId) => boolean): Violation {
-    const { messageId } = violation;
-    if (messageId === undefined) return violation;
-    const affected = [...this.#seenOf(violation).messages].filter((each) => isProbe(messageId) || !isProbe(each));
-    return { ...violation, affectedMessageIds: affected };
+  /** Adds the other messages that violate the same check. */
+  #withAffected(violation: Violation): Violation {
+    if (violation.messageId === undefined) return violation;
+    return { ...violation, affectedMessageIds: [...this.#seenOf(violation).messages] };
   }
 
   #seenOf({ property, check }: Violation) {

@@ -9,6 +9,7 @@ export type * from './messages/events.ts';
 export { excuseReasons, excuses } from './messages/excuses.ts';
 export { describeUndecided, type Ledger, type LedgerEntry, type LedgerState } from './messages/ledger.ts';
 export { MessageChecker } from './messages/message-checker.ts';
+export { minOutageUs, type Outage } from './messages/outages.ts';
 export type { Read } from './messages/reads.ts';
 export { type MessageRecord, nameOfMessage, type Receiver, type Room } from './messages/records.ts';
 export type * from './messages/verdict.ts';

@@ -20,7 +20,7 @@ import type { HistoryEvent, HistoryFact, MessageCopy } from './messages/events.t
 import { MessageChecker } from './messages/message-checker.ts';
 import type { Read, ReadGaps } from './messages/reads.ts';
 import type { MessageCheckerOptions } from './messages/records.ts';
-import type { MessageFinding } from './messages/verdict.ts';
+import type { MessageFinding, Pending } from './messages/verdict.ts';
 import { Moments } from './moments.ts';
 import type { RunFacts } from './run-facts.ts';
 import { SentBytes } from './sent-bytes.ts';
@@ -59,7 +59,7 @@ export class RunHistory implements Property {
   /** Whether replicas report messages, joins and leaves in one log, which makes memberships exact. */
   readonly #hasMembershipLog: boolean;
   readonly #bytes = new SentBytes();
-  #pending: { readonly length: number; readonly finding: MessageFinding | undefined } | undefined;
+  #pending: { readonly nextSeq: number; readonly messages: Pending } | undefined;
   /** By message, the latest position at which it was applied. */
   readonly #positions = new Map<MessageId, number>();
   readonly #membershipRequests = new Map<MessageId, MembershipRequest>();
@@ -113,11 +113,15 @@ export class RunHistory implements Property {
     this.#record(Object.assign(fact, { seq: this.#nextSeq(), atUs: this.#facts.nowUs() }));
   }
 
+  pendingMessages(): Pending {
+    const { nextSeq } = this.moments;
+    if (this.#pending?.nextSeq !== nextSeq) this.#pending = { nextSeq, messages: this.checker.pending() };
+    return this.#pending.messages;
+  }
+
   /** A finding about a delivery or an outcome that is still owed, if the run ended now. */
   pendingFinding(): MessageFinding | undefined {
-    if (this.#pending?.length !== this.moments.nextSeq)
-      this.#pending = { length: this.moments.nextSeq, finding: this.checker.pending() };
-    return this.#pending.finding;
+    return this.pendingMessages().first;
   }
 
   pending(): string | undefined {
@@ -157,6 +161,7 @@ export class RunHistory implements Property {
           node,
           room: operation.room,
           isProbe: operation.isProbe,
+          ...this.#oversizeOf(operation),
           ...this.#bytes.add(operation.message),
         });
         break;
@@ -336,6 +341,13 @@ export class RunHistory implements Property {
       if (room.receiverOf(node) !== undefined) this.add({ type: 'leaving', node, room: room.name });
     }
     for (const user of this.#facts.otherUsers?.get(node) ?? []) this.retired(user);
+  }
+
+  /** A probe is owed at any size. The bytes of a message are its id, a space, and its body. */
+  #oversizeOf({ message, isProbe }: Extract<Operation, { kind: 'broadcast' }>) {
+    const { maxOwedBytes = Number.POSITIVE_INFINITY } = this.#facts;
+    const bodyBytes = message.bytes.length - message.id.length - 1;
+    return bodyBytes > maxOwedBytes && !isProbe ? { oversizedBytes: bodyBytes } : {};
   }
 
   #requestMembership(node: NodeId, { kind, room, request }: Extract<Operation, { kind: 'join' | 'leave' }>): void {

@@ -90,12 +90,13 @@ export function knownFindingErrors({ scenario, errorAt: errorAtPath }: ParsedSce
 
 export function withGenerated<Prepared extends Source>(
   prepared: Prepared,
-  { data, maxOwedBytes, situations }: GeneratedScenario,
+  { data, situations }: GeneratedScenario,
 ): Prepared {
   const parsed = parseChanged(prepared, data);
   if ('errors' in parsed)
     throw new Error(`chaos made a wrong scenario of ${prepared.file}: ${parsed.errors[0]?.message}`);
-  const scenario = { ...parsed.scenario, isDrawn: true as const, ...(maxOwedBytes && { maxOwedBytes }) };
+  // The generated data has no `known`, but its runs must go on after a known finding.
+  const scenario = { ...parsed.scenario, isDrawn: true as const, known: prepared.scenario.known };
   return { ...prepared, scenario, data: parsed.data, isGenerated: true, situations };
 }
 

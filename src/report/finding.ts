@@ -79,14 +79,27 @@ export function ledgerText(ledgers: readonly Ledger[]): string {
   return `ledger of ${pluralize(sumOf('total'), 'possible delivery', 'possible deliveries')}: ${states.join(', ')}`;
 }
 
-/** One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. */
+/**
+ * One line for each reason: `tolerated: 3 duplicated (at-least-once allows it)`. Equal entries are added up. An
+ * undecided message may still exist, so its line does not call it lost.
+ */
 export function excusedLines(excused: Counts['excused']): string[] {
   return Object.entries(excuses).flatMap(([reason, { state, text }]) => {
     const counts: Partial<Record<FindingKind, number>> = {};
     for (const each of excused) if (each.reason === reason) counts[each.kind] = (counts[each.kind] ?? 0) + each.count;
     const kinds = findingKinds.filter((kind) => counts[kind]);
-    return kinds.length === 0 ? [] : [`${state}: ${listCounts(kinds, counts)} (${text})`];
+    if (kinds.length === 0) return [];
+    const anomalies = state === 'undecided' ? listUndecided(kinds, counts) : listCounts(kinds, counts);
+    return [`${state}: ${anomalies} (${text})`];
   });
+}
+
+/** `6 messages have not arrived, 2 late` */
+function listUndecided(kinds: readonly FindingKind[], counts: Counts['violated']): string {
+  const missingCount = (counts.lost ?? 0) + (counts['not-delivered'] ?? 0);
+  const missing = missingCount === 0 ? [] : [`${pluralize(missingCount, 'message has', 'messages have')} not arrived`];
+  const others = kinds.filter((kind) => kind !== 'lost' && kind !== 'not-delivered');
+  return [...missing, ...others.map((kind) => listCounts([kind], counts))].join(', ');
 }
 
 function listCounts(kinds: readonly FindingKind[], counts: Counts['violated']): string {

@@ -220,7 +220,15 @@ const runSchema = z.strictObject({
       .readonly()
       .describe('anomalies that are no findings, with the reason'),
     ledger: ledgerSchema,
-    longestOutageUs: countSchema.describe('messages were sent or awaited in a room, and none reached a client'),
+    longestOutage: z
+      .strictObject({
+        receiver: z.string().nullable().describe('null for all consumers of a queue'),
+        room: z.string(),
+        startUs: countSchema,
+        durationUs: countSchema,
+      })
+      .nullable()
+      .describe('after a fault had ended, the receiver got none of the messages sent to it; null up to a second'),
     isLowerBound: z.literal(true).optional().describe('counting stopped after a million missing deliveries'),
   }),
   // `not-exercised`: no server restarted after a confirmation or delivery. `untestable`: one did, but nothing could

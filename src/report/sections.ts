@@ -2,6 +2,7 @@
 
 import { escapeLineBreaks } from '../base/escape.ts';
 import { getOrCreate } from '../base/maps.ts';
+import { minOutageUs } from '../checker/index.ts';
 import { completeGuarantees, isAtomicBroadcast } from '../contract/index.ts';
 import type { ChangedScenario, Changes } from '../failures/changes.ts';
 import type { Failure } from '../failures/failure.ts';
@@ -36,6 +37,7 @@ export function exercisedSections(runs: readonly RunResult[], colors: Colors, is
       'broadcast',
     )}: ${formatCount(accepted)} confirmed, ${formatCount(refused)} refused, ${formatCount(unknown)} unknown`,
     `${pluralize(deliveries, 'delivery', 'deliveries')}${deliveries === 0 ? '' : `, ${latencySummary(runs.map(({ latencyUs }) => latencyUs))}`}`,
+    ...outageLines(runs),
     ...(reconnectCount === 0
       ? []
       : [`${pluralize(reconnectCount, 'client')} caught up after a disconnect, ${latencySummary(reconnects)}`]),
@@ -79,21 +81,39 @@ function placeOf(run: RunResult): string {
   return run.planned.length > 1 ? `a run of ${run.planned.length} situations` : nameOfRun(run);
 }
 
-/** The slowest delivery and the longest outage, each with its seed. Empty without a delivery. */
+/** The slowest delivery and the longest outage, each with its situation or seed. Empty without a delivery. */
 export function slowestLines(runs: readonly RunResult[]): string[] {
-  const hasSeveralScenarios = new Set(runs.map(({ scenario }) => scenario)).size > 1;
-  const worst = (timeOf: (run: RunResult) => number) => {
-    const run = runs.reduce((slowest, each) => (timeOf(each) > timeOf(slowest) ? each : slowest));
-    const situation =
-      run.planned.length > 0
-        ? run.situations.find(({ slowestDeliveryUs }) => slowestDeliveryUs === timeOf(run))
-        : undefined;
-    return `${shortDuration(timeOf(run))} (${hasSeveralScenarios ? `${run.scenario}, ` : ''}${situation?.name ?? placeOf(run)})`;
-  };
   if (runs.every(({ deliveries }) => deliveries === 0)) return [];
-  const delivery = worst(({ latencyUs }) => latencyUs.max);
-  const outage = worst(({ counts }) => counts.longestOutageUs);
-  return [`slowest delivery ${delivery}, longest outage ${outage}`];
+  const run = worstOf(runs, ({ latencyUs }) => latencyUs.max);
+  const situation = run.situations.find(({ slowestDeliveryUs }) => slowestDeliveryUs === run.latencyUs.max);
+  return [
+    `slowest delivery ${shortDuration(run.latencyUs.max)} ${placeAmong(runs, run, situation)}`,
+    ...outageLines(runs),
+  ];
+}
+
+/** `after a fault, c2 got nothing for 2m (crashes/db)`. Empty without faults. One run of a seed needs no place. */
+function outageLines(runs: readonly RunResult[]): string[] {
+  if (runs.every(({ faults }) => faults.size === 0)) return [];
+  const run = worstOf(runs, ({ counts }) => counts.longestOutage?.durationUs ?? 0);
+  const outage = run.counts.longestOutage;
+  if (outage === null) return [`after a fault, no receiver waited more than ${shortDuration(minOutageUs)}`];
+  const subject = outage.receiver ?? 'the consumers';
+  const text = `after a fault, ${subject} got nothing for ${shortDuration(outage.durationUs)}`;
+  if (runs.length === 1 && run.planned.length === 0) return [text];
+  const situation = run.situations.findLast(({ startUs }) => startUs <= outage.startUs);
+  return [`${text} ${placeAmong(runs, run, situation)}`];
+}
+
+function worstOf(runs: readonly RunResult[], timeOf: (run: RunResult) => number): RunResult {
+  return runs.reduce((worst, each) => (timeOf(each) > timeOf(worst) ? each : worst));
+}
+
+/** `(crashes/db)`, or `(chat, seed 7)` among several scenarios. Only the situations of the plan have a name of use. */
+function placeAmong(runs: readonly RunResult[], run: RunResult, situation: { readonly name: string } | undefined) {
+  const hasSeveralScenarios = runs.some(({ scenario }) => scenario !== run.scenario);
+  const place = run.planned.length > 0 && situation !== undefined ? situation.name : placeOf(run);
+  return hasSeveralScenarios ? `(${run.scenario}, ${place})` : `(${place})`;
 }
 
 const maxCrashLines = 4;

@@ -49,7 +49,7 @@ export interface RunOptions {
   readonly mutant?: string | undefined;
   readonly scenario: Scenario;
   readonly schedule: Schedule;
-  /** Goes on after a violation and collects all of them. Default: true if a violation is expected. */
+  /** Goes on after a violation and collects all of them. Default: true with a mutant, `expect` or `known`. */
   readonly keepGoing?: boolean | undefined;
   /** Receives every event. */
   readonly tracer?: Tracer | undefined;
@@ -246,7 +246,6 @@ export function executeOnce(
     chaosEndUs,
     situations: setup.situations,
     latencyLimitUs: scenario.deadlines.deliveryUs,
-    maxOwedBytes: scenario.maxOwedBytes,
     quiescence: system.quiescence,
     diagnosis,
     readBack,
@@ -257,7 +256,8 @@ export function executeOnce(
     guarantees: scenario.guarantees,
     maxVirtualUs: scenario.limits.virtualUs,
     isControl,
-    expectsFindings: scenario.expect.kind !== 'held',
+    // Programs always take all steps, so that a new entry in `known` shows no new findings.
+    keepGoing: keepGoing || scenario.programs !== undefined,
     reportsReads: observationsOf(system).has('readReturned'),
   });
   if (faultsNeedEvents)
@@ -293,9 +293,11 @@ function reportProgress(
   });
 }
 
-/** A run that should fail, as with a mutant, goes on to find all violations, unless it is large. */
+/** A waived violation must hide no other. The run of a mutant also finds all violations, unless it is large. */
 function keepsGoingByDefault({ scenario, mutant }: RunOptions): boolean {
-  return (mutant !== undefined || scenario.expect.kind === 'violated') && scenario.large !== true;
+  const hasWaivers = scenario.expect.kind !== 'held' || scenario.known.length > 0;
+  const isSmallMutant = mutant !== undefined && scenario.large !== true;
+  return hasWaivers || isSmallMutant;
 }
 
 /** @throws SetupError if a disk reader hangs, throws or violates the contract on the initial files. */

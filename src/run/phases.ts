@@ -1,21 +1,30 @@
 /** Drives a run through its phases, and decides whether it is stuck. */
 
-import type { MessageFinding, MessageVerdict } from '../checker/index.ts';
-import type { NodeId } from '../contract/index.ts';
+import { defined } from '../base/assert.ts';
+import { itemAt } from '../base/lists.ts';
+import type { AwaitedMessage, MessageVerdict } from '../checker/index.ts';
+import type { MessageId, NodeId } from '../contract/index.ts';
 import { formatDuration } from '../scenario/index.ts';
 import type { Diagnosis, ReadBack, SystemUnderTest } from '../simulator/index.ts';
 import type { TimedOperation } from '../simulator/random/index.ts';
 import { HistoryAudit } from './recovery/audit.ts';
 import { FinalRead } from './recovery/final-read.ts';
 import { crashPartlyCutOff, retireOutsideQuorum } from './recovery/heal-quorum.ts';
+import { LoopWatch } from './recovery/loops.ts';
 import { Probes, probeGapUs } from './recovery/probes.ts';
 import { ProgressWatch } from './recovery/progress.ts';
 import { QuiescenceWatch } from './recovery/quiescence.ts';
 import { awaitQuietTime } from './recovery/quiet-time.ts';
 import { awaitLogins, awaitShutdowns, awaitStartup, hasStartup } from './setup/startup.ts';
 import { Situations, type SituationsOptions } from './situations.ts';
-import { findOversized } from './verdict/size-limit.ts';
-import { explainStranded, explainStuck, type StuckReason, type Symptom } from './verdict/stuck.ts';
+import { awaitsOversized, blockedSendersOf } from './verdict/size-limit.ts';
+import {
+  explainStranded,
+  explainStuck,
+  type StrandedMessage,
+  type StuckReason,
+  type Symptom,
+} from './verdict/stuck.ts';
 
 /** How often the run checks whether all pending deliveries and answers have arrived. */
 const pollIntervalUs = 50_000;
@@ -30,16 +39,18 @@ const briefDrainUs = 5_000_000;
 /** A system gets at least this many quiet periods to become quiescent: a late timer may have work left. */
 const minQuietPeriods = 4;
 
+/** Each of them costs a diagnosis. */
+const maxStrandedMessages = 100;
+
 export interface RunPhasesOptions extends SituationsOptions {
   readonly operations: readonly TimedOperation[];
   readonly chaosEndUs: number;
-  readonly maxOwedBytes: number | undefined;
   /** A control run sends no early probes, and ends once it is known whether a message is stranded. */
   readonly isControl: boolean;
   /** Whether clients report the results of reads to the checker. If not, there is no final read. */
   readonly reportsReads: boolean;
-  /** Whether the scenario expects some findings. The first one then does not decide whether the run is as expected. */
-  readonly expectsFindings: boolean;
+  /** Whether the run takes all its steps after a finding. That finding may be waived, and must hide no other. */
+  readonly keepGoing: boolean;
   readonly quiescence: SystemUnderTest['quiescence'];
   readonly diagnosis: Diagnosis;
   readonly readBack: ReadBack;
@@ -63,9 +74,14 @@ type Phase =
   /** If nothing is broken, disks must stop growing, and only heartbeats may be sent. */
   | { readonly name: 'quiescence' };
 
+/** The moment from which probes no longer waited for the messages `awaitedIds`. */
+interface EarlyProbes {
+  readonly event: number;
+  readonly atUs: number;
+  readonly awaitedIds: readonly MessageId[];
+}
+
 export class RunPhases {
-  /** Defined once the run is stuck. A stranded message makes it so, even if a probe releases the message. */
-  stuck: StuckReason | undefined;
   /** Times of faults and operations count from this. Undefined during the startup. */
   workloadStartUs: number | undefined;
   /** Defined once the quiet time is over. */
@@ -73,10 +89,14 @@ export class RunPhases {
   readonly situations: Situations;
   readonly audit: HistoryAudit;
   #healUs: number | undefined;
-  /** The moment from which probes no longer waited for pending messages. */
-  #earlyProbes: { readonly event: number; readonly atUs: number } | undefined;
+  /** The first reason why a program, a probe or a read did not get through. */
+  #symptom: StuckReason | undefined;
+  /** The messages that have not arrived within `heal.within`, before the next probes. */
+  #overdue: readonly StrandedMessage[] = [];
+  #earlyProbes: EarlyProbes | undefined;
   readonly #options: RunPhasesOptions;
   readonly #progress: ProgressWatch;
+  readonly #loops: LoopWatch;
   readonly #finalRead: FinalRead;
   #phase: Phase = { name: 'startup' };
   /** The start of the phase, or the latest progress in it. */
@@ -88,7 +108,17 @@ export class RunPhases {
     this.#finalRead = new FinalRead(options);
     this.audit = new HistoryAudit(options, this.#finalRead);
     this.#progress = new ProgressWatch(options);
+    this.#loops = new LoopWatch(options, { isOwed: () => this.#isOwed, onLoop: (loop) => this.#endStuck(loop) });
+    options.simulator.sampleEvents(this.#loops);
     if (options.reportsReads) options.checker.addObserver(this.#finalRead);
+  }
+
+  /**
+   * Defined if the run is stuck, whatever else it has found. An overdue message counts only if a probe has released it.
+   * If it never arrives, the checker reports it as missing.
+   */
+  get stuck(): StuckReason | undefined {
+    return this.#symptom ?? this.#overdue.find(({ messageId }) => !this.#isMissing(messageId))?.stuck;
   }
 
   /** Whether all pending deliveries and answers have arrived or timed out. */
@@ -117,21 +147,42 @@ export class RunPhases {
     return Math.max(chaosEndUs, endUs - this.workloadStartUs);
   }
 
-  /** Whether the run would pass, although an early probe may have released a stranded message. */
+  /** Whether an early probe may have released a stranded message. */
   get needsControlRun(): boolean {
-    return this.#earlyProbes !== undefined && this.isFinished && !this.#hasFailed;
+    if (!this.isFinished || this.stuck !== undefined) return false;
+    return this.#earlyProbes?.awaitedIds.some((messageId) => !this.#isMissing(messageId)) ?? false;
   }
 
   /** Both runs are equal until the first early probe, so a timeline can follow a stranded message until then. */
-  adoptControlRun({ stuck }: RunPhases): void {
-    if (stuck?.details.stranded === undefined) return;
-    const stranded = { ...stuck.details.stranded, ...this.#earlyProbes };
-    this.stuck = { ...stuck, details: { ...stuck.details, stranded } };
+  adoptControlRun(control: RunPhases): void {
+    const { event, atUs } = defined(this.#earlyProbes, 'the early probes');
+    this.#overdue = control.#unreleased.map(({ messageId, stuck }) => ({
+      messageId,
+      stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } },
+    }));
   }
 
-  get #hasFailed(): boolean {
-    const { checker } = this.#options;
-    return this.stuck !== undefined || checker.hasViolation || checker.history.pendingFinding() !== undefined;
+  /** The messages for which a control run has waited in vain: for all of `heal.within`, or until it found a loop. */
+  get #unreleased(): readonly StrandedMessage[] {
+    const stuck = this.#symptom;
+    if (stuck?.details.cause !== 'loop') return this.#overdue;
+    return this.#options.checker.history.pendingMessages().awaited.map(({ messageId }) => ({ messageId, stuck }));
+  }
+
+  #isMissing(messageId: MessageId): boolean {
+    return this.#options.checker.history.pendingMessages().messageIds.has(messageId);
+  }
+
+  /** Whether the run has a finding, and needs no other. It then skips the waits that could only add findings. */
+  get #isSureToFail(): boolean {
+    const { checker, keepGoing } = this.#options;
+    if (keepGoing) return false;
+    return checker.hasViolation || checker.history.pendingFinding()?.seq !== undefined;
+  }
+
+  /** Whether the run has already waited for all of `heal.within` in vain. */
+  get #hasTimedOut(): boolean {
+    return this.#symptom !== undefined || this.#overdue.length > 0;
   }
 
   /** Only programs have final readers. */
@@ -181,6 +232,7 @@ export class RunPhases {
     const workloadStartUs = simulator.nowUs;
     this.#phase = { name: 'chaos' };
     this.workloadStartUs = workloadStartUs;
+    this.#loops.onWorkloadStart();
     simulator.schedule(workloadStartUs, () => {
       this.#bootNewNodes();
       diagnosis.onWorkloadStart();
@@ -234,9 +286,13 @@ export class RunPhases {
   }
 
   #sendDueProbes(): void {
-    const { simulator, heal } = this.#options;
-    const awaited = this.#awaitedMessage();
-    if (awaited !== undefined && !this.#endWaitFor(awaited)) return;
+    const { simulator, checker, heal } = this.#options;
+    if (awaitsOversized(checker, simulator.nowUs)) {
+      this.#markProgress(simulator.nowUs);
+      return;
+    }
+    const awaited = this.#awaitedMessages();
+    if (awaited.length > 0 && !this.#endWaitFor(awaited)) return;
     if (this.#phase.name === 'probing') {
       this.#phase.probes.send(simulator.nowUs - this.#progressUs, this.#limitUs);
       return;
@@ -248,7 +304,7 @@ export class RunPhases {
   }
 
   /**
-   * Ends the wait for a pending message if it is time for probes, and returns whether it is. A probe that overtakes the
+   * Ends the wait for pending messages if it is time for probes, and returns whether it is. A probe that overtakes a
    * message proves its loss at once. But new traffic can also hide a lost wake-up:
    *
    * 1. A server stores m1, and forgets to notify its clients.
@@ -256,32 +312,38 @@ export class RunPhases {
    * 3. A control run repeats the run, and holds the probes back for all of `heal.within`.
    * 4. m1 does not arrive in that time, so m1 is stranded.
    */
-  #endWaitFor(awaited: MessageFinding): boolean {
+  #endWaitFor(awaited: readonly AwaitedMessage[]): boolean {
     const { simulator, heal, guarantees, isControl } = this.#options;
-    const stalledUs = simulator.nowUs - this.#progressUs;
-    // Without an order, or before its confirmation, a message may be overtaken.
-    const canProveLoss = guarantees.order !== 'none' && awaited.check !== 'unresolved';
-    if (this.#isAudited && !isControl && canProveLoss && stalledUs >= briefDrainUs && stalledUs < heal.withinUs)
-      this.#earlyProbes ??= { event: simulator.events, atUs: simulator.nowUs };
     if (this.#earlyProbes !== undefined) return true;
-    if (stalledUs < heal.withinUs) return false;
-    this.stuck = explainStranded(this.#options, awaited, guarantees, heal.withinUs);
-    this.#markProgress(simulator.nowUs);
-    if (isControl) simulator.stop();
+    const stalledUs = simulator.nowUs - this.#progressUs;
+    if (stalledUs >= heal.withinUs) {
+      const run = { ...this.#options, loop: this.#loops.findCause() };
+      this.#overdue = awaited
+        .slice(0, maxStrandedMessages)
+        .map((message) => explainStranded(run, message.finding(), guarantees, heal.withinUs));
+      this.#markProgress(simulator.nowUs);
+      if (isControl) simulator.stop();
+      return true;
+    }
+    // Without an order, or before its confirmation, a message may be overtaken.
+    const canProveLoss = guarantees.order !== 'none' && itemAt(awaited, 0).check !== 'unresolved';
+    const probesEarly = this.#isAudited && !isControl;
+    if (!probesEarly || !canProveLoss) return false;
+    if (stalledUs < briefDrainUs) return false;
+    const awaitedIds = awaited.map(({ messageId }) => messageId);
+    this.#earlyProbes = { event: simulator.events, atUs: simulator.nowUs, awaitedIds };
     return true;
   }
 
-  /** A pending message that the next probes must wait for. None if the run has already failed. */
-  #awaitedMessage(): MessageFinding | undefined {
+  /** The pending messages that the next probes must wait for. */
+  #awaitedMessages(): readonly AwaitedMessage[] {
     const { simulator, checker, replicas, maxVirtualUs } = this.#options;
     // The last tenth of the run's time is kept for the probes.
-    if (simulator.nowUs * 10 > maxVirtualUs * 9) return undefined;
-    if (replicas?.budget.isExceeded || this.stuck !== undefined || checker.hasViolation) return undefined;
+    if (simulator.nowUs * 10 > maxVirtualUs * 9) return [];
+    if (replicas?.budget.isExceeded || this.#hasTimedOut) return [];
     // With a deadline for connected clients, the first probes overlap the backlog: a large room takes seconds for each.
-    if (this.#phase.name === 'draining' && checker.history.reportsConnections) return undefined;
-    const pending = checker.history.pendingFinding();
-    // A message that may still arrive has no event that proves a violation.
-    return pending?.seq === undefined ? pending : undefined;
+    if (this.#phase.name === 'draining' && checker.history.reportsConnections) return [];
+    return this.#isSureToFail ? [] : checker.history.pendingMessages().awaited;
   }
 
   #poll(): void {
@@ -318,31 +380,30 @@ export class RunPhases {
    * missing ones are violations too. Otherwise they stay undecided, because they have not had their time.
    */
   #onStall(awaitsAnswers: boolean): void {
-    const { simulator, checker, expectsFindings, maxOwedBytes } = this.#options;
-    if (findOversized(this.#options, maxOwedBytes) !== undefined) {
-      simulator.stop();
-      return;
-    }
+    const { simulator, checker, keepGoing } = this.#options;
     const certain = checker.messages.verdict(!this.#awaitsMessages);
     const isAllDecided = !awaitsAnswers && missingCountOf(certain) === missingCountOf(checker.messages.verdict(true));
     if (missingCountOf(certain) > 0 && isAllDecided) this.#onDeadline();
-    else if (certain.findings.length === 0 || expectsFindings || this.isFinished) this.#poll();
+    else if (certain.findings.length === 0 || keepGoing || this.isFinished) this.#poll();
     else simulator.stop();
   }
 
   /** The longest wait without progress. Probes always get the whole limit: a healthy worker may be slow. */
   get #limitUs(): number {
     const { withinUs } = this.#options.heal;
-    if (this.stuck === undefined) return withinUs;
     const phase = this.#phase;
-    const needsWholeLimit = phase.name === 'probing' ? phase.probes.waitingCount > 0 : this.#awaitsMessages;
-    return needsWholeLimit ? withinUs : Math.min(withinUs, diagnosisWaitUs);
+    const onlyNamesFailure =
+      phase.name === 'probing'
+        ? this.#hasTimedOut && phase.probes.waitingCount === 0
+        : this.#symptom !== undefined && !this.#awaitsMessages;
+    return onlyNamesFailure ? Math.min(withinUs, diagnosisWaitUs) : withinUs;
   }
 
   #markProgress(timeUs: number): void {
     if (timeUs <= this.#progressUs) return;
     this.#progressUs = timeUs;
     this.#options.diagnosis.onProgress();
+    this.#loops.onProgress();
   }
 
   /** The run is stuck if probes or reads do not get through. Otherwise, everything still pending is a violation. */
@@ -356,13 +417,18 @@ export class RunPhases {
     this.#nextPhase(false, symptom?.nodes);
   }
 
-  /** The first symptom counts, but any says more than a stranded message. */
+  /** Keeps the first symptom. It replaces "stranded". */
   #setStuck(symptom: Symptom): void {
-    if (!this.#hasSymptom) this.stuck = explainStuck(this.#options, symptom);
+    const loop = symptom.cause === 'loop' ? undefined : this.#loops.findCause();
+    this.#symptom ??= explainStuck({ ...this.#options, loop }, symptom);
   }
 
-  get #hasSymptom(): boolean {
-    return this.stuck !== undefined && this.stuck.details.stranded === undefined;
+  /** Whether the run waits for a message, a confirmation or a probe. The readers of the audit are no part of that. */
+  get #isOwed(): boolean {
+    if (this.isFinished) return false;
+    const phase = this.#phase;
+    const awaitsProbes = phase.name === 'probing' ? phase.probes.waitingCount > 0 : this.situations.awaitsProbes;
+    return awaitsProbes || this.#options.checker.history.pendingMessages().awaited.length > 0;
   }
 
   #endStuck(symptom: Symptom): void {
@@ -375,16 +441,16 @@ export class RunPhases {
     this.#progress.probes = undefined;
     if (isControl) simulator.stop();
     else if (this.#phase.name === 'final-read' || !this.#options.reportsReads) this.#startQuiescence();
-    else if (this.#isAudited && !this.#hasFailed && checker.messages.deliveryCount > 0) this.#startQuietTime();
+    else if (this.#isAudited && checker.messages.deliveryCount > 0) this.#startQuietTime(stuckNodes, isInTime);
     else this.#startFinalRead(stuckNodes, isInTime);
   }
 
-  #startQuietTime(): void {
+  #startQuietTime(stuckNodes: readonly NodeId[], awaitsMessages: boolean): void {
     const { simulator, maxVirtualUs } = this.#options;
     this.#phase = { name: 'quiet-time' };
     awaitQuietTime(simulator, maxVirtualUs, (quietUs) => {
       this.quietUs = quietUs;
-      this.#startFinalRead([], true);
+      this.#startFinalRead(stuckNodes, awaitsMessages);
     });
   }
 
@@ -394,7 +460,7 @@ export class RunPhases {
     checker.settled();
     this.audit.start(awaitsMessages, (symptom) => {
       if (symptom !== undefined) this.#setStuck(symptom);
-      this.#finalRead.start(stuckNodes, this.audit.readRooms);
+      this.#finalRead.start([...stuckNodes, ...blockedSendersOf(checker)], this.audit.readRooms);
       this.#markProgress(simulator.nowUs);
       this.#poll();
     });
@@ -405,11 +471,19 @@ export class RunPhases {
     checker.onDeadline(`the limit after heal is ${formatDuration(heal.withinUs)} (heal.within)`);
   }
 
+  /** A system that is damaged, or still owes something, may retry for ever. */
+  get #mustBecomeQuiescent(): boolean {
+    const { simulator, checker, replicas } = this.#options;
+    const isDamaged = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
+    const isBehind = this.#hasTimedOut || checker.history.pendingFinding() !== undefined;
+    const hasFailed = checker.isDecided || this.#isSureToFail;
+    return ![isDamaged, isBehind, hasFailed].includes(true);
+  }
+
   #startQuiescence(): void {
     const { simulator, replicas, heal, quiescence } = this.#options;
     this.#phase = { name: 'quiescence' };
-    const isBroken = replicas?.budget.isExceeded || simulator.nodes.some((node) => node?.retired);
-    if (quiescence === undefined || this.#hasFailed || isBroken) {
+    if (quiescence === undefined || !this.#mustBecomeQuiescent) {
       simulator.stop();
       return;
     }

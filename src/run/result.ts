@@ -148,6 +148,8 @@ export function failureReportOf(result: RunResult): FailureReport {
 export type StuckCause =
   | RootCause
   | 'not-ready'
+  // Programs are busy, and nothing gets through.
+  | 'loop'
   | 'not-resubscribed'
   | 'cannot-receive'
   | 'cannot-send'
@@ -210,7 +212,7 @@ export interface RunResult {
   readonly guarantees: Guarantees;
   /** The scenario's `deadlines.delivery`, if it is stated and was checked. */
   readonly deliveryDeadlineUs: number | null;
-  /** How many messages were sent and confirmed, and how many showed each anomaly, such as a loss. */
+  /** How many messages were sent and confirmed, how many showed each anomaly, and the longest outage. */
   readonly counts: MessageCounts;
   /** Whether the run tested that messages survive a restart, or why not. */
   readonly persistence: Persistence;

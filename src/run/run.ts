@@ -17,7 +17,7 @@ import { SetupError } from './setup/layout.ts';
 import { judgeExits } from './verdict/allowed-exits.ts';
 import { auditOf } from './verdict/audit.ts';
 import { boundsOf } from './verdict/bounds.ts';
-import { findOversized, type UnansweredMessage } from './verdict/size-limit.ts';
+import { findOversized } from './verdict/size-limit.ts';
 import { decideVerdict, unmetExpectations } from './verdict/verdict.ts';
 
 /**
@@ -53,16 +53,15 @@ function resultOf(options: RunOptions, execution: Execution): RunResult {
   // A delivery after a restart does not show that the claimed history has survived.
   const persistence = found.persistence === 'tested' && audit?.isHistoryUnchecked ? 'untestable' : found.persistence;
   const limit = limitReached(execution);
-  const completed = completeViolations(found.violations, execution, options);
-  const oversized = sizeLimitOf(completed, execution);
-  const stuck = oversized === undefined ? phases.stuck?.reason : undefined;
-  const violations = oversized === undefined ? completed : [];
-  const isUnexplained = violations.length === 0 && (limit ?? stuck ?? oversized) === undefined;
+  const violations = completeViolations(found.violations, execution, options);
+  const stuck = phases.stuck?.reason;
+  const isUnexplained = violations.length === 0 && (limit ?? stuck) === undefined;
+  const oversized = isUnexplained ? findOversized(execution) : undefined;
   const unmet = unmetExpectations(scenario, {
     deliveries,
     hasDelivered,
     broadcasts,
-    isPersistenceUntestable: persistence === 'untestable' && violations.length === 0 && oversized === undefined,
+    isPersistenceUntestable: persistence === 'untestable' && violations.length === 0,
     oversized,
     undecided: isUnexplained ? counts.ledger.undecidedConfirmed[0] : undefined,
     refused: outcomes.refused,
@@ -130,16 +129,6 @@ function withMissedBy(violation: Violation, { scenario, simulator }: Execution):
   if (violation.kind !== 'not-delivered') return violation;
   const node = simulator.nodes[violation.nodes[0] ?? 0];
   return { ...violation, missedBy: nameOfReceiver(scenario.guarantees, node?.name) };
-}
-
-/** Undefined unless such a message explains all that went wrong. A crash, or harm to a confirmed message, is a finding. */
-function sizeLimitOf(violations: readonly Violation[], execution: Execution): UnansweredMessage | undefined {
-  const { checker, scenario, diagnosis } = execution;
-  const oversized = findOversized(execution, scenario.maxOwedBytes);
-  const isAboutUnconfirmed = ({ messageId = '' }: Violation) =>
-    checker.messages.messages.get(messageId)?.committedSeq === Number.POSITIVE_INFINITY;
-  const hasCrashed = diagnosis.remarks().crashes.length > 0;
-  return !hasCrashed && violations.every(isAboutUnconfirmed) ? oversized : undefined;
 }
 
 /** Adds the exits of programs to the checker's findings. */

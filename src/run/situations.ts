@@ -15,6 +15,7 @@ import type { RecoveryContext } from './recovery/context.ts';
 import { Probes } from './recovery/probes.ts';
 import type { SituationResult } from './result.ts';
 import type { PlannedSituation } from './setup/run-setup.ts';
+import { awaitsOversized, findOversized } from './verdict/size-limit.ts';
 
 export interface SituationsOptions extends RecoveryContext {
   readonly nemesis: Nemesis;
@@ -43,6 +44,8 @@ export class Situations {
   readonly #begun: Begun[] = [];
   readonly #operations: TimedOperation[] = [];
   #faultsBeforeTraffic: ReadonlyMap<string, number> | undefined;
+  /** Of the latest situation, once its messages have arrived. */
+  #probes: Probes | undefined;
   #onEnd = () => {};
 
   constructor(options: SituationsOptions) {
@@ -68,6 +71,10 @@ export class Situations {
   /** The counts of faults at the run's first confirmation or delivery. A run with one situation has these too. */
   get faultsBeforeTraffic(): ReadonlyMap<string, number> {
     return this.#faultsBeforeTraffic ?? new Map(this.#options.simulator.counters.all);
+  }
+
+  get awaitsProbes(): boolean {
+    return (this.#probes?.waitingCount ?? 0) > 0;
   }
 
   /** Of the situations that have begun. */
@@ -102,7 +109,8 @@ export class Situations {
   #beginNext(): void {
     const { simulator, nemesis, situations } = this.#options;
     const planned = situations[this.#begun.length];
-    if (planned === undefined) {
+    // The excuse of an oversized message would weaken all later situations.
+    if (planned === undefined || findOversized(this.#options) !== undefined) {
       this.#onEnd();
       return;
     }
@@ -168,6 +176,7 @@ export class Situations {
             { ...this.#options, requests: { perform: this.#perform } },
             `probe${this.#begun.length}`,
           );
+          this.#probes = probes;
           probes.send(0, heal.withinUs);
         }
         simulator.schedule(nowUs + Math.max(minPollIntervalUs, Math.floor((nowUs - begun.startUs) / 50)), poll);
@@ -185,13 +194,16 @@ export class Situations {
         simulator.nodeControl.startsBy(id, Number.MAX_SAFE_INTEGER) ||
         (!retired && program?.readyCheck !== undefined && !program.isReady),
     );
-    return !isStarting && checker.history.pendingFinding() === undefined;
+    if (isStarting || awaitsOversized(checker, simulator.nowUs)) return false;
+    return checker.history.pendingFinding() === undefined;
   }
 
+  /** The faults take their whole time, also after a finding: that finding may be waived. */
   #hasFailed(): boolean {
     const { checker, nemesis } = this.#options;
+    if (nemesis.hasActiveFaults) return false;
     // A message that may still arrive has no event that proves a violation.
-    return checker.hasViolation || (!nemesis.hasActiveFaults && checker.history.pendingFinding()?.seq !== undefined);
+    return checker.hasViolation || checker.history.pendingFinding()?.seq !== undefined;
   }
 
   /** The last third of the run's time is kept for its end. */

@@ -37,6 +37,4 @@ export interface Scenario extends Omit<Sections, 'at-least' | 'event-order' | 'm
   readonly atLeast: Sections['at-least'];
   /** `chaos` has drawn this scenario from a seed. */
   readonly isDrawn?: true;
-  /** `chaos` has chosen larger sizes that the user has not stated. The service need not answer such a message. */
-  readonly maxOwedBytes?: number;
 }

@@ -50,6 +50,7 @@ export { retryOnSpuriousTimeout } from './sandbox/time-limit.ts';
 export { runUserCode, type UserCodeResult } from './sandbox/user-code.ts';
 export {
   type EndReason,
+  type EventSampler,
   Simulator,
   type SimulatorOptions,
 } from './simulator.ts';

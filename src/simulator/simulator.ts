@@ -4,6 +4,7 @@
  * time, and memory has no bound.
  */
 
+import { defined } from '../base/assert.ts';
 import { getOrCreate } from '../base/maps.ts';
 import { newArena } from '../contract/bytes/index.ts';
 import type { AnyPacket, Codec, NodeId, ObservationName, Operation } from '../contract/index.ts';
@@ -60,6 +61,8 @@ export class Simulator {
   readonly #floods: FloodDetector;
   /** Why the run ended with `resources`. */
   exhaustedResource: string | undefined;
+  #sampler: EventSampler | undefined;
+  #nextSampleEvent = Number.MAX_SAFE_INTEGER;
   #endReason: EndReason | undefined;
   #epilogue: (() => void) | undefined;
   #isInEpilogue = false;
@@ -187,6 +190,11 @@ export class Simulator {
     this.#transport.watchers.push(onSend);
   }
 
+  sampleEvents(sampler: EventSampler): void {
+    this.#sampler = sampler;
+    this.#nextSampleEvent = this.events + sampler.intervalEvents;
+  }
+
   node(id: NodeId): SimNode {
     return nodeWithId(this.nodes, id);
   }
@@ -300,15 +308,32 @@ export class Simulator {
       else if (observer.isDecided && !keepGoing) this.#endReason ??= 'violation';
       else if (log.event >= limits.events) this.#endReason ??= 'events';
       else if (log.event >= floods.nextCheckEvent) this.#endIfFlooded();
+      else if (log.event >= this.#nextSampleEvent) this.#sample();
     }
+  }
+
+  #sample(): void {
+    const sampler = defined(this.#sampler, 'the sampler');
+    this.#nextSampleEvent = this.events + sampler.intervalEvents;
+    if (!this.#isInEpilogue) sampler.onSample(this.#log.node);
   }
 
   #endIfFlooded(): void {
     const description = this.#floods.findFlood();
     if (description === undefined) return;
+    if (!this.#isInEpilogue && this.#sampler?.explainsFlood()) return;
     this.#log.recordContractViolation(0, { check: 'flood', description });
     this.#endReason ??= 'violation';
   }
+}
+
+/** Looks at a run between its events, also while virtual time stands still. */
+export interface EventSampler {
+  readonly intervalEvents: number;
+  /** `node` has had the latest event. */
+  onSample(node: NodeId): void;
+  /** Whether the sampler has stopped the run with a finding of its own. If not, the flood violates the contract. */
+  explainsFlood(): boolean;
 }
 
 /** Bounds of a run: events, virtual time, and processor time for one handler. */

@@ -6,7 +6,7 @@ import type { Finding, FindingKind, MessageId, NodeId, RoomId } from '../../cont
 import { messageChecks } from './checks.ts';
 import type { ExcuseReason } from './excuses.ts';
 import type { MessageRecord } from './records.ts';
-import type { ExcusedCount, MessageFinding } from './verdict.ts';
+import type { ExcusedCount, MessageFinding, Pending } from './verdict.ts';
 
 /** A message that nobody sent has no record. */
 export type MessageName = Pick<MessageRecord, 'id' | 'isProbe'>;
@@ -60,9 +60,8 @@ export class Anomalies {
     if (earlier === undefined || byEvent(anomaly, earlier) < 0) known.set(anomaly.message.id, anomaly);
   }
 
-  /** Counts an anomaly that is no finding. Probes do not count. */
-  excuse(kind: FindingKind, { id, isProbe }: MessageName, reason: ExcuseReason): void {
-    if (isProbe) return;
+  /** Counts an anomaly that is no finding. */
+  excuse(kind: FindingKind, { id }: MessageName, reason: ExcuseReason): void {
     const byReason = getOrCreate(this.#excused, kind, () => new Map<ExcuseReason, Set<MessageId>>());
     getOrCreate(byReason, reason, () => new Set()).add(id);
   }
@@ -79,15 +78,29 @@ export class Anomalies {
     );
   }
 
-  /** In order of events. Probes are named only if no other message is affected. */
+  /** In order of events. A finding describes a probe only if it affects no other message. */
   findings(): readonly MessageFinding[] {
     const byKind = [...this.#violated].flatMap(([kind, byMessage]) => {
       const own = [...byMessage.values()].filter((anomaly) => !this.#isConsequence(kind, anomaly));
-      return own.length === 0 ? [] : [preferWorkload(own, ({ message }) => message).sort(byEvent)];
+      return own.length === 0 ? [] : [own.sort((a, b) => probesLast(a, b) || byEvent(a, b))];
     });
-    return preferWorkload(byKind, (ofKind) => itemAt(ofKind, 0).message)
-      .map(findingOf)
-      .sort(byEvent);
+    return byKind.map(findingOf).sort(byEvent);
+  }
+
+  /** For a collection of missing deliveries and outcomes. */
+  asPending(): Pending {
+    const all = [...this.#violated.values()].flatMap((byMessage) => [...byMessage.values()]);
+    const isCause = (anomaly: Anomaly) => !this.#isConsequence(messageChecks[anomaly.check].kind, anomaly);
+    const unproven = all.filter((anomaly) => anomaly.seq === undefined && isCause(anomaly));
+    return {
+      first: this.findings()[0],
+      messageIds: new Set(all.map(({ message }) => message.id)),
+      awaited: unproven.map((anomaly) => ({
+        messageId: anomaly.message.id,
+        check: anomaly.check,
+        finding: () => findingOf([anomaly]),
+      })),
+    };
   }
 
   #isConsequence(kind: FindingKind, { message, related = message }: Anomaly): boolean {
@@ -99,9 +112,8 @@ export class Anomalies {
   }
 }
 
-function preferWorkload<Item>(items: Item[], messageOf: (item: Item) => MessageName): Item[] {
-  const ofWorkload = items.filter((item) => !messageOf(item).isProbe);
-  return ofWorkload.length > 0 ? ofWorkload : items;
+function probesLast(a: Anomaly, b: Anomaly): number {
+  return Number(a.message.isProbe) - Number(b.message.isProbe);
 }
 
 function findingOf(anomalies: readonly Anomaly[]): MessageFinding {

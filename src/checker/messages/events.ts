@@ -22,6 +22,8 @@ export type HistoryFact =
       readonly node: NodeId | undefined;
       readonly room: RoomId;
       readonly isProbe?: boolean | undefined;
+      /** The size of its body, if the system need not answer a message of that size. */
+      readonly oversizedBytes?: number | undefined;
     } & MessageCopy)
   | { readonly type: 'outcome'; readonly message: MessageId; readonly outcome: Outcome }
   /** A replica puts the message into the room's log. It is owed to exactly those who have `joined` and not `left`. */

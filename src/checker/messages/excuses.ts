@@ -4,6 +4,7 @@
  * place and time.
  */
 import { assert } from '../../base/assert.ts';
+import type { NodeId } from '../../contract/index.ts';
 import type { Fault, FaultLog, Path } from './fault-log.ts';
 import { type Interval, type MessageCheckerOptions, type MessageRecord, never, type Receiver } from './records.ts';
 
@@ -27,6 +28,8 @@ export interface Miss extends Path {
 
 export interface Facts extends MessageCheckerOptions {
   readonly faults: FaultLog;
+  /** The messages above the owed size, with the sizes of their bodies, in order of sending. */
+  readonly oversized: ReadonlyMap<MessageRecord, number>;
 }
 
 interface Row {
@@ -53,7 +56,7 @@ const rows = {
   // 1. One file says that c2 subscribes. 2. Another says that c1 sends m1. 3. c2 got no earlier message of c1.
   'no-common-clock': {
     state: 'undecided',
-    text: 'it may precede the subscription; write all lines to one file',
+    text: 'it may precede the join or the subscription; write all lines to one file',
     applies: (miss, facts) => facts.happensBefore !== undefined && isUnsubscribed(miss, facts),
   },
   // 1. A log says that c2 joins. 2. c1 sends m1. 3. c2 never subscribes, sends or gets anything. In a run, it is stuck.
@@ -137,6 +140,14 @@ const rows = {
     text: 'a fault may explain it; log all joins and faults, and use --complete',
     applies: (miss, facts) => !facts.listsAllFaults && couldFaultExcuse(miss, facts),
   },
+  // 1. c1 sends m1, above the owed size. 2. c1 gets no answer, and retries for ever. 3. m2 of c1 waits behind m1.
+  // Or: 2. m1 is confirmed. 3. The server closes the connection of c2 instead of sending m1.
+  oversized: {
+    state: 'undecided',
+    text: 'the service has turned down a large message; state `workload.size`',
+    applies: (miss, facts) =>
+      isStuckInOutbox(miss.message, facts) || isReceiverRetrying(miss, facts) || isReaderDropped(miss, facts),
+  },
   // 1. c2 subscribes. 2. m1 is confirmed to c1. 3. No fault happens, but c2's connection ends instead of bringing m1.
   'connection-ended': {
     state: 'undecided',
@@ -153,7 +164,7 @@ const rows = {
   // 1. c1 sends m1. 2. The history ends before m1 is late. If m1 was skipped, it may still be refused.
   unfinished: {
     state: 'undecided',
-    text: 'the history ends while it may be under way',
+    text: 'still in flight when the history ended',
     applies: (miss) =>
       miss.stage === 'unfinished' &&
       (miss.skippedSeq === never || (isUnconfirmed(miss) && miss.message.outcome === undefined)),
@@ -178,6 +189,8 @@ const rows = {
 
   // The others are for anomalies that are no miss of a known receiver.
 
+  // 1. c1 sends a probe, and gets no confirmation. 2. No later probe of c1 gets one either.
+  'failed-probe': { state: 'undecided', text: 'a probe that has not got through' },
   // 1. m1 is confirmed to c1. 2. The log names no member of m1's room.
   'no-receiver': { state: 'undecided', text: 'the log shows no member of its room; log `joined`' },
   // 1. The system claims `history: 2`. 2. m1, m2 and m3 are confirmed. 3. The final read returns m2 and m3.
@@ -226,6 +239,43 @@ export function isUnconfirmed({ message }: Pick<Path, 'message'>): boolean {
   return message.committedSeq === never && message.appliedSeq === never && !message.wasRead;
 }
 
+/** The system has neither taken nor refused the message. */
+export function isUnanswered(message: MessageRecord): boolean {
+  return message.outcome !== 'refused' && isUnconfirmed({ message });
+}
+
+/** The client's first oversized message without an answer. The client may retry it for ever, and do nothing else. */
+export function blockerOf(node: NodeId | undefined, { oversized }: Facts): MessageRecord | undefined {
+  for (const message of oversized.keys()) if (message.sender === node && isUnanswered(message)) return message;
+  return undefined;
+}
+
+/** Whether the message blocks its sender, or waits behind one that does. */
+export function isStuckInOutbox(message: MessageRecord, facts: Facts): boolean {
+  const blocker = blockerOf(message.sender, facts);
+  if (blocker === undefined) return false;
+  return blocker.sentSeq <= message.sentSeq && isUnconfirmed({ message });
+}
+
+/** Whether the receiver was blocked before the message was due. A message that it has skipped is still a finding. */
+function isReceiverRetrying(miss: Miss, facts: Facts): boolean {
+  if (miss.skippedSeq !== never || miss.receivers.length === 0) return false;
+  const blockedUs = ({ node }: Receiver) => blockerOf(node, facts)?.sentUs ?? never;
+  return miss.receivers.every((receiver) => blockedUs(receiver) < deadlineOf(miss, facts));
+}
+
+/** Whether the message's subscription has ended in time, while an oversized message was on its way through it. */
+function isReaderDropped(miss: Miss, facts: Facts): boolean {
+  if (facts.oversized.size === 0) return false;
+  const isMissing = (large: MessageRecord) => miss.receivers.every(({ deliveries }) => !deliveries.has(large));
+  const missing = [...facts.oversized.keys()].filter((large) => large.room === miss.message.room && isMissing(large));
+  return brokenSubscriptions(miss, facts).some(({ startSeq, endSeq, endUs = 0 }) => {
+    const endsInTimeFor = (message: MessageRecord) => endUs <= deadlineOf({ message }, facts);
+    const isSentIn = ({ sentSeq }: MessageRecord) => startSeq < sentSeq && sentSeq <= endSeq;
+    return endsInTimeFor(miss.message) && missing.filter(isSentIn).some(endsInTimeFor);
+  });
+}
+
 /** The event at which the client itself gave up the message. */
 export function leaveOf(miss: Miss, facts: Facts): number | undefined {
   const isDurable = facts.guarantees.to === 'subscribed';
@@ -241,7 +291,7 @@ function overlaps({ startSeq, endSeq }: Interval, fromSeq: number, untilSeq: num
   return endSeq > fromSeq && startSeq < untilSeq;
 }
 
-function deadlineOf({ message }: Miss, { latencyLimitUs }: Facts): number {
+function deadlineOf({ message }: Pick<Path, 'message'>, { latencyLimitUs }: Facts): number {
   return (message.committedUs ?? message.sentUs ?? never) + latencyLimitUs;
 }
 

@@ -52,6 +52,9 @@ export class FaultLog {
   /** Those that hit all users of a machine. */
   readonly #byMachine = new Map<NodeId | undefined, Fault[]>();
   readonly #clockSteps: ClockSteps<Fault>;
+  /** Both leave out the exits of programs. */
+  #activeCount = 0;
+  #latestEndUs = 0;
   readonly #machineOf: (node: NodeId) => NodeId;
   readonly #options: MessageCheckerOptions;
   readonly #rooms: ReadonlyMap<RoomId, Room>;
@@ -62,6 +65,11 @@ export class FaultLog {
     this.#machineOf = options.machineOf ?? ((node) => node);
     this.contacts = new Contacts(this.#machineOf);
     this.#clockSteps = new ClockSteps(this.contacts);
+  }
+
+  /** The end of the latest fault with a duration; `never` while a fault is active. */
+  get faultFreeSinceUs(): number {
+    return this.#activeCount > 0 ? never : this.#latestEndUs;
   }
 
   start(event: EventOf<'fault' | 'recovered'>): void {
@@ -85,6 +93,7 @@ export class FaultLog {
     const faults = this.#listFor(event);
     assert((faults.at(-1)?.startSeq ?? -1) <= startSeq, 'faults are recorded in order');
     this.count++;
+    if (name !== 'exit') this.#activeCount++;
     faults.push(fault);
     if (scope === 'crash') this.crashes.push(fault);
     const isOfServer = scope !== 'client' && node !== undefined;
@@ -101,6 +110,9 @@ export class FaultLog {
     if (fault === undefined) return;
     fault.endSeq = seq;
     fault.endUs = atUs;
+    if (fault.name === 'exit') return;
+    this.#activeCount--;
+    if (atUs !== undefined && atUs !== fault.startUs) this.#latestEndUs = atUs;
   }
 
   #listFor({ scope, node, hitsAllUsers }: FaultPlace): Fault[] {

@@ -21,7 +21,7 @@ type Gaps = Map<MessageRecord, MessageRecord | undefined>;
 export interface Missing {
   /** Oldest first. */
   readonly gaps: readonly Gap[];
-  /** How many others lie outside its membership, or are no candidates. Without probes. */
+  /** How many others lie outside its membership, or are no candidates. */
   readonly outsideCount: number;
 }
 
@@ -40,9 +40,9 @@ export class GapFinder {
   /** With `candidates`, all other messages are ignored. */
   of(receiver: Receiver, candidates?: ReadonlySet<MessageRecord>): Missing {
     const { deliveries, joinedSeq, state, unconfirmedJoinUs } = receiver;
-    const { messages, sentCount } = this.#room;
+    const { messages } = this.#room;
     if (deliveries.size === messages.length || joinedSeq === never)
-      return { gaps: [], outsideCount: joinedSeq === never ? sentCount - receiver.deliveredCount : 0 };
+      return { gaps: [], outsideCount: messages.length - deliveries.size };
     const isTypical = state === 'member' && unconfirmedJoinUs === undefined && joinedSeq < itemAt(messages, 0).sentSeq;
     const range = isTypical && !candidates && !this.#options.happensBefore ? deliveries.range : undefined;
     if (range === undefined) return this.#find(receiver, candidates);
@@ -78,14 +78,14 @@ export class GapFinder {
     const isOutOfRange = ({ sentSeq }: MessageRecord) =>
       candidates !== undefined || sentSeq <= joinedSeq || sentSeq > leavingSeq;
     const insideCount =
-      countWorkload(sent, (message) => isInMembership(message) || deliveries.has(message)) +
-      countWorkload([...delivered, ...gaps.keys()], isOutOfRange);
-    return { gaps: [...gaps].sort(([a], [b]) => a.index - b.index), outsideCount: room.sentCount - insideCount };
+      countOf(sent, (message) => isInMembership(message) || deliveries.has(message)) +
+      countOf([...delivered, ...gaps.keys()], isOutOfRange);
+    return { gaps: [...gaps].sort(([a], [b]) => a.index - b.index), outsideCount: room.messages.length - insideCount };
   }
 }
 
-function countWorkload(messages: readonly MessageRecord[], test: (message: MessageRecord) => boolean): number {
-  return messages.reduce((count, message) => count + Number(!message.isProbe && test(message)), 0);
+function countOf(messages: readonly MessageRecord[], test: (message: MessageRecord) => boolean): number {
+  return messages.reduce((count, message) => count + Number(test(message)), 0);
 }
 
 /** The missing messages between two delivered ones of their sender. These lie in the membership, by any clock. */

@@ -1,12 +1,13 @@
 /**
  * Gives each message, for each possible receiver, exactly one state. A receiver is one membership of a client, all
- * consumers of a queue together, or a final read. Probes are left out. Source: Jepsen's `set-full` and `total-queue`.
+ * consumers of a queue together, or a final read. Probes count like other messages.
+ * Source: Jepsen's `set-full` and `total-queue`.
  */
 import { assert } from '../../base/assert.ts';
 import type { MessageId, NodeId, RoomId } from '../../contract/index.ts';
 import { type Excuse, type ExcuseReason, excuses } from './excuses.ts';
 import type { Fault } from './fault-log.ts';
-import type { MessageCheckerOptions, MessageRecord } from './records.ts';
+import { type MessageCheckerOptions, type MessageRecord, never } from './records.ts';
 
 /** Invariant: the five states add up to `total`. */
 export interface Ledger {
@@ -19,7 +20,7 @@ export interface Ledger {
   readonly undecided: number;
   /** The first 100 tolerated losses. */
   readonly toleratedLosses: readonly LedgerEntry[];
-  /** The first 100 undecided entries of messages that were confirmed, or delivered elsewhere. */
+  /** The first 100 undecided entries of messages that were confirmed, or delivered elsewhere. Without `oversized`. */
   readonly undecidedConfirmed: readonly LedgerEntry[];
 }
 
@@ -60,28 +61,28 @@ export class LedgerBuilder {
     this.#undecidedConfirmed = earlier ? [...earlier.#undecidedConfirmed] : [];
   }
 
-  addMany(state: LedgerState, count: number): void {
+  /** Whether `undecidedConfirmed` takes more entries. */
+  get listsUndecided(): boolean {
+    return this.#undecidedConfirmed.length < maxEntries;
+  }
+
+  add(state: LedgerState, count = 1): void {
     assert(count >= 0, 'no message has two states for one receiver');
     this.#counts[state] += count;
   }
 
-  add(state: LedgerState, { isProbe }: MessageRecord): void {
-    if (!isProbe) this.#counts[state]++;
+  addExcused(message: MessageRecord, receiver: NodeId | undefined, excuse: Excuse): void {
+    const { state } = excuses[excuse.reason];
+    this.add(state === 'not owed' ? 'notOwed' : state);
+    if (state === 'undecided') this.listUndecided(message, receiver, excuse);
+    if (state === 'tolerated' && this.#toleratedLosses.length < maxEntries)
+      this.#toleratedLosses.push(this.#entryOf(message, receiver, excuse));
   }
 
-  addExcused(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Excuse): void {
-    const { state } = excuses[reason];
-    this.add(state === 'not owed' ? 'notOwed' : state, message);
-    const isListed = state === 'tolerated' || (state === 'undecided' && Number.isFinite(message.committedSeq));
-    const entries = state === 'tolerated' ? this.#toleratedLosses : this.#undecidedConfirmed;
-    if (!isListed || message.isProbe || entries.length === maxEntries) return;
-    entries.push({
-      message: message.id,
-      room: message.room.name,
-      receiver: receiver === undefined ? null : this.#options.nameOfNode(receiver),
-      reason,
-      fault: fault === undefined ? null : this.#describe(fault),
-    });
+  /** Does not count the pair. The scenario waives the sizes that it does not state, so `oversized` is not listed. */
+  listUndecided(message: MessageRecord, receiver: NodeId | undefined, excuse: Excuse): void {
+    const isOpenQuestion = message.committedSeq !== never && excuse.reason !== 'oversized';
+    if (isOpenQuestion && this.listsUndecided) this.#undecidedConfirmed.push(this.#entryOf(message, receiver, excuse));
   }
 
   /** `total` must come from a count that no rule takes part in. */
@@ -97,10 +98,25 @@ export class LedgerBuilder {
     };
   }
 
+  #entryOf(message: MessageRecord, receiver: NodeId | undefined, { reason, fault }: Excuse): LedgerEntry {
+    return {
+      message: message.id,
+      room: message.room.name,
+      receiver: receiver === undefined ? null : this.#options.nameOfNode(receiver),
+      reason,
+      fault: fault === undefined ? null : this.#describe(fault),
+    };
+  }
+
   #describe({ name, node, peers = [], startUs, endUs }: Fault): LedgerEntry['fault'] {
     const nodes = node === undefined ? [] : [node, ...peers];
     return { name, nodes: nodes.map(this.#options.nameOfNode), startUs: startUs ?? null, endUs: endUs ?? null };
   }
+}
+
+/** Whether each message has reached each receiver that it is owed to. */
+export function isClean({ total, delivered, notOwed }: Ledger): boolean {
+  return delivered + notOwed === total;
 }
 
 /** Why a history with this entry is no pass, and what would decide it. */

@@ -8,10 +8,21 @@ import { itemAt } from '../../base/lists.ts';
 import { getOrCreate } from '../../base/maps.ts';
 import { allowsMissedMessages, type NodeId } from '../../contract/index.ts';
 import type { Anomalies } from './anomalies.ts';
-import { type Excuse, excuseOf, type Facts, isUnconfirmed, leaveOf, type Miss, type Stage } from './excuses.ts';
-import { type Gap, GapFinder } from './gaps.ts';
+import {
+  type Excuse,
+  type ExcuseReason,
+  excuseOf,
+  type Facts,
+  isStuckInOutbox,
+  isUnanswered,
+  isUnconfirmed,
+  leaveOf,
+  type Miss,
+  type Stage,
+} from './excuses.ts';
+import { type Gap, GapFinder, type Missing } from './gaps.ts';
 import { LatencyCheck } from './latency.ts';
-import type { LedgerBuilder, LedgerState } from './ledger.ts';
+import type { LedgerBuilder } from './ledger.ts';
 import type { ListAccount, ListCheck } from './lists.ts';
 import {
   type MessageCheckerOptions,
@@ -96,6 +107,14 @@ export class LossCheck {
     return excuseOf(this.#missOf(receiver, [message, undefined], 'pending'), this.#facts) === undefined;
   }
 
+  /** Whether the system has left an oversized message without an answer, or has dropped a reader for it. */
+  isTurnedDown(message: MessageRecord): boolean {
+    if (isUnanswered(message)) return true;
+    const lacking = message.room.receivers.filter(({ deliveries }) => !deliveries.has(message));
+    const misses = lacking.map((receiver) => this.#missOf(receiver, [message, undefined], 'pending'));
+    return misses.some((miss) => excuseOf(miss, this.#facts)?.reason === 'oversized');
+  }
+
   #checkReceivers(room: Room, accounts: Accounts): void {
     const { stage, anomalies, ledger } = accounts;
     const finder = new GapFinder(room, this.#facts);
@@ -104,33 +123,51 @@ export class LossCheck {
       const isCounting = gapCount < maxCountedGaps;
       anomalies.isLowerBound ||= !isCounting;
       const list = this.#lists.accountOf(room, receiver);
-      ledger.addMany('delivered', receiver.deliveredCount - this.#checkVanished(receiver, list, accounts));
+      ledger.add('delivered', receiver.deliveries.size - this.#checkVanished(receiver, list, accounts));
       if (!isCounting && anomalies.hasViolation) {
-        ledger.addMany('undecided', room.sentCount - receiver.deliveredCount);
+        ledger.add('undecided', room.messages.length - receiver.deliveries.size);
         continue;
       }
       const candidates = isCounting ? undefined : this.#mayBeOwed(room, receiver);
-      const { gaps, outsideCount } = finder.of(receiver, candidates);
-      gapCount += gaps.length;
-      ledger.addMany(this.#stateOutside(receiver, candidates !== undefined), outsideCount);
-      for (const gap of gaps) this.#checkMissing(this.#missOf(receiver, gap, stage, list), accounts);
+      const missing = finder.of(receiver, candidates);
+      gapCount += missing.gaps.length;
+      this.#addOutside(room, receiver, missing, this.#doubtOutside(receiver, candidates !== undefined), ledger);
+      for (const gap of missing.gaps) this.#checkMissing(this.#missOf(receiver, gap, stage, list), accounts);
     }
   }
 
   /** Returns how many deliveries of the ledger have become findings. In an unfinished history, a reload may follow. */
   #checkVanished({ node }: Receiver, list: ListAccount | undefined, { stage, anomalies, ledger }: Accounts): number {
     if (list === undefined || stage === 'unfinished') return 0;
-    for (const message of list.vanished) {
-      anomalies.add(this.#lists.anomalyOfVanished(message, node));
-      ledger.add('findings', message);
-    }
-    return list.vanished.filter(({ isProbe }) => !isProbe).length;
+    for (const message of list.vanished) anomalies.add(this.#lists.anomalyOfVanished(message, node));
+    ledger.add('findings', list.vanished.length);
+    return list.vanished.length;
   }
 
-  /** Only a common clock shows that a message lies outside a membership or a subscription. */
-  #stateOutside({ subscriptions }: Receiver, isFiltered: boolean): LedgerState {
-    const isKnown = this.#facts.happensBefore === undefined && (!isFiltered || subscriptions.length > 0);
-    return isKnown ? 'notOwed' : 'undecided';
+  /** Why a message that is no gap of the receiver may still be owed to it. Undefined if none is owed. */
+  #doubtOutside({ state, joinedSeq, subscriptions }: Receiver, isFiltered: boolean): ExcuseReason | undefined {
+    // Only a common clock shows that a message lies outside a membership or a subscription.
+    if (this.#facts.happensBefore !== undefined) return 'no-common-clock';
+    if (isFiltered && subscriptions.length === 0) return 'faults-unknown';
+    // The probes of a stuck receiver lie outside if nothing has confirmed its join, or if they are no candidates.
+    const hasProbesOutside = isFiltered || joinedSeq === never;
+    return state === 'stuck' && hasProbesOutside ? 'stuck' : undefined;
+  }
+
+  /** Accounts for the messages that are neither deliveries nor gaps of the receiver. */
+  #addOutside(
+    { messages }: Room,
+    { node, deliveries }: Receiver,
+    { gaps, outsideCount }: Missing,
+    doubt: ExcuseReason | undefined,
+    ledger: LedgerBuilder,
+  ): void {
+    ledger.add(doubt === undefined ? 'notOwed' : 'undecided', outsideCount);
+    if (doubt === undefined || outsideCount === 0) return;
+    if (!ledger.listsUndecided) return;
+    const inGaps = new Set(gaps.map(([message]) => message));
+    const outside = messages.filter((message) => !deliveries.has(message) && !inGaps.has(message));
+    for (const message of outside) ledger.listUndecided(message, node, { reason: doubt });
   }
 
   /** A run asks this many times a second, so it must not visit 100,000 members each time. */
@@ -184,11 +221,11 @@ export class LossCheck {
     for (const message of room.messages) {
       const isExempt = this.#exempt.has(message);
       const miss = { message, receivers, laterMessage: undefined, skippedSeq: never, isExempt, stage };
-      if (message.firstReceiver !== undefined) ledger.add('delivered', message);
+      if (message.firstReceiver !== undefined) ledger.add('delivered');
       // A message from before the history may have been consumed then.
-      else if (message.sentSeq < 0) ledger.add('undecided', message);
+      else if (message.sentSeq < 0) ledger.add('undecided');
       else if (receivers.length > 0) this.#checkMissing(miss, accounts);
-      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notOwed', message);
+      else if (this.#facts.listsAllFaults || isVoid(message)) ledger.add('notOwed');
       else this.#excuse(miss, { reason: 'no-receiver' }, accounts);
     }
   }
@@ -197,17 +234,19 @@ export class LossCheck {
   #checkMissing(miss: Miss, accounts: Accounts): boolean {
     const { stage, anomalies, ledger } = accounts;
     if (isVoid(miss.message)) {
-      ledger.add('notOwed', miss.message);
+      if (stage === 'pending') return false;
+      if (isFailedProbe(miss.message)) this.#excuse(miss, { reason: 'failed-probe' }, accounts);
+      else ledger.add('notOwed');
       return false;
     }
     const excuse = this.#timelyExcuseOf(miss);
     if (excuse === undefined) this.#report(miss, anomalies);
     else if (stage === 'pending') return false;
     else if (!this.#reportLongWait(miss, excuse, accounts)) {
-      this.#excuse(miss, excuse, accounts);
+      this.#excuse(miss, isProbeOfStuckReceiver(miss) ? { reason: 'stuck' } : excuse, accounts);
       return false;
     }
-    ledger.add('findings', miss.message);
+    ledger.add('findings');
     return true;
   }
 
@@ -296,6 +335,7 @@ export class LossCheck {
       for (const message of sent.reverse()) {
         const { outcome, isProbe, committedSeq } = message;
         if (outcome !== undefined || isProbe) continue;
+        if (isStuckInOutbox(message, this.#facts)) continue;
         const isHit = () => faults.find({ message, receivers: [] }, ({ onlyDelays }) => !onlyDelays) !== undefined;
         if (committedSeq !== never && (!getsOutcomes || isHit())) continue;
         const describe = () => {
@@ -349,6 +389,22 @@ function likelyReceivers({ message, receivers }: Miss): readonly Receiver[] {
 /** Nobody is owed a refused message. A probe that the system never took is replaced by the next one. */
 function isVoid(message: MessageRecord): boolean {
   return message.outcome === 'refused' || (message.isProbe && isUnconfirmed({ message }));
+}
+
+/** Whether this void message is a probe, and no later probe of its sender has replaced it. */
+function isFailedProbe({ isProbe, room, index, sender }: MessageRecord): boolean {
+  if (!isProbe) return false;
+  for (let later = index + 1; later < room.messages.length; later++) {
+    const message = itemAt(room.messages, later);
+    const isRetry = message.isProbe && message.sender === sender;
+    if (isRetry && !isVoid(message)) return false;
+  }
+  return true;
+}
+
+/** A receiver is stuck because it has got no probe, so no guarantee and no lost subscription excuses its probes. */
+function isProbeOfStuckReceiver({ message, receivers }: Miss): boolean {
+  return message.isProbe && receivers.some(({ state }) => state === 'stuck');
 }
 
 /** The reason why a message is owed: "was confirmed to c2". */

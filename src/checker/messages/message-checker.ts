@@ -11,15 +11,15 @@ import { allowsMissedMessages, type Finding, type MessageId, type NodeId, type R
 import { Anomalies, type Anomaly, type MessageName } from './anomalies.ts';
 import { describeDifference, firstDifference } from './difference.ts';
 import type { EventOf, HistoryEvent, MessageCopy, Moment } from './events.ts';
-import { type Excuse, excuseByFault } from './excuses.ts';
+import { type Excuse, excuseByFault, isUnanswered } from './excuses.ts';
 import { FaultLog } from './fault-log.ts';
 import { LatencyCheck } from './latency.ts';
-import { LedgerBuilder } from './ledger.ts';
+import { isClean, LedgerBuilder } from './ledger.ts';
 import { ListCheck } from './lists.ts';
 import { type Accounts, describeCommit, LossCheck } from './losses.ts';
 import { changeMembership, receiverOf, restartClient } from './memberships.ts';
 import { OrderCheck } from './order.ts';
-import { longestOutageUs } from './outages.ts';
+import { OutageMeter } from './outages.ts';
 import { PersistenceEvidence } from './persistence.ts';
 import { mayHaveRetries, ReadGaps } from './reads.ts';
 import {
@@ -31,7 +31,7 @@ import {
   Room,
   Sequence,
 } from './records.ts';
-import type { MessageFinding, MessageVerdict, Persistence } from './verdict.ts';
+import type { MessageFinding, MessageVerdict, Pending, Persistence } from './verdict.ts';
 
 /** An event that shows a message at a node. */
 type Receipt = EventOf<'applied' | 'delivered' | 'listed' | 'read'>;
@@ -45,6 +45,7 @@ export class MessageChecker {
   readonly #options: MessageCheckerOptions;
   readonly #messages = new Map<MessageId, MessageRecord>();
   readonly #rooms = new Map<RoomId, Room>();
+  readonly #oversized = new Map<MessageRecord, number>();
   readonly #anomalies = new Anomalies();
   /** The entries of the final reads, and how many they must be. */
   readonly #readLedger: LedgerBuilder;
@@ -57,16 +58,18 @@ export class MessageChecker {
   readonly #lists: ListCheck;
   readonly #losses: LossCheck;
   readonly #latency: LatencyCheck;
+  readonly #outages: OutageMeter;
   readonly #persistence: PersistenceEvidence;
 
   constructor(options: MessageCheckerOptions) {
     this.#options = options;
     this.faults = new FaultLog(options, this.#rooms);
     this.#order = new OrderCheck(options, this.#anomalies, this.faults);
-    const facts = { ...options, faults: this.faults };
+    const facts = { ...options, faults: this.faults, oversized: this.#oversized };
     this.#lists = new ListCheck(facts, this.#anomalies, this.#order);
     this.#losses = new LossCheck(facts, this.#lists);
     this.#latency = new LatencyCheck(facts);
+    this.#outages = new OutageMeter(facts);
     this.#readLedger = new LedgerBuilder(options);
     this.#persistence = new PersistenceEvidence(options.guarantees, this.faults);
   }
@@ -104,6 +107,26 @@ export class MessageChecker {
 
   get messages(): ReadonlyMap<MessageId, Readonly<MessageRecord>> {
     return this.#messages;
+  }
+
+  /** The messages above the owed size, with the sizes of their bodies. */
+  get oversized(): ReadonlyMap<Readonly<MessageRecord>, number> {
+    return this.#oversized;
+  }
+
+  /** Their senders may retry them for ever, and need not do anything else. */
+  get unansweredOversized(): readonly Readonly<MessageRecord>[] {
+    return [...this.#oversized.keys()].filter(isUnanswered);
+  }
+
+  /** The first oversized message that has no answer, or for which the system has dropped a reader. */
+  findTurnedDown(): Readonly<MessageRecord> | undefined {
+    return [...this.#oversized.keys()].find((message) => this.#losses.isTurnedDown(message));
+  }
+
+  /** Whether the receiver lacks the message, and nothing excuses that. */
+  isAwaited(message: MessageRecord, receiver: Receiver): boolean {
+    return this.#losses.isAwaited(message, receiver);
   }
 
   /** A message must be `sent`, and a client `joined`, before other events name them. */
@@ -158,11 +181,11 @@ export class MessageChecker {
     }
   }
 
-  /** A finding if the history ended now: a delivery is still owed, or a sender still waits for a confirmation. */
-  pending(): MessageFinding | undefined {
+  /** The deliveries that are still owed, and the confirmations for which senders still wait. */
+  pending(): Pending {
     const owed = new Anomalies();
     this.#account('pending', owed);
-    return owed.findings()[0];
+    return owed.asPending();
   }
 
   /**
@@ -173,10 +196,10 @@ export class MessageChecker {
     const anomalies = new Anomalies(this.#anomalies);
     const ledger = this.#account(isFinished ? 'finished' : 'unfinished', anomalies).close(this.#pairCount);
     assert(ledger.findings === 0 || anomalies.hasViolation, 'each finding of the ledger is reported');
+    if (isClean(ledger)) assert(!this.#hasFailedProbe, 'the ledger shows the probe that a stuck receiver lacks');
     for (const { kind, messageId } of otherFindings) if (kind && messageId) anomalies.withdrawExcuses(kind, messageId);
     const findings = anomalies.findings();
-    const countsProbes = findings.some(({ messageId }) => this.#messages.get(messageId)?.isProbe);
-    const messages = [...this.#messages.values()].filter(({ isProbe }) => countsProbes || !isProbe);
+    const messages = [...this.#messages.values()];
     return {
       findings: findings.filter((finding) => !this.#followsLoss(finding, findings)),
       failedChecks: [...anomalies.failedChecks].sort(),
@@ -186,14 +209,11 @@ export class MessageChecker {
         violated: Object.fromEntries(findings.map(({ kind, affectedMessageIds }) => [kind, affectedMessageIds.length])),
         excused: anomalies.excused,
         ledger,
-        longestOutageUs: [...this.#rooms.values()].reduce(
-          (longest, room) => Math.max(longest, longestOutageUs(room)),
-          0,
-        ),
+        longestOutage: this.#outages.longest(this.#rooms.values(), this.#nowUs),
         ...(anomalies.isLowerBound && { isLowerBound: true }),
       },
       persistence: this.persistence,
-      hasDelivered: messages.some(({ firstReceiver }) => firstReceiver !== undefined),
+      hasDelivered: messages.some(({ isProbe, firstReceiver }) => !isProbe && firstReceiver !== undefined),
     };
   }
 
@@ -234,11 +254,22 @@ export class MessageChecker {
     return ledger;
   }
 
+  /** Whether a stuck receiver lacks the last probe of its room, which was sent while it was a member. */
+  get #hasFailedProbe(): boolean {
+    if (this.#options.guarantees.to === 'one') return false;
+    return [...this.#rooms.values()].some(({ messages, receivers }) => {
+      const probe = messages.at(-1);
+      if (!probe?.isProbe) return false;
+      const stuck = receivers.filter(({ state, deliveries }) => state === 'stuck' && !deliveries.has(probe));
+      return stuck.some(({ joinedSeq, leavingSeq }) => joinedSeq < probe.sentSeq && probe.sentSeq < leavingSeq);
+    });
+  }
+
   /** The size that the ledger must have. */
   get #pairCount(): number {
     let count = this.#readTotal;
-    for (const { sentCount, receivers } of this.#rooms.values())
-      count += sentCount * (this.#options.guarantees.to === 'one' ? 1 : Math.max(1, receivers.length));
+    for (const { messages, receivers } of this.#rooms.values())
+      count += messages.length * (this.#options.guarantees.to === 'one' ? 1 : Math.max(1, receivers.length));
     return count;
   }
 
@@ -262,14 +293,15 @@ export class MessageChecker {
     return getOrCreate(this.#rooms, name, () => new Room(name, this.#options.isCompressed ?? true));
   }
 
-  #sent({ node, room: name, message: id, content, isProbe = false, seq, atUs }: EventOf<'sent'>): void {
+  #sent(event: EventOf<'sent'>): void {
+    const { node, room: name, message: id, content, isProbe = false, oversizedBytes, seq, atUs } = event;
     if (this.#messages.has(id)) return;
     const room = this.#room(name);
     const message = new MessageRecord(id, room);
     this.#messages.set(id, message);
     message.content = content;
     message.isProbe = isProbe;
-    if (!isProbe) room.sentCount++;
+    if (oversizedBytes !== undefined) this.#oversized.set(message, oversizedBytes);
     if (node === undefined) return;
     assert((room.messages.at(-2)?.sentSeq ?? -1) <= seq, 'messages are recorded in the order of sending');
     message.previousInOutbox = this.#lastSent.get(node);
@@ -362,10 +394,7 @@ export class MessageChecker {
     else if (incarnation !== undefined) this.#order.append(incarnation, message, seq, position);
     this.#countProgress(message, receiver, isFirst);
     if (!isFirst) return;
-    if (!message.isProbe) {
-      receiver.deliveredCount++;
-      this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
-    }
+    if (!message.isProbe) this.#options.onLatency?.(atUs - (message.sentUs ?? atUs));
     if (receiver.showsList) receiver.deliveries.add(message, seq);
     // A new incarnation may replay old messages that were never owed to the earlier ones.
     else if (incarnation !== undefined && this.#mayBeReplayed(message, receiver, seq))
@@ -444,6 +473,7 @@ export class MessageChecker {
     if (receiver.joinedSeq === never && sentUs >= (receiver.unconfirmedJoinUs ?? 0)) receiver.joinedSeq = seq;
     if (!isFirst) return;
     if (receiver.firstArrivalSeq === never) receiver.firstArrivalSeq = seq;
+    if (!this.#lists.mayBeScrolledPast(message, receiver)) this.#outages.arrived(message, receiver, event.atUs ?? 0);
     this.#checkWait(message, receiver, event);
   }
 
@@ -489,10 +519,9 @@ export class MessageChecker {
       else if (isFinal) this.#anomalies.excuse('lost', message, 'retention');
     }
     if (!isFinal) return;
-    this.#readTotal += room.sentCount;
+    this.#readTotal += room.messages.length;
     for (const message of room.messages) {
-      if (!gaps.owed.has(message))
-        this.#readLedger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed', message);
+      if (!gaps.owed.has(message)) this.#readLedger.add(sequence.deliveries.has(message) ? 'delivered' : 'notOwed');
     }
   }
 
@@ -527,7 +556,7 @@ export class MessageChecker {
       this.#anomalies.excuse('lost', message, excuse.reason);
       if (read.extent === 'final') this.#readLedger.addExcused(message, read.node, excuse);
     } else if (read.extent === 'final') {
-      this.#readLedger.add('findings', message);
+      this.#readLedger.add('findings');
       this.#reportGone(message, read, gaps, advice);
     } else {
       this.#report('stale', message, read, (name, who) => `a read of ${who} lacks ${name}, which ${commit} before`);

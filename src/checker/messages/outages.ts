@@ -1,20 +1,140 @@
-/** Measures how long a room has delivered nothing although it had something to deliver. No verdict depends on this. */
-import { partitionPoint, type Room } from './records.ts';
+/**
+ * Measures the longest time after a fault in which a receiver got nothing, although messages were sent to it. No
+ * finding depends on this. Only observed time counts, and idle time does not:
+ *
+ * 1. A server restarts at 10 s.
+ * 2. c2 misses m1, m2 and m3, which are sent at 20 s, 50 s and 80 s.
+ * 3. m4 is sent at 900 s, and reaches c2 at 902 s.
+ * 4. c2 has had two outages: from 20 s to 80 s, and from 900 s to 902 s.
+ */
+import { itemAt, lastOf } from '../../base/lists.ts';
+import { getOrCreate } from '../../base/maps.ts';
+import type { RoomId } from '../../contract/index.ts';
+import type { Facts } from './excuses.ts';
+import type { Fault } from './fault-log.ts';
+import { type MessageRecord, never, type Receiver, type Room } from './records.ts';
 
-/** Counts only what was observed: the wait for a message, or the time from the first to the last of failed sends. */
-export function longestOutageUs({ messages }: Room): number {
-  const arrivalsUs = messages.flatMap(({ arrivedUs }) => arrivedUs ?? []).sort((a, b) => a - b);
-  const arrivalBefore = (atUs: number) => arrivalsUs[partitionPoint(arrivalsUs, (each) => each < atUs) - 1] ?? -1;
-  let longestUs = 0;
-  let failingSinceUs = -1;
-  for (const { sentUs, arrivedUs } of messages) {
-    if (sentUs === undefined) continue;
-    if (arrivedUs !== undefined) {
-      longestUs = Math.max(longestUs, arrivedUs - Math.max(sentUs, arrivalBefore(arrivedUs)));
-      continue;
-    }
-    if (failingSinceUs <= arrivalBefore(sentUs)) failingSinceUs = sentUs;
-    longestUs = Math.max(longestUs, sentUs - failingSinceUs);
+export interface Outage {
+  /** Null for all consumers of a queue together. */
+  readonly receiver: string | null;
+  readonly room: RoomId;
+  readonly startUs: number;
+  readonly durationUs: number;
+}
+
+/** A shorter wait is ordinary latency. This bound also keeps nearly all deliveries off the slow path. */
+export const minOutageUs = 1_000_000;
+
+/** A time in which a receiver got none of these messages. */
+interface Wait {
+  readonly receiver: Receiver;
+  /** Not empty. */
+  readonly messages: readonly MessageRecord[];
+  readonly startUs: number;
+  readonly endUs: number;
+}
+
+export class OutageMeter {
+  readonly #facts: Facts;
+  readonly #isQueue: boolean;
+  /** The consumers of a queue share one time of the latest arrival. */
+  readonly #queues = new Map<Room, { lastArrivalUs: number }>();
+  #longestEnded: Outage | null = null;
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+    this.#isQueue = facts.guarantees.to === 'one';
   }
-  return longestUs;
+
+  /** The message has come through the system, and is new to the receiver. */
+  arrived(message: MessageRecord, receiver: Receiver, atUs: number): void {
+    const { room, index, sentUs = atUs } = message;
+    const listener = this.#listenerOf(room, receiver);
+    const sinceUs = listener.lastArrivalUs;
+    listener.lastArrivalUs = atUs;
+    if (atUs - sinceUs <= minOutageUs || this.#facts.faults.count === 0) return;
+    const startUs = Math.max(sinceUs, sentUs, receiver.requestedUs);
+    const missed = this.#missedBefore(room, index, receiver, sinceUs, atUs);
+    this.#longestEnded = this.#longerOf(this.#longestEnded, missed);
+    this.#longestEnded = this.#longerOf(this.#longestEnded, { receiver, messages: [message], startUs, endUs: atUs });
+  }
+
+  /** Includes the outages that have not ended by `nowUs`. Null if none has lasted more than `minOutageUs`. */
+  longest(rooms: Iterable<Room>, nowUs: number): Outage | null {
+    let longest = this.#longestEnded;
+    if (this.#facts.faults.count === 0) return longest;
+    for (const room of rooms) {
+      const receivers = this.#isQueue ? room.receivers.slice(0, 1) : room.receivers.filter(isListening);
+      for (const receiver of receivers) {
+        const sinceUs = this.#listenerOf(room, receiver).lastArrivalUs;
+        longest = this.#longerOf(longest, this.#missedBefore(room, room.messages.length, receiver, sinceUs, nowUs));
+      }
+    }
+    return longest;
+  }
+
+  #listenerOf(room: Room, receiver: Receiver): { lastArrivalUs: number } {
+    return this.#isQueue ? getOrCreate(this.#queues, room, beforeFirstArrival) : receiver;
+  }
+
+  /** From the first to the last message that was sent since `sinceUs`, lies before `endIndex`, and has not arrived. */
+  #missedBefore(room: Room, endIndex: number, receiver: Receiver, sinceUs: number, nowUs: number): Wait | undefined {
+    const earliestUs = Math.max(sinceUs, receiver.requestedUs);
+    const newestFirst: MessageRecord[] = [];
+    for (let index = endIndex - 1; index >= 0; index--) {
+      const message = itemAt(room.messages, index);
+      const { sentUs = -1 } = message;
+      if (sentUs < earliestUs) break;
+      const mayBeInFlight = nowUs - sentUs <= minOutageUs;
+      if (!mayBeInFlight && !receiver.deliveries.has(message)) newestFirst.push(message);
+    }
+    if (newestFirst.length === 0) return undefined;
+    const { sentUs: startUs = 0 } = lastOf(newestFirst);
+    const { sentUs: endUs = 0 } = itemAt(newestFirst, 0);
+    return { receiver, messages: newestFirst, startUs, endUs };
+  }
+
+  /** Compares `known` with each part of the wait that follows a fault, and has no fault itself. */
+  #longerOf(known: Outage | null, wait: Wait | undefined): Outage | null {
+    const knownUs = known?.durationUs ?? minOutageUs;
+    if (wait === undefined || wait.endUs - wait.startUs <= knownUs) return known;
+    const { startUs, durationUs } = longestPartAfterFault(wait, this.#faultsOf(wait));
+    if (durationUs <= knownUs) return known;
+    const receiver = this.#isQueue ? null : this.#facts.nameOfNode(wait.receiver.node);
+    return { receiver, room: itemAt(wait.messages, 0).room.name, startUs, durationUs };
+  }
+
+  /** In order of their starts. The exit of a program belongs to its recovery, and so does a retransmission. */
+  #faultsOf({ receiver, messages }: Wait): readonly Fault[] {
+    const { faults } = this.#facts;
+    const message = lastOf(messages);
+    const receivers = this.#isQueue ? message.room.receivers : [receiver];
+    const senders = new Set(messages.flatMap(({ sender }) => sender ?? []));
+    const ofSenders = [...senders].flatMap((sender) => faults.ofClient(sender));
+    return [...faults.on({ message, receivers }), ...ofSenders]
+      .filter(({ name, onlyDelays }) => name !== 'exit' && !onlyDelays)
+      .sort((one, other) => one.startSeq - other.startSeq);
+  }
+}
+
+function beforeFirstArrival() {
+  return { lastArrivalUs: 0 };
+}
+
+/** False for a client that only sends, or has left. */
+function isListening({ state, firstArrivalSeq, subscriptions }: Receiver): boolean {
+  if (state !== 'member') return state === 'stuck';
+  return firstArrivalSeq !== never || subscriptions.length > 0;
+}
+
+function longestPartAfterFault(wait: Wait, faults: readonly Fault[]): Pick<Outage, 'startUs' | 'durationUs'> {
+  let longest = { startUs: wait.startUs, durationUs: 0 };
+  let startUs = wait.startUs;
+  for (const [index, { endUs = never }] of faults.entries()) {
+    startUs = Math.max(startUs, endUs);
+    const nextFaultUs = faults[index + 1]?.startUs ?? never;
+    const durationUs = Math.min(wait.endUs, nextFaultUs) - startUs;
+    if (durationUs > longest.durationUs) longest = { startUs, durationUs };
+  }
+  return longest;
 }

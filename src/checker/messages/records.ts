@@ -153,10 +153,10 @@ export class Receiver extends Sequence {
   incarnation: Sequence | undefined;
   /** The most deliveries that one such incarnation had. */
   longestReplay = 0;
-  /** Its first deliveries, without probes. */
-  deliveredCount = 0;
   hasDeliveredSinceBoot = false;
   lastDeliveryUs = 0;
+  /** The same without repetitions and local echoes. */
+  lastArrivalUs = 0;
   /** Messages that are applied, or else sent, after this event are owed. */
   joinedSeq: number;
   /**
@@ -216,8 +216,6 @@ export class Room {
   readonly name: RoomId;
   /** Invariant: sorted by `sentSeq`. */
   readonly messages: MessageRecord[] = [];
-  /** The number of `messages`, without probes. */
-  sentCount = 0;
   /** Invariant: sorted by `appliedSeq`. */
   readonly applied: MessageRecord[] = [];
   /** Messages in the order in which any node first applied or delivered them. No verdict depends on this order. */

@@ -2,6 +2,7 @@
 import type { Finding, FindingKind, MessageId } from '../../contract/index.ts';
 import type { ExcuseReason } from './excuses.ts';
 import type { Ledger } from './ledger.ts';
+import type { Outage } from './outages.ts';
 
 /** All violations of one kind. Everything but `affectedMessageIds` describes the first. */
 export interface MessageFinding extends Finding {
@@ -14,6 +15,23 @@ export interface MessageFinding extends Finding {
   readonly seq: number | undefined;
 }
 
+/** A missing delivery or outcome that may still arrive: no event proves its loss. */
+export interface AwaitedMessage {
+  readonly messageId: MessageId;
+  readonly check: string;
+  /** Costs a pass over the room's receivers. */
+  finding(): MessageFinding;
+}
+
+/** The deliveries and outcomes that would be findings if the history ended now. */
+export interface Pending {
+  /** The earliest one. A proven loss has a `seq`, and comes before all awaited messages. */
+  readonly first: MessageFinding | undefined;
+  /** The messages of all, proven or not. */
+  readonly messageIds: ReadonlySet<MessageId>;
+  readonly awaited: readonly AwaitedMessage[];
+}
+
 /** Numbers of messages. A kind without any is left out. */
 export type AnomalyCounts = Readonly<Partial<Record<FindingKind, number>>>;
 
@@ -24,15 +42,15 @@ export interface ExcusedCount {
   readonly count: number;
 }
 
-/** Probes are left out, unless a finding is about them. */
+/** Probes count like other messages. */
 export interface MessageCounts {
   readonly sent: number;
   readonly confirmed: number;
   readonly violated: AnomalyCounts;
   readonly excused: readonly ExcusedCount[];
   readonly ledger: Ledger;
-  /** The longest time in which messages were sent or awaited in a room, and none reached a client. */
-  readonly longestOutageUs: number;
+  /** The longest time after a fault in which a receiver got none of the messages sent to it. Null up to a second. */
+  readonly longestOutage: Outage | null;
   /** Set if a room had so many missing deliveries that counting them stopped. */
   readonly isLowerBound?: true;
 }

@@ -6,6 +6,7 @@ import { defined } from '../../base/assert.ts';
 import type { MessageRecord, Receiver, Room } from '../../checker/index.ts';
 import { type MessageId, makeMessage, type NodeId } from '../../contract/index.ts';
 import type { StuckCause } from '../result.ts';
+import { blockedSendersOf } from '../verdict/size-limit.ts';
 import type { Symptom } from '../verdict/stuck.ts';
 import type { Requests } from '../workload/requests.ts';
 import { describeStall, type RecoveryContext } from './context.ts';
@@ -97,8 +98,11 @@ export class Probes {
       const { probed, cannotSend, cannotReceive } = waiting;
       // If the replicas are known and accept probes, nothing is left to wait for, and missing messages are violations.
       const mayRecover = messages.hasFaults && this.#context.replicas === undefined;
-      const hitByFaults = mayRecover ? [...cannotSend, ...cannotReceive] : [];
-      for (const { node, state } of new Set(acceptsNothing(waiting) ? probed.members : hitByFaults)) {
+      // The ledger would otherwise show nothing for a receiver that is owed no probe, such as an unsubscribed one.
+      const isOwedNoProbe = (member: Receiver) => !probed.probes.some((probe) => messages.isAwaited(probe, member));
+      const unowed = this.#context.guarantees.to === 'one' ? [] : cannotReceive.filter(isOwedNoProbe);
+      const stuck = mayRecover ? [...cannotSend, ...cannotReceive] : unowed;
+      for (const { node, state } of new Set(acceptsNothing(waiting) ? probed.members : stuck)) {
         if (state === 'member') history.add({ type: 'stuck', node, room: probed.room.name });
       }
     }
@@ -110,7 +114,9 @@ export class Probes {
     // A fault may have lost a request to join, and only a declared receiver is known to repeat it.
     const mayBeOutside = (member: Receiver) =>
       !this.#isDeclaredReceiver(member) && checker.messages.mayHaveLostJoin(member);
+    const blocked = blockedSendersOf(checker);
     const members = room.clients
+      .filter((node) => !blocked.includes(node))
       .map((node) => defined(room.receiverOf(node), 'the receiver'))
       .filter((member) => member.state === 'member' && !mayBeOutside(member));
     const senders = members.filter(({ node }) => room.senders.has(node));

@@ -81,6 +81,7 @@ export function createChecker(
       retention: topology.retention,
       deadlines: scenario.deadlines,
       guarantees: scenario.guarantees,
+      maxOwedBytes: scenario.workload.maxOwedBytes,
       observes: observationsOf(system),
       hasConsecutivePositions: system.positions !== 'sparse',
       nowUs: clock.nowUs,

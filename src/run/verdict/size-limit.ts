@@ -1,29 +1,31 @@
 /**
- * `chaos` tries sizes that the scenario does not state. A service may turn down a large message by closing the
- * connection or in silence, and its client may then retry for ever. That is a limit to warn of, and no finding.
+ * `chaos` tries sizes that the scenario does not state. A service may turn down a large message in silence, or by
+ * closing a connection. The checker excuses that (`oversized`), and this file names the message.
  */
+import { defined } from '../../base/assert.ts';
 import type { Checker } from '../../checker/index.ts';
-import type { MessageId } from '../../contract/index.ts';
-import type { Requests } from '../workload/requests.ts';
+import type { MessageId, NodeId } from '../../contract/index.ts';
 
 export interface UnansweredMessage {
   readonly id: MessageId;
   readonly sizeBytes: number;
 }
 
-/** The first message that is neither confirmed, refused nor delivered, if its body is larger than `maxOwedBytes`. */
-export function findOversized(
-  { requests, checker }: { readonly requests: Requests; readonly checker: Checker },
-  maxOwedBytes: number | undefined,
-): UnansweredMessage | undefined {
-  if (maxOwedBytes === undefined) return undefined;
-  for (const { operation } of requests.performed) {
-    if (operation.kind !== 'broadcast') continue;
-    const { id, bytes } = operation.message;
-    const sizeBytes = bytes.length - id.length - 1;
-    const record = checker.messages.messages.get(id);
-    const isAnswered = record?.outcome === 'refused' || Number.isFinite(record?.committedSeq);
-    if (!isAnswered && sizeBytes > maxOwedBytes) return { id, sizeBytes };
-  }
-  return undefined;
+/** A message above the owed size gets this long for its answer, before the run goes on without it. */
+const answerWaitUs = 10_000_000;
+
+/** The first message above the owed size that has no answer, or for which the service has dropped a reader. */
+export function findOversized({ checker }: { readonly checker: Checker }): UnansweredMessage | undefined {
+  const message = checker.messages.findTurnedDown();
+  return message && { id: message.id, sizeBytes: defined(checker.messages.oversized.get(message), 'the size') };
+}
+
+/** Whether a message above the owed size may only be slow. The checker does not list it as pending. */
+export function awaitsOversized(checker: Checker, nowUs: number): boolean {
+  return checker.messages.unansweredOversized.some(({ sentUs = 0 }) => nowUs - sentUs < answerWaitUs);
+}
+
+/** The clients that may retry an oversized message for ever. They need not get probes through, nor read. */
+export function blockedSendersOf(checker: Checker): readonly NodeId[] {
+  return checker.messages.unansweredOversized.flatMap(({ sender }) => sender ?? []);
 }

@@ -2,7 +2,7 @@
 import { itemAt } from '../../base/lists.ts';
 import type { MessageFinding } from '../../checker/index.ts';
 import { nameOfReceiver } from '../../contract/guarantees.ts';
-import type { Guarantees } from '../../contract/index.ts';
+import type { Guarantees, MessageId } from '../../contract/index.ts';
 import { formatDuration } from '../../scenario/index.ts';
 import type { Symptom as AnySymptom, Diagnosis, NodeOutput, Simulator } from '../../simulator/index.ts';
 import type { Stuck, StuckCause } from '../result.ts';
@@ -17,13 +17,21 @@ export interface StuckReason {
   readonly details: Stuck;
 }
 
+/** An overdue message, and the reason to report if a later message releases it. */
+export interface StrandedMessage {
+  readonly messageId: MessageId;
+  readonly stuck: StuckReason;
+}
+
 interface StuckRun {
   readonly simulator: Simulator;
   readonly diagnosis: Diagnosis;
+  /** A loop during the wait. It is the cause, unless the diagnosis knows one. */
+  readonly loop?: Symptom | undefined;
 }
 
-export function explainStuck({ simulator, diagnosis }: StuckRun, symptom: Symptom): StuckReason {
-  const { root, output } = diagnosis.explain(symptom);
+export function explainStuck({ simulator, diagnosis, loop }: StuckRun, symptom: Symptom): StuckReason {
+  const { root = loop, output } = diagnosis.explain(symptom);
   const { cause, nodes } = root ?? symptom;
   return {
     reason: printable(root === undefined ? symptom.reason : `${root.reason}; ${symptom.reason}`),
@@ -41,7 +49,7 @@ export function explainStranded(
   { messageId, check, nodes }: MessageFinding,
   guarantees: Guarantees,
   waitedUs: number,
-): StuckReason {
+): StrandedMessage {
   const { events: event, nowUs: atUs } = run.simulator;
   const { name } = run.simulator.node(itemAt(nodes, 0));
   const missing =
@@ -52,7 +60,7 @@ export function explainStranded(
     `${missing} in ${formatDuration(waitedUs)} without faults or new messages. ` +
     'The wait ended only after a later message: a wake-up is missing, or a timeout is longer than heal.within';
   const stuck = explainStuck(run, { cause: 'stranded', nodes, reason });
-  return { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } };
+  return { messageId, stuck: { ...stuck, details: { ...stuck.details, stranded: { messageId, event, atUs } } } };
 }
 
 export function printableOutput(output: readonly NodeOutput[]): readonly NodeOutput[] {

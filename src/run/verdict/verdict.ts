@@ -219,7 +219,7 @@ export function describeUnmet({ kind, name, found, wanted }: UnmetExpectation): 
     case 'persistence':
       return 'a server restarted, and nothing shows whether messages survived (let clients handle `read`, or claim `history: none` or `persisted: false` in `guarantees`)';
     case 'size':
-      return `a message of ${name} was neither confirmed nor refused (state the largest size that must work in \`workload.size\`)`;
+      return `a message of ${name} was neither confirmed nor refused, or ended a reader's connection (state the largest size that must work in \`workload.size\`)`;
     case 'refused':
       return `refused messages: ${found}, at most ${wanted} allowed (workload.refused)`;
     case 'sometimes':

@@ -24,6 +24,8 @@ export interface RunObserver extends Observations, EnvironmentEvents {
 export class EventLog {
   /** The number of the current event, which is also the count of events so far. */
   event = 0;
+  /** The node of the current event; 0 if it has none. */
+  node: NodeId = 0;
   /** How many observations processes have reported, not counting coverage points. */
   reports = 0;
   readonly observer: RunObserver;
@@ -66,6 +68,7 @@ export class EventLog {
 
   #beginEvent(kind: EventKind, node: NodeId, other: number, contentHash: number): void {
     this.event++;
+    this.node = node;
     this.digest.addEvent(this.#queue.nowUs, kind.number, node, other, contentHash);
   }
 

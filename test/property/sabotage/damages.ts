@@ -162,7 +162,7 @@ function* damagesOfRead(facts: Facts, read: EventOf<'read'>): Generator<Damage> 
   }
 }
 
-/** Probes are not in the ledger, so no damage aims at them. */
+/** A probe may be replaced by the next one, so no damage aims at probes. */
 export function damagesOf(recording: Recording): Damage[] {
   const facts = new Facts(recording);
   return recording.events.flatMap((event) => {

@@ -75,7 +75,8 @@ describe('an exploration as text', () => {
   no result for seed 2
 
   faults      crash 9, drop 636
-  waits       slowest delivery 412ms (leader-crash, seed 1), longest outage 20ms (leader-crash, seed 1)
+  waits       slowest delivery 412ms (leader-crash, seed 1)
+              after a fault, no receiver waited more than 1s
   sometimes   leader-changed 3
   never       rooms: torn
   no result   steady seed 2: out of memory, with 64 MB of heap

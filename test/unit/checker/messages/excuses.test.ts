@@ -329,8 +329,30 @@ describe('the ledger', () => {
   });
 });
 
-it('measures the longest outage without the idle time around it', () => {
-  const outageUs = (...parts: Line[][]) => check({}, ...parts).counts.longestOutageUs;
-  expect(outageUs(fails(100, 'm1'), fails(130, 'm2'), works(900, 'm3'), fails(999))).toBe(30e6);
-  expect(outageUs(confirmed(100), arrives(140))).toBe(40e6);
+describe('the longest outage', () => {
+  const outageOf = (...parts: Line[][]) => check({}, ...parts).counts.longestOutage;
+
+  it('leaves out the idle time around it', () => {
+    const failures = [...fails(100, 'm1'), ...fails(130, 'm2')];
+    expect(outageOf(fault(10, 11), failures, works(900, 'm3'), fails(999))?.durationUs).toBe(30e6);
+  });
+
+  it('begins when the fault has ended', () => {
+    expect(outageOf(confirmed(100), arrives(140))).toBeNull();
+    expect(outageOf(fault(90, 130), confirmed(100), arrives(140))).toMatchObject({ startUs: 130e6, durationUs: 10e6 });
+  });
+
+  it('names the one receiver that gets nothing', () => {
+    const onlyToA = [20, 50, 80].flatMap((time) => at(time, `a broadcast m${time}; a delivered m${time}`));
+    const outage = outageOf(fault(10, 11), onlyToA, works(90, 'last'));
+    expect(outage).toEqual({ receiver: 'b', room: 'general', startUs: 20e6, durationUs: 60e6 });
+  });
+});
+
+it('a silent member in a file of its own leaves confirmed messages undecided', () => {
+  const sender = [...at(0, 'a joined'), ...confirmed(1), ...at(2, 'a delivered m')];
+  const files = [sender, at(0, 'b joined; b delivered m'), at(0, 'c joined')];
+  expect(checkFiles(files, { isComplete: true }).counts.ledger.undecidedConfirmed).toEqual([
+    { message: 'm', room: 'general', receiver: 'c', reason: 'no-common-clock', fault: null },
+  ]);
 });

@@ -1,0 +1,160 @@
+/**
+ * Finds a loop without progress: no fault is active, a message is owed, and the traffic far exceeds that of the run's
+ * healthy times. `heal.within` would end such a run too, but its events could use up the run's limits first.
+ *
+ * 1. Three idle servers have 200 events per second.
+ * 2. A cut ends, and the leader sends a snapshot to the server that lags.
+ * 3. That server rejects the next entry, and gets the same snapshot again: 5,000 events per second.
+ * 4. No client gets anything. After about 25 s, the run ends.
+ */
+import { itemAt } from '../../base/lists.ts';
+import type { NodeId } from '../../contract/index.ts';
+import { formatDuration } from '../../scenario/index.ts';
+import type { EventSampler } from '../../simulator/index.ts';
+import type { Symptom } from '../verdict/stuck.ts';
+import type { RecoveryContext } from './context.ts';
+
+const secondUs = 1_000_000;
+
+/** Events count as excess above this multiple of the healthy rate, and never below `minRate` events per second. */
+const healthyRateFactor = 2;
+const minRate = 1_000;
+
+/**
+ * The excess events that end a run. A recovery may be busy before its first delivery: each node connects again, and
+ * each server fetches each message. A run that has timed out anyway needs less evidence to name a loop as the cause.
+ */
+const excessEvents = { toEndRun: 100_000, toNameCause: 5_000, perNode: 500, perCopyOfMessage: 20 };
+
+/** A prime, so that the samples do not hit the same step of each round. */
+const minSampleIntervalEvents = 499;
+
+/** A node takes part in the loop if it has this share of the events of the busiest one. */
+const minShareOfBusiest = 0.2;
+const maxNamedNodes = 3;
+
+interface Moment {
+  readonly event: number;
+  readonly atUs: number;
+}
+
+export interface LoopHooks {
+  /** Whether the run waits for a message, a confirmation or a probe. */
+  isOwed(): boolean;
+  onLoop(symptom: Symptom): void;
+}
+
+export class LoopWatch implements EventSampler {
+  readonly intervalEvents: number;
+  readonly #context: Pick<RecoveryContext, 'simulator' | 'checker'>;
+  readonly #hooks: LoopHooks;
+  readonly #serverCount: number;
+  /** The sum of the workload's intervals between two samples that had no fault, and no wait without progress. */
+  #healthy = { events: 0, us: 0 };
+  /** A boot is busier than the time after it, so it counts only until there is a second of healthy workload. */
+  #startup = { events: 0, us: 0 };
+  #lastSample: Moment = { event: 0, atUs: 0 };
+  /** Since then no fault was active, a message was owed, and nothing has made progress. */
+  #stallStart: Moment = { event: 0, atUs: 0 };
+  /** How many samples since `#stallStart` were events of each node. */
+  readonly #sampleCounts = new Map<NodeId, number>();
+  #deliveryCount = 0;
+
+  constructor(context: Pick<RecoveryContext, 'simulator' | 'checker'>, hooks: LoopHooks) {
+    const { nodes, participants } = context.simulator;
+    this.#context = context;
+    this.#hooks = hooks;
+    this.#serverCount = participants.filter(({ spec }) => spec.role !== 'client').length;
+    // A sample may visit each receiver.
+    this.intervalEvents = minSampleIntervalEvents * Math.ceil(nodes.length / 100);
+  }
+
+  onWorkloadStart(): void {
+    const now = this.#now;
+    this.#startup = { events: now.event, us: now.atUs };
+    this.#healthy = { events: 0, us: 0 };
+    this.#lastSample = now;
+    this.onProgress();
+  }
+
+  onProgress(): void {
+    this.#stallStart = this.#now;
+    this.#sampleCounts.clear();
+  }
+
+  onSample(node: NodeId): void {
+    const { faults, progress } = this.#context.checker.messages;
+    const previous = this.#lastSample;
+    this.#lastSample = this.#now;
+    const hadFault = faults.faultFreeSinceUs > previous.atUs;
+    const hasDelivered = progress.workload > this.#deliveryCount;
+    this.#deliveryCount = progress.workload;
+    if (hadFault) this.onProgress();
+    else if (hasDelivered || !this.#hooks.isOwed()) this.#addHealthy(previous);
+    else this.#addStalled(node);
+  }
+
+  /** A flood is a loop in which virtual time hardly advances. */
+  explainsFlood(): boolean {
+    const loop = this.findCause();
+    if (loop !== undefined) this.#hooks.onLoop(loop);
+    return loop !== undefined;
+  }
+
+  /** The loop behind a wait that has failed for another reason. */
+  findCause(): Symptom | undefined {
+    return this.#findLoop(excessEvents.toNameCause);
+  }
+
+  get #now(): Moment {
+    const { events, nowUs } = this.#context.simulator;
+    return { event: events, atUs: nowUs };
+  }
+
+  /** In events per second. A short burst counts as a whole second. */
+  get #healthyRate(): number {
+    const startup = this.#healthy.us < secondUs ? this.#startup : { events: 0, us: 0 };
+    const events = this.#healthy.events + startup.events;
+    const us = Math.max(secondUs, this.#healthy.us + startup.us);
+    return Math.ceil((events * secondUs) / us);
+  }
+
+  #addHealthy(since: Moment): void {
+    const now = this.#now;
+    this.#healthy.events += now.event - since.event;
+    this.#healthy.us += now.atUs - since.atUs;
+    this.onProgress();
+  }
+
+  #addStalled(node: NodeId): void {
+    const { simulator, checker } = this.#context;
+    // Node 0 stands for events of the run itself, such as the heal.
+    if (node !== 0) this.#sampleCounts.set(node, (this.#sampleCounts.get(node) ?? 0) + 1);
+    const reconnectEvents = excessEvents.perNode * simulator.nodes.length;
+    const catchUpEvents = excessEvents.perCopyOfMessage * this.#serverCount * checker.messages.messages.size;
+    const loop = this.#findLoop(excessEvents.toEndRun + reconnectEvents + catchUpEvents);
+    if (loop !== undefined) this.#hooks.onLoop(loop);
+  }
+
+  #findLoop(minExcessEvents: number): Symptom | undefined {
+    const now = this.#now;
+    const events = now.event - this.#stallStart.event;
+    const stalledUs = now.atUs - this.#stallStart.atUs;
+    const allowedRate = Math.max(minRate, healthyRateFactor * this.#healthyRate);
+    const excess = events - (allowedRate * stalledUs) / secondUs;
+    if (excess < minExcessEvents || this.#sampleCounts.size === 0) return undefined;
+    const nodes = this.#busiestNodes();
+    const names = nodes.map((node) => this.#context.simulator.node(node).name);
+    const subject = names.length === 1 ? `${names} loops` : `${names.join(', ')} loop`;
+    const traffic = `${events} events in ${formatDuration(stalledUs)} without a fault, while a message was owed`;
+    return { cause: 'loop', nodes, reason: `${subject} without progress: ${traffic}` };
+  }
+
+  /** The busiest first. */
+  #busiestNodes(): readonly NodeId[] {
+    const byCount = [...this.#sampleCounts].sort(([, one], [, other]) => other - one);
+    const [, maxCount] = itemAt(byCount, 0);
+    const busy = byCount.filter(([, count]) => count >= minShareOfBusiest * maxCount);
+    return busy.slice(0, maxNamedNodes).map(([node]) => node);
+  }
+}

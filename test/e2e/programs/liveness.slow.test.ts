@@ -1,0 +1,114 @@
+/** Liveness is judged apart: no other finding and no oversized message hides that a system has stopped working. */
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { prepareScenario } from '../../../src/api/inputs.ts';
+import { executePrepared } from '../../../src/harness/prepare.ts';
+import { findOversized } from '../../../src/run/verdict/size-limit.ts';
+import { scheduleOfSeed } from '../../../src/simulator/random/index.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+
+const feed = (name: string) => resolve(`test/fixtures/programs/feed/${name}.mjs`);
+
+/** c1 sends c1-1 to c1-4, unless `keys` say otherwise. */
+function factsOf(server: object, keys: object = {}) {
+  const scenario = {
+    programs: { server, client: { run: feed('client'), role: 'client', count: 2, after: ['server'] } },
+    topology: { rooms: ['general'] },
+    guarantees: { to: 'connected' },
+    workload: { broadcasts: 4, every: '1s', senders: ['c1'] },
+    heal: { within: '30s' },
+    ...keys,
+  };
+  const file = resolve(temporaryFolder({ 'feed.yaml': JSON.stringify(scenario) }), 'feed.yaml');
+  const { execution } = executePrepared(prepareScenario(file, {}), scheduleOfSeed('1'));
+  const { checker, phases } = execution;
+  const { violations, counts } = checker.findings(phases.isFinished);
+  return {
+    ...counts,
+    kinds: violations.map(({ kind }) => kind).sort(),
+    stuck: phases.stuck?.details.cause,
+    oversized: findOversized(execution)?.sizeBytes,
+  };
+}
+
+const making = (mistakes: object) => ({ run: feed('mistakes'), env: { MISTAKES: JSON.stringify(mistakes) } });
+
+describe('after a duplicate', () => {
+  const withDuplicate = (mistakes: object) => factsOf(making({ '^c1-1 ': 'repeats', ...mistakes }));
+
+  it('a dead server is stuck, and the ledger has its probes', () => {
+    const { kinds, stuck, ledger } = withDuplicate({ '^probe': 'dies' });
+    expect([kinds, stuck]).toEqual([['duplicated'], 'probe-unaccepted']);
+    expect(ledger.undecided).toBeGreaterThan(0);
+  });
+
+  it('a lost probe is a finding, and is missing in the ledger', () => {
+    expect(withDuplicate({ '^probe-general-c1 ': 'drops' })).toMatchObject({
+      kinds: ['duplicated', 'lost'],
+      stuck: undefined,
+      ledger: { findings: 2 },
+    });
+  });
+
+  it('a message that only a probe releases is stranded', () => {
+    expect(withDuplicate({ '^c1-4 ': 'holds' })).toMatchObject({ kinds: ['duplicated'], stuck: 'stranded' });
+  });
+});
+
+it('a duplicate in the quiet time shows after a loss', () => {
+  const { kinds } = factsOf(making({ '^c1-1 ': 'drops', '^c1-4 ': 'repeats-late' }));
+  expect(kinds).toEqual(['duplicated', 'lost']);
+});
+
+it('a loss that the run has waited for is not also stuck', () => {
+  const facts = factsOf(making({ '^c1-4 ': 'drops' }), { guarantees: { to: 'connected', order: 'none' } });
+  expect(facts).toMatchObject({ kinds: ['lost'], stuck: undefined });
+});
+
+it('the ledger has the probes that an unsubscribed client misses', () => {
+  const server = { run: feed('server'), env: { MISTAKE: 'rejects-listeners', OUTAGE_S: '999' } };
+  const { stuck, ledger } = factsOf(server, { faults: [{ at: '5s', crash: 'server', restart: '100ms' }] });
+  expect(stuck).toBe('not-resubscribed');
+  expect(ledger.undecidedConfirmed).toContainEqual(expect.objectContaining({ message: 'probe-general-c1' }));
+});
+
+describe('a message above the owed size', () => {
+  const operations = [40, 3_000, 40].map((size, nth) => ({
+    at: `${nth}s`,
+    client: 'c1',
+    broadcast: 'general',
+    size: `${size}B`,
+  }));
+  const meeting = (mistake: string, others: object = {}) =>
+    factsOf(making({ '.{1000}': mistake, ...others }), { operations, workload: { 'owed-size': '200B' } });
+
+  it.each(['ignores', 'kicks'])('is no finding if the server %s', (mistake) => {
+    const facts = meeting(mistake);
+    expect(facts).toMatchObject({ kinds: [], stuck: undefined, ledger: { undecidedConfirmed: [] } });
+    expect(facts.oversized).toBeGreaterThanOrEqual(3_000);
+  });
+
+  it('does not excuse that other clients cannot send', () => {
+    expect(meeting('dies').stuck).toBe('probe-unaccepted');
+  });
+
+  it("does not excuse the loss of another client's probe", () => {
+    expect(meeting('ignores', { '^probe-general-c2 ': 'drops' }).kinds).toEqual(['lost']);
+  });
+
+  it('must arrive once it is confirmed', () => {
+    expect(meeting('drops')).toMatchObject({ kinds: ['lost'], oversized: undefined });
+  });
+});
+
+it('the longest outage shows a server that drops messages for long after a short restart', () => {
+  const outageOf = (OUTAGE_S: string) => {
+    const keys = { faults: [{ at: '1500ms', crash: 'server', restart: '1s' }], heal: { within: '3m' } };
+    return factsOf({ run: feed('server'), env: { MISTAKE: 'drops', OUTAGE_S } }, keys).longestOutage;
+  };
+  expect(outageOf('0')).toBeNull();
+  expect(outageOf('120')).toMatchObject({
+    receiver: expect.stringMatching(/^c[12]$/),
+    durationUs: expect.toSatisfy((us: number) => us > 90e6 && us <= 120e6),
+  });
+});
